@@ -36,7 +36,7 @@ export function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Pick<Ru
 
 async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
   const onTimeout = () => {
-    const fix = 'Check the network between this node and the service.';
+    const fix = 'Check the service and the network to it, or for a local check the volume of node.dataDir.';
     throw new CheckFailure(`timed out after ${CHECK_TIMEOUT_MS / 1_000} s`, fix);
   };
   try {

@@ -6,8 +6,8 @@ import { Transform, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import type { EncryptStream } from './age.ts';
 import { syncDirectory } from '../config/write-file.ts';
+import type { EncryptStream } from './age.ts';
 
 export interface BackupFileInfo {
   readonly bytes: number;

@@ -1,4 +1,4 @@
-import { STALL_FIX } from '../../operator/concerns/store.ts';
+import { ERRORS } from '../../protocols/errors.ts';
 import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { General } from '../../roles/general/general.ts';
 import { onceReady } from '../../roles/general/tasks/once-ready.ts';
@@ -24,11 +24,12 @@ const REFUSAL = 'its disk has stalled';
  */
 export function withdrawWhileStalled({ stalls, runtime, announcer, logSync, aggregator, general }: StallParts): void {
   const { log } = runtime;
+  const { fix } = ERRORS['disk-stalled'];
   let cancelReturn = () => {};
   stalls.onChange((state) => {
     switch (state) {
       case 'stalled':
-        log.error({ fix: STALL_FIX }, 'the disk has stalled: this node accepts no work until a write completes');
+        log.error({ fix }, 'the disk has stalled: this node accepts no work until a write completes');
         cancelReturn();
         announcer.withdraw(REFUSAL);
         aggregator?.close(REFUSAL);

@@ -1,6 +1,7 @@
 import { plural } from '../../lib/plural.ts';
 import { CONCERN_IDS } from '../../protocols/api/concern-ids.ts';
 import type { Concern } from '../../protocols/api/operator.ts';
+import { ERRORS } from '../../protocols/errors.ts';
 import { type DiskState, STALL_MS } from '../../roles/replica/stall-watch.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
@@ -9,9 +10,6 @@ const FREE_SPACE_FIX = 'Free up disk space or enlarge the volume; the node then 
 export const DAMAGE_FIX =
   'Stop the node, run `mindmesh check --repair` on it, and start it: it fetches the missing records from its peers. In Kubernetes, if peers have its events, delete the Pod and its PersistentVolumeClaim instead. Check the disk for hardware errors.';
 
-export const STALL_FIX =
-  'Check the volume and its storage server. The node resumes automatically when a write completes. Until then, other nodes with the same roles do its work.';
-
 /** Any other problem of such a node would be a consequence, and finding it may need the disk. */
 export function checkStall(state: DiskState, dataDir: string): Concern[] {
   if (state === 'working') return [];
@@ -19,7 +17,7 @@ export function checkStall(state: DiskState, dataDir: string): Concern[] {
   const recovering = `the disk of ${dataDir} had stalled; this node is catching up before it accepts tasks`;
   const concern =
     state === 'stalled'
-      ? error('disk', stalled, STALL_FIX)
+      ? error('disk', stalled, ERRORS['disk-stalled'].fix)
       : warning('disk', recovering, 'If this persists, check the connections to its peers.');
   return [{ ...concern, id: CONCERN_IDS.diskStall, explains: ['oldest-open-event', 'stalled-reviews'] }];
 }

@@ -28,8 +28,8 @@ export const STORE_ERRORS = {
   'disk-stalled': {
     retryable: true,
     http: 503,
-    text: 'the disk of this node stalled',
-    fix: 'The work is repeated, on another node or when the disk responds. If this recurs, check the volume of the data directory.',
+    text: 'the disk of the node has stalled',
+    fix: 'Check the volume and its storage server. The node resumes automatically when a write completes. Until then, other nodes with the same roles do its work.',
   },
   'disk-full': {
     retryable: true,

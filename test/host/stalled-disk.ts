@@ -137,6 +137,8 @@ export async function freezeBusyNode(t: TestContext, build?: string): Promise<vo
   const concern = await waitFor('the stall in the status of its peer', () => findDiskConcern(mesh, HEALTHY), 45_000);
   assert.deepEqual([concern.level, concern.nodes], ['error', [TROUBLED]]);
   assert.equal((await findDiskConcern(mesh, TROUBLED))?.problem, concern.problem);
+  const checks = await mesh.client(TROUBLED).doctor();
+  assert.partialDeepStrictEqual(checks, [{ name: 'store', state: 'error', fix: concern.fix }]);
   assert.equal(await readReadiness(mesh, TROUBLED), 503);
   assert.equal((await postIssue(mesh, TROUBLED, 999)).status, 503);
   const ids = [...before, ...during];

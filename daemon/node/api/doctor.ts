@@ -8,7 +8,7 @@ import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operat
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../config/config.ts';
 import type { LoadedSettings } from '../../config/load.ts';
@@ -63,7 +63,10 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     { name: 'health', run: () => checkHealth(parts) },
   ];
   const partners = () => buildPartnerChecks(roles.partnerServices?.partners(), core.roster.members());
-  return { doctor: () => runDoctorChecks([...checks, ...partners()], core.runtime) };
+  const stalled = { name: 'store', run: () => Promise.reject(new MeshError('disk-stalled', {})) };
+  // Each check that writes would block one of the few threads that the other commands need.
+  const select = () => (core.stalls.state === 'stalled' ? [stalled] : [...checks, ...partners()]);
+  return { doctor: () => runDoctorChecks(select(), core.runtime) };
 }
 
 /** The other checks cover only this node, which may have no model and no GitHub credential. */

@@ -1,4 +1,5 @@
 import { runGeneral } from '../../../agents/automate/campaigns/run-general.ts';
+import { runWithTimeout } from '../../../lib/timeout.ts';
 import { ask } from '../../../operator/asking/ask.ts';
 import { createAuditApi } from '../../../operator/audit/audit.ts';
 import { loadEventBody } from '../../../operator/events/body.ts';
@@ -45,6 +46,9 @@ export interface OperatorParts extends HealthParts {
   readonly servers: ReadonlyMap<RoleName, { readonly url: string | undefined }>;
 }
 
+/** Reads may hang with the writes, and `status` must still name the cause. */
+const STALLED_READ_MS = 5_000;
+
 /** Composes the handlers of the operator API. */
 export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   const { loaded, core, roles, queries, tokens } = parts;
@@ -81,7 +85,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     },
   );
   return {
-    status: () => loadStatus(parts),
+    status: () => {
+      if (core.stalls.state !== 'stalled') return loadStatus(parts);
+      const late = () => new MeshError('disk-stalled', {});
+      return runWithTimeout(() => loadStatus(parts), { ms: STALLED_READ_MS, late }, runtime);
+    },
     config: async () => buildConfigRows(loaded.settings, loaded.sources),
     version: async () => ({ version: card.version, commit: card.commit, node: process.version }),
     ...composeMeshApi(parts),

@@ -1,6 +1,6 @@
-import type { OrgKeys } from '../../../credentials/org-folder.ts';
 import { joinShellWords } from '../../../../lib/shell-words.ts';
 import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
+import type { OrgKeys } from '../../../credentials/org-folder.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
