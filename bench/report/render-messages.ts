@@ -57,6 +57,7 @@ export function backlogSection({ rounds, levels, ratios }: BacklogReport): strin
   const rows = levels.map(({ events, catchUpMs, firstResultMs, alertMs, drainMs, peakMib }) =>
     [events, catchUpMs / 1_000, firstResultMs, alertMs, drainMs / 1_000, peakMib].map(number),
   );
+  const [small = 1, large = 1] = levels.map(({ catchUpMs, firstResultMs }) => catchUpMs + firstResultMs);
   return paragraphs(
     `a node with a general returns to open events that wait for it. It first catches up with the logs. The other times start when it is ready, at which moment a critical alert arrives for the same general. Medians of ${plural(rounds, 'round')}; the last one waits for all results.`,
     table(
@@ -70,7 +71,7 @@ export function backlogSection({ rounds, levels, ratios }: BacklogReport): strin
       ],
       rows,
     ),
-    `With ten times the backlog, the first result takes ${number(ratios.firstResult)} × as long, and the alert ${number(ratios.alert)} ×.`,
+    `With ten times the backlog, the first result takes ${number(ratios.firstResult)} × as long, and the alert ${number(ratios.alert)} ×. Counted from the start of the process, with the catch-up, the first result takes ${number(large / small)} × as long.`,
   );
 }
 
