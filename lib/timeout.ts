@@ -56,5 +56,7 @@ export async function runWithTimeout<T>(
   } finally {
     cancelTimer();
     signal?.removeEventListener('abort', onAbort);
+    // Work that obeys the signal may have settled first, with a result of its own.
+    controller.signal.throwIfAborted();
   }
 }
