@@ -119,7 +119,7 @@ export class MemoryForge implements Forge {
     return { commits: all<never>([]), files: all(this.#content.changed ?? []) };
   }
 
-  defaultBranch = async () => 'main';
+  names: NonNullable<Forge['names']> = async ({ repository }) => ({ repository, defaultBranch: 'main' });
   tip = async () => 'b'.repeat(40);
 }
 
