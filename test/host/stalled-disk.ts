@@ -6,6 +6,7 @@ import type { TestContext } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import type { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
@@ -136,7 +137,9 @@ export async function freezeBusyNode(t: TestContext, build?: string): Promise<vo
   const during = await openIssues(mesh, HEALTHY, 101, 12);
   const concern = await waitFor('the stall in the status of its peer', () => findDiskConcern(mesh, HEALTHY), 45_000);
   assert.deepEqual([concern.level, concern.nodes], ['error', [TROUBLED]]);
-  assert.equal((await findDiskConcern(mesh, TROUBLED))?.problem, concern.problem);
+  // Its reads hang too if the pending writes have taken all threads. Then the error names the stall.
+  const own = await findDiskConcern(mesh, TROUBLED).catch((error: MeshError) => error.facts);
+  assert.equal(own?.fix, concern.fix);
   const checks = await mesh.client(TROUBLED).doctor();
   assert.partialDeepStrictEqual(checks, [{ name: 'store', state: 'error', fix: concern.fix }]);
   assert.equal(await readReadiness(mesh, TROUBLED), 503);
