@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
+import { BACKOFF_CAP_MS } from '../../../roles/policy/backoff.ts';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { ALERTS } from '../alerts/command.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
@@ -119,8 +120,10 @@ async function runMany({ events, stalls, ...options }: ManyOptions): Promise<{ s
       `failed: npm run sim -- --seed ${seed} --events ${events}${stalls ? ' --stalls' : ''} --story\n`,
     );
   const summary = summaryOf(results);
-  const isSlow = summary.recoveryP99Ms > RECOVERY_MS;
-  if (isSlow) process.stderr.write(`events took too long to recover: p99 is to be at most ${RECOVERY_MS} ms\n`);
+  // After hours without a service, a general tries it again only after its longest backoff.
+  const limitMs = RECOVERY_MS + (stalls ? BACKOFF_CAP_MS : 0);
+  const isSlow = summary.recoveryP99Ms > limitMs;
+  if (isSlow) process.stderr.write(`events took too long to recover: p99 is to be at most ${limitMs} ms\n`);
   return { summary, isGreen: isWhole && failed.length === 0 && !isSlow };
 }
 

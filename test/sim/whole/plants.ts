@@ -26,6 +26,6 @@ export const LIKELY_SEEDS: Partial<Record<Plant, number>> = {
   'flag beside the log': 4,
   'gossip only': 16,
   'no sweeper': 7,
-  'stall unnoticed': 11,
+  'stall unnoticed': 26,
   'acts after a stall': 10,
 };
