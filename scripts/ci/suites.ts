@@ -67,6 +67,7 @@ const TABLE = {
       ...['e2e/exposed.', 'contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
       'e2e/stalled-peers.',
       'sim/alerts/slow-storms.',
+      'sim/backlog.',
     ],
   },
   host: {
