@@ -167,7 +167,7 @@ test('evidence / `dlq retry` of a cancelled review requests a new one, and leave
   await mesh.during(retryPullReview({ subject: subjectOf(number) }, { ...parts, letters, mayWriteEvents: true }));
   await mesh.pass(SOON_MS);
   assert.equal(check(number), 'success');
-  assert.deepEqual((await letters.list({})).items, []);
+  assert.deepEqual((await letters.list({ limit: 10 })).items, []);
 });
 
 for (const [what, isKnown] of [
