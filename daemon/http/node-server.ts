@@ -67,7 +67,7 @@ export function createNodeServer({
   const tryFront = (request: IncomingMessage, response: ServerResponse): boolean => {
     if (isStopping()) response.shouldKeepAlive = false;
     if (front?.(request, response)) return true;
-    // Without unsent bytes it is the handler that takes long, which may be right.
+    // Disconnects only a client that has stopped reading. With nothing buffered, the handler is still working.
     response.setTimeout(limits.sendMs, () => response.writableLength > 0 && response.destroy());
     return false;
   };

@@ -56,7 +56,7 @@ export function openExec(url: URL, options: ClientOptions, request: string, sign
 
 function attach(socket: WebSocket): Omit<PodProcess, 'localAddress'> {
   const stdout = new Readable({ highWaterMark: BUFFER_BYTES, read: () => socket.resume() });
-  // Counted in pings, so that a pause of this process is no silence.
+  // Counts unanswered pings instead of time, so that a pause of this process does not close a healthy connection.
   let silentMs = 0;
   const noteProgress = () => (silentMs = 0);
   socket.on('pong', noteProgress).on('message', noteProgress);

@@ -6,7 +6,7 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
  * Heap growth in percent that triggers the next full garbage collection. V8 picks only a few percent for a program that
  * allocates few objects, and counts buffers too: a node that sent a 100 MB log with 22 MB of objects ran 45 full
  * collections, for 40 % of its CPU time. Neither 1 000 % nor other young generation sizes (1 to 16 MB) are faster.
- * With 200 %, an orchestrator with 20 000 open events reached 600 MiB.
+ * The value is low enough to keep an orchestrator with 20 000 open events below 600 MiB.
  */
 const GROWTH_PERCENT = 140;
 

@@ -20,7 +20,7 @@ const REFUSAL = 'its disk has stalled';
 
 /**
  * Takes a node out of service while its disk is stalled, and brings it back once it has caught up (L12). Its
- * orchestrator needs no order: a withdrawn node owns no subject, in its own roster too.
+ * orchestrator stops by itself: every node, including this one, moves the subjects of a withdrawn node to others.
  */
 export function withdrawWhileStalled({ stalls, runtime, announcer, logSync, aggregator, general }: StallParts): void {
   const { log } = runtime;

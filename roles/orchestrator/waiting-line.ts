@@ -56,7 +56,7 @@ export class WaitingLine {
     return (this.#outdated.get(subject)?.get(0)?.at ?? number) < number;
   }
 
-  /** Gives a subject its turn, unless it has had it. */
+  /** Queues the outdated events of a subject for `take`, once for each call of `outdate`. */
   call(subject: string): void {
     const outdated = this.#outdated.get(subject);
     if (outdated === undefined || this.#calledSubjects.has(subject)) return;

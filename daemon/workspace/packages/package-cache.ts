@@ -104,7 +104,7 @@ export class PackageCache {
   }
 
   async remove(key: string): Promise<void> {
-    // The key of `setup` is no file name.
+    // Only a key that is a plain file name can be in the cache. That of the `setup` command is not.
     if (/^\w+$/.test(key)) await this.#enqueue(() => removeInstallation(join(this.#dir, key)));
   }
 
