@@ -1,4 +1,3 @@
-import { MIN_CATCH_UP_MS } from '../work/cron.ts';
 import type { WrittenRoute } from './route-schema.ts';
 
 /** Returns the problems of routes that have variants or the strategy `learned`. */
@@ -40,7 +39,6 @@ export function checkSchedules(routes: readonly WrittenRoute[], retention = Numb
       isFound ? [{ path: ['routes', i, ...key.split('.')], text }] : [];
     const isTaken = name !== undefined && routes.slice(0, i).some((each) => each.name === name && each.schedule);
     const isSet = ([key, value]: [string, unknown]) => !SCHEDULE_KEYS.has(key) && Object.keys(value ?? {}).length > 0;
-    const { catchUp = MIN_CATCH_UP_MS } = schedule;
     const ignored = Object.entries(route).filter(isSet);
     return [
       ...conflict(name === undefined, 'name', 'is missing: a route with a schedule needs a name'),
@@ -48,7 +46,7 @@ export function checkSchedules(routes: readonly WrittenRoute[], retention = Numb
       ...conflict(generals.length === 0, 'generals', 'is empty: a route with a schedule needs at least one general'),
       ...conflict(strategy === 'learned', 'strategy', 'cannot be used with a schedule; use "load_balanced"'),
       // A time whose event has expired would be fired again.
-      ...conflict(catchUp > retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
+      ...conflict(schedule.catchUp > retention, 'schedule.catchUp', 'is longer than node.retention; shorten it'),
       ...ignored.flatMap(([key]) => conflict(true, key, 'has no effect on a route with a schedule; remove it')),
     ];
   });

@@ -2,7 +2,6 @@ import * as z from 'zod';
 import { KindSchema, SeveritySchema, TrustSchema } from '../events/event.ts';
 import { READERS } from '../events/event-constants.ts';
 import { resolveGeneralName } from '../generals.ts';
-import { DAY_MS } from '../time.ts';
 import { DevelopmentStepSchema, PrioritySchema, ReviewStepSchema, RouteStrategySchema } from '../work/dispatch.ts';
 import { MAX_QUESTION_CHARS } from '../work/question.ts';
 import { findCronProblem, isTimeZone } from './cron.ts';
@@ -97,11 +96,9 @@ export const ScheduleSchema = z.strictObject({
     .describe('Clusters whose generals may answer. Default: any.')
     .register(RESTRICTIONS),
   catchUp: duration('1h')
-    .unwrap()
-    .refine((ms) => ms >= 60_000 && ms <= DAY_MS, 'must be between 1m and 24h')
-    .optional()
+    .refine((ms) => ms >= 60_000, 'must be at least 1m')
     .describe(
-      'How long after a missed time the route still fires, if no orchestrator was running: 1m to 24h. Default: until the next time is due.',
+      'How long after a missed time the route still fires, if no orchestrator was running: 1m to node.retention. With 7d, a weekly route does not lose its week.',
     ),
 });
 

@@ -11,7 +11,7 @@ export interface RouteSchedule {
   readonly clusters?: string[];
   /** Patterns. Each time is then a campaign over the connected repositories that match. */
   readonly repositories?: string[];
-  /** How long after a missed time the route still fires, in milliseconds. Absent: until the next time is due. */
+  /** How long after a missed time the route still fires, in milliseconds. Markdown generals have none: until the next time. */
   readonly catchUp?: number;
 }
 

@@ -77,11 +77,6 @@ export const CORRECTIONS: readonly Correction[] = [
     change: 'frames: backup file: is new, and older nodes cannot read it',
     because: 'A backup with keys lacked those of the org. An older build skips the frame, and restores the rest.',
   },
-  {
-    change: 'configuration: routes[].schedule.catchUp: default "1h" is now none',
-    because:
-      'An outage of an hour lost the whole week of a weekly schedule. A `catchUp` that is set means what it did.',
-  },
   { change: 'configuration: defaults.ingest.github.sweep.hooks: removed', because: SWEPT },
   { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },

@@ -34,8 +34,7 @@ export function digestRoutes({ routes, routing, alerts }: Config, generals: read
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   const reviewers = routing.reviewers === 'one' ? [{ reviewers: routing.reviewers }] : [];
   const files = generals.map(({ manifest, routes }) => [manifest.name, manifest.output, routes.map(withCatchUp)]);
-  const own = routes.map(withCatchUp);
-  return digestSettings([own, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
+  return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
 }
 
 /** compat: 7207cd8c0 computes the digest with its default. */

@@ -163,9 +163,10 @@ export class Schedules {
   #findWindowStart(route: ScheduledRoute, now: number): number {
     const { tables, findNextTime } = this.#parts;
     const { schedule } = route;
-    const recent = now - (schedule.catchUp ?? MIN_CATCH_UP_MS);
+    const recent = now - Math.min(schedule.catchUp ?? MIN_CATCH_UP_MS, MIN_CATCH_UP_MS);
     // A recent time supersedes the earlier ones, of which there may be thousands.
-    if (schedule.catchUp !== undefined || (findNextTime(schedule, recent) ?? now) <= now) return recent;
+    if ((findNextTime(schedule, recent) ?? now) <= now) return recent;
+    if (schedule.catchUp !== undefined) return now - schedule.catchUp;
     const seenUntil = getRow(tables, 'schedules', toTimesKey(route)) ?? now;
     // Another node may have fired an older time, and its event would have expired.
     return Math.min(recent, Math.max(seenUntil, now - this.#retentionMs));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestRoutes } from '../../../../daemon/node/health/settings.ts';
 import { findNextTime } from '../../../../protocols/settings/cron.ts';
+import { markdown, parse } from '../../protocols/definitions/parsing.ts';
 import { configOf, settingsOf } from './loading.ts';
 
 /** Berlin skips 02:00–03:00 on 28 March 2027, and has that hour twice on 31 October. */
@@ -35,16 +36,20 @@ test('config / cron / a schedule is in UTC and is caught up for an hour, unless 
     cron: '0 8 * * *',
     timeZone: 'UTC',
     ask: 'Well?',
+    catchUp: 3_600_000,
   });
 });
 
-test('config / schedule / without catchUp, routes have the digest of 7207cd8c0, whose default was an hour', async () => {
-  const digest = async (more: string) =>
-    digestRoutes(
-      (await configOf({ yaml: `routes: [{ name: a, generals: [triage], schedule: { ${DAILY}${more} } }]` })).config,
-    );
-  assert.equal(await digest(''), await digest(', catchUp: 1h'));
-  assert.notEqual(await digest(''), await digest(', catchUp: 2h'));
+test('config / schedule / a Markdown general has the digest of 0.3.0, which gave it a catchUp of an hour', async () => {
+  const { config } = await configOf({ yaml: 'routes: []' });
+  const { generals } = parse({ 'a.md': markdown('when: { schedule: "0 8 * * MON" }') }).definitions;
+  const withCatchUp = (catchUp: number) =>
+    generals.map((general) => ({
+      ...general,
+      routes: general.routes.map((each) => ({ ...each, schedule: each.schedule && { ...each.schedule, catchUp } })),
+    }));
+  assert.equal(digestRoutes(config, generals), digestRoutes(config, withCatchUp(3_600_000)));
+  assert.notEqual(digestRoutes(config, generals), digestRoutes(config, withCatchUp(7_200_000)));
 });
 
 const REFUSED: readonly (readonly [routes: string, problem: RegExp])[] = [
@@ -56,7 +61,8 @@ const REFUSED: readonly (readonly [routes: string, problem: RegExp])[] = [
   [route('cron: "0 8 * * *"'), /schedule\.ask/],
   [route(`cron: "0 8 * * *", ask: ${'a'.repeat(4_001)}`), /schedule\.ask/],
   [route(`${DAILY}, timeZone: Berlin`), /Europe\/Berlin/],
-  [route(`${DAILY}, catchUp: 5s`), /between 1m and 24h/],
+  [route(`${DAILY}, catchUp: 5s`), /at least 1m/],
+  [route(`${DAILY}, catchUp: 8d`), /longer than node.retention/],
   [route(DAILY, 'generals: triage'), /name: .*needs a name/],
   [route(DAILY, 'name: check'), /generals: .*needs at least one/],
   [route(DAILY, 'name: check, generals: triage, match: { kind: pr_created }'), /match: .*has no effect/],

@@ -283,6 +283,7 @@ const OUTAGES: readonly [id: string, boots: [day: number, schedule?: Partial<Rou
     ],
     [],
   ],
+  ['a catchUp of a week saves the week', [[9, { ...WEEKLY, catchUp: 7 * DAY_MS }]], [4]],
   [
     'a monthly time fires within the retention',
     [
