@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { buildSlowSync } from '../../bench/shim/build-shim.ts';
 import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import type { ReadinessCheck } from '../../daemon/http/routes/ops.ts';
 import { STALL_MS } from '../../roles/replica/stall-watch.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
@@ -48,7 +49,10 @@ test('host / slow disk / two seconds for each sync are no stall', { timeout: STO
     ids.push(...(await openIssues(mesh, TROUBLED, ids.length + 1, 2)));
     assert.ok(performance.now() - startedAt >= 2_000, 'the disk is slow');
     assert.equal(await findDiskConcern(mesh, HEALTHY), undefined);
-    // Its `/readyz` may fail for another reason: under constant load it is always some seconds behind its peer.
+    // Under constant load it is always some seconds behind its peer, which is the only reason to be not ready.
+    const response = await fetch(`${mesh.url(TROUBLED)}/readyz`);
+    const { checks } = (await response.json()) as { checks: ReadinessCheck[] };
+    for (const { ok, name, detail } of checks) if (!ok) assert.match(`${name}: ${detail}`, /^log: .* behind$/);
     const peers = await mesh.client(HEALTHY).peers();
     assert.equal(peers.find(({ name }) => name === TROUBLED)?.state, 'online');
   }
