@@ -50,7 +50,7 @@ test('host / slow disk / two seconds for each sync are no stall', { timeout: STO
     assert.ok(performance.now() - startedAt >= 2_000, 'the disk is slow');
     assert.equal(await findDiskConcern(mesh, HEALTHY), undefined);
     // Under constant load it is always some seconds behind its peer, which is the only reason to be not ready.
-    const response = await fetch(`${mesh.url(TROUBLED)}/readyz`);
+    const response = await fetch(`${mesh.url(TROUBLED)}/ready`);
     const { checks } = (await response.json()) as { checks: ReadinessCheck[] };
     for (const { ok, name, detail } of checks) if (!ok) assert.match(`${name}: ${detail}`, /^log: .* behind$/);
     const peers = await mesh.client(HEALTHY).peers();
