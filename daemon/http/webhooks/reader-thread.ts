@@ -20,6 +20,8 @@ const MAX_BATCH_SIZE = 16;
 /** Size of a pooled shared buffer for the bodies of one message. */
 const SLAB_BYTES = 512 * 1024;
 const MAX_POOLED_SLABS = 8;
+/** With V8's default, the garbage of large bodies could fill a Pod of 512 MiB. */
+const YOUNG_HEAP_MIB = 12;
 
 /** The main thread's handle to one reader thread. Deliveries are returned in request order. */
 export class ReaderThread {
@@ -35,7 +37,7 @@ export class ReaderThread {
   /** @param entry a module that calls `serveReads` */
   constructor(entry: URL, parts: ReaderThreadParts) {
     this.#parts = parts;
-    this.#worker = new Worker(entry);
+    this.#worker = new Worker(entry, { resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MIB } });
     this.#worker.on('message', (results: ReadResults) => this.#handleResults(results));
     this.#worker.on('error', (error) => this.#fail(`the webhook reader thread failed: ${errorMessage(error)}`));
     this.#worker.on('exit', (code) => this.#fail(`the webhook reader thread exited with code ${code}`));
@@ -60,7 +62,8 @@ export class ReaderThread {
 
   #send(): void {
     const reads = this.#batch;
-    if (reads.length === 0) return;
+    // Waits for the large slab, because a second one would be garbage that takes long to free.
+    if (reads.length === 0 || this.#inFlight.some(({ slab }) => slab.byteLength > SLAB_BYTES)) return;
     this.#batch = [];
     const requests = reads.map(({ request }) => request);
     const bytes = sumBy(requests, ({ body }) => body.length);
@@ -83,6 +86,7 @@ export class ReaderThread {
     if (sent.slab.byteLength > SLAB_BYTES) this.#largeSlab = sent.slab;
     else if (this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
     for (const [i, delivery] of unpackResults(results).entries()) sent.reads[i]?.resolve(delivery);
+    this.#send();
   }
 
   #fail(problem: string): void {
