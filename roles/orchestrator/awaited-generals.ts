@@ -1,6 +1,5 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
-import type { Priority } from '../../protocols/work/dispatch.ts';
 import { type QueueRuntime, WorkQueue } from '../background/work-queue.ts';
 import { parsePriority } from '../policy/priority.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -11,14 +10,17 @@ import { WaitingLine } from './waiting-line.ts';
 export interface AwaitedGeneralsParts {
   readonly runtime: QueueRuntime;
   readonly clusterView: Pick<ClusterView, 'isFull'>;
-  readonly scheduler: Pick<TaskScheduler, 'countWaiting'>;
+  readonly scheduler: Pick<TaskScheduler, 'isWaiting'>;
   /** Decides about the events again. */
   readonly wake: (events: readonly OpenEvent[]) => Promise<void>;
 }
 
 /** Events that are woken together, and so share a commit. Results and new events wait for one batch at most. */
 export const WAKE_BATCH = 32;
-/** While a general is full, events wake until this many tasks are queued for it. Enough to last until the next check. */
+/**
+ * While a general is full, events wake until this many of them are queued for it: enough to last until the next check.
+ * New events do not count, or a busy general would never get to its backlog.
+ */
 export const MAX_QUEUED_TASKS = 256;
 const ROOM_CHECK_MS = 100;
 
@@ -83,9 +85,8 @@ export class AwaitedGenerals {
     const line = this.#lines.get(general);
     if (!line?.hasOutdated) return undefined;
     const { clusterView, scheduler, wake } = this.#parts;
-    const isFull = clusterView.isFull(general);
-    const hasRoom = (priority: Priority) => !isFull || scheduler.countWaiting(general, priority) < MAX_QUEUED_TASKS;
-    const events = line.take(WAKE_BATCH, hasRoom);
+    const queued = line.countWoken(({ id }) => scheduler.isWaiting(id, general));
+    const events = line.take(WAKE_BATCH, !clusterView.isFull(general) || queued < MAX_QUEUED_TASKS);
     await wake(events);
     if (!line.hasOutdated) return undefined;
     return events.length > 0 ? 0 : ROOM_CHECK_MS;

@@ -26,6 +26,7 @@ export class WaitingLine {
   readonly #calledSubjects = new Set<string>();
   /** Events whose subjects have their turn, and that have not been woken yet. */
   readonly #called = new Set<OpenEvent>();
+  #woken: OpenEvent[] = [];
 
   get size(): number {
     return this.#waits.size;
@@ -46,6 +47,7 @@ export class WaitingLine {
 
   outdate(): void {
     for (const each of [this.#outdated, this.#calledSubjects, this.#called]) each.clear();
+    this.#woken = [];
     const waits = [...this.#waits.values()];
     for (const { event, subject, number } of waits)
       getOrCreate(this.#outdated, subject, () => new SortedQueue<OpenEvent>()).add(event, number);
@@ -64,19 +66,25 @@ export class WaitingLine {
     for (const { item } of outdated) this.#called.add(item);
   }
 
+  /** Returns how many of the events that were taken are still queued, and forgets the others. */
+  countWoken(isQueued: (event: OpenEvent) => boolean): number {
+    this.#woken = this.#woken.filter(isQueued);
+    return this.#woken.length;
+  }
+
   /**
    * Returns the next events to wake.
-   * @param hasRoom whether a subject of this priority may have its turn
+   * @param hasRoom whether further subjects may have their turn
    */
-  take(limit: number, hasRoom: (priority: Priority) => boolean): OpenEvent[] {
-    while (this.#called.size < limit) {
-      const next = this.#backlog.at(-1);
-      if (next === undefined || !hasRoom(next.priority)) break;
-      this.#backlog.pop();
+  take(limit: number, hasRoom: boolean): OpenEvent[] {
+    while (hasRoom && this.#called.size < limit) {
+      const next = this.#backlog.pop();
+      if (next === undefined) break;
       this.call(next.subject);
     }
     const taken = this.#called.values().take(limit).toArray();
     for (const event of taken) this.#called.delete(event);
+    this.#woken.push(...taken);
     return taken;
   }
 

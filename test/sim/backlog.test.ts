@@ -60,6 +60,17 @@ test('backlog / the other events wake as room appears, and each runs once, in th
   assert.ok(started().indexOf(events[BACKLOG - 1]?.id ?? assert.fail()) >= BACKLOG - WAKE_BATCH);
 });
 
+test('backlog / it shrinks while new events keep the queue of the general full', async () => {
+  const { mesh, revised, started } = await returnTo(ordinary(BACKLOG));
+  mesh.general('gen').behaviour.durationMs = 100;
+  const { boot, runtime } = mesh.node('orc');
+  const fresh = Array.from({ length: 2 * MAX_QUEUED_TASKS }, (_, i) => eventAbout(`acme/new#${i}`));
+  const at = Math.round(runtime.wall());
+  await Promise.all(fresh.map((event) => boot.replica.append({ v: 1, type: 'event', at, event })));
+  await mesh.until('the first new event starts', () => started().includes(fresh[0]?.id ?? assert.fail()), MINUTE_MS);
+  assert.equal(revised.length, BACKLOG);
+});
+
 test('backlog / an urgent event goes first, whether it waited last or is new', async () => {
   const [waited, fresh] = [urgent('acme/urgent#1'), urgent('acme/urgent#2')];
   const { mesh, started } = await returnTo([...ordinary(BACKLOG), waited]);

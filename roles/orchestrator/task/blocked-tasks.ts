@@ -1,4 +1,3 @@
-import { sumBy } from '../../../lib/sum.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
 import { PRIORITIES, type Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank, priorityRank } from '../../policy/priority.ts';
@@ -40,11 +39,6 @@ export class BlockedTasks {
   /** Slots that tasks wait for. */
   slots(): SlotId[] {
     return [...this.#queues.keys()];
-  }
-
-  /** Counts the tasks of at least this priority. */
-  count(slot: SlotId, priority: Priority): number {
-    return sumBy(this.#queues.get(slot)?.slice(0, priorityRank(priority) + 1) ?? [], ({ length }) => length);
   }
 
   /** Returns at most `limit` keys, in the order in which they should be tried. */

@@ -1,5 +1,5 @@
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
-import type { Note, Priority } from '../../../protocols/work/dispatch.ts';
+import type { Note } from '../../../protocols/work/dispatch.ts';
 import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -117,9 +117,9 @@ export class TaskScheduler {
     return this.#sender.offersOf(eventId);
   }
 
-  /** Returns how many tasks of at least this priority wait for the general. */
-  countWaiting(general: string, priority: Priority): number {
-    return this.#store.countWaiting(general, priority);
+  /** True if a task of the event waits for room at the general. */
+  isWaiting(eventId: EventId, general: string): boolean {
+    return this.#store.isWaiting(eventId, general);
   }
 
   counts(): Record<TaskPhase, number> {

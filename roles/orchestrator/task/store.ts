@@ -1,7 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
 import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { DelayQueue } from '../../background/delay-queue.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';
@@ -88,9 +86,9 @@ export class TaskStore {
     return counts;
   }
 
-  countWaiting(general: string, priority: Priority): number {
-    const slots = this.#waiting.slots().filter((slot) => generalOfSlot(slot) === general);
-    return sumBy(slots, (slot) => this.#waiting.count(slot, priority));
+  isWaiting(eventId: EventId, general: string): boolean {
+    const states = [...(this.#keys.get(eventId) ?? [])].map((key) => this.#entries.get(key)?.state);
+    return states.some((state) => state?.phase === 'waiting' && state.general === general);
   }
 
   /** Slots that tasks wait for. */
