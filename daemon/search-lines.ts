@@ -2,7 +2,7 @@ import { createContext, Script } from 'node:vm';
 import { asObject } from '../lib/json.ts';
 
 /** The longest that a pattern blocks the event loop. An ordinary one needs a hundredth of it for a batch of lines. */
-export const TIMEOUT_MS = 200;
+const TIMEOUT_MS = 200;
 
 const RUN = new Script('search()');
 let context: { search?: () => number[] } | undefined;

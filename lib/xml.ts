@@ -3,7 +3,7 @@ import { parseXml as parse, XmlElement, XmlError, XmlText } from '@rgrove/parse-
 export type Xml = XmlElement | undefined;
 
 /** The tree takes many times the memory of its text. */
-export const MAX_XML_CHARS = 2_000_000;
+const MAX_XML_CHARS = 2_000_000;
 
 /** Safe for untrusted text: entities other than those of XML itself stay as they are, and no DTD is read. */
 export function parseXml(text = ''): { readonly root?: XmlElement; readonly invalidLine?: number } {

@@ -29,7 +29,7 @@ type Balance = Readonly<Record<'lent' | 'borrowed', PartnerWork>>;
 
 const DEFAULT_DAYS = 7;
 /** Maximum number of events that one request scans, newest first. */
-export const MAX_EVENTS = 100_000;
+const MAX_EVENTS = 100_000;
 
 export async function loadPartnersView(query: PartnersQuery, parts: PartnersViewParts): Promise<PartnersView> {
   const { since = toUtcDay(query.now - (DEFAULT_DAYS - 1) * DAY_MS) } = query;

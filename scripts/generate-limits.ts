@@ -13,7 +13,7 @@ import { WAIT_LIMITS } from './limits/waits.ts';
 import { renderLimits } from './render-docs.ts';
 import { writeGenerated } from './write-generated.ts';
 
-const TOPICS = [
+const TOPICS = {
   ...FORGE_LIMITS,
   ...REVIEW_LIMITS,
   ...BACKTEST_LIMITS,
@@ -25,6 +25,6 @@ const TOPICS = [
   ...OPERATION_LIMITS,
   ...MESH_LIMITS,
   ...WAIT_LIMITS,
-];
+};
 
 writeGenerated('docs/limits.md', renderLimits(TOPICS));

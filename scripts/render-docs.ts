@@ -17,7 +17,7 @@ import { STORE_ERRORS } from '../protocols/errors/store.ts';
 import { WIRE_ERRORS } from '../protocols/errors/wire.ts';
 import { WORK_ERRORS } from '../protocols/errors/work.ts';
 import { METRICS } from '../roles/ports/metrics.ts';
-import type { LimitTopic } from './limits/limit.ts';
+import type { Limits } from './limits/limit.ts';
 
 const ERROR_TOPICS: Readonly<Record<string, Readonly<Record<string, ErrorEntry>>>> = {
   'Configuration and setup': CONFIGURATION_ERRORS,
@@ -111,12 +111,13 @@ ${sections.join('\n\n')}
 `;
 }
 
-export function renderLimits(topics: readonly LimitTopic[]): string {
+export function renderLimits(topics: Limits): string {
   const head = ['What', 'Limit', 'When it is exceeded'];
-  const sections = topics.map(({ title, limits }) => `## ${title}\n\n${renderTable(head, limits)}\n`);
+  const sections = Object.entries(topics).map(([title, limits]) => `## ${title}\n\n${renderTable(head, limits)}\n`);
   return `# Limits
 
-This page lists the fixed limits of mindmesh. For those that you can change, see [Configuration](configuration.md).
+This page lists the fixed limits that make work fail, wait or stay partial. For those that you can change, see
+[Configuration](configuration.md).
 
 ${sections.join('\n')}
 <!-- Generated from scripts/limits by scripts/generate-limits.ts: change the tables there. -->

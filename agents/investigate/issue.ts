@@ -21,9 +21,9 @@ import { formatIssue } from './issue-text.ts';
 import type { InvestigatorParts } from './parts.ts';
 
 /** On-call engineers are waiting, so a forge outage must not delay the answer. */
-export const ISSUE_TIMEOUT_MS = 30_000;
+const ISSUE_TIMEOUT_MS = 30_000;
 /** An issue that is no longer in the records is found if it was updated within this time. */
-export const SEARCH_WINDOW_MS = 30 * DAY_MS;
+const SEARCH_WINDOW_MS = 30 * DAY_MS;
 /** How many closed issues of a group are skipped in the search for its open one. */
 const MAX_CLOSED_ISSUES = 10;
 

@@ -20,7 +20,7 @@ export type Runbook = { readonly text: string } | { readonly problem: string };
 type RunbookFile = { readonly path: string; readonly markdown: string } | { readonly problem: string };
 
 /** On-call engineers are waiting, so a forge outage must not delay the investigation. */
-export const FORGE_TIMEOUT_MS = 5_000;
+const FORGE_TIMEOUT_MS = 5_000;
 /** As much as the result of a tool. Every turn repeats it. */
 export const MAX_RUNBOOK_CHARS = 8_000;
 const MAX_PROBLEM_CHARS = 1_000;

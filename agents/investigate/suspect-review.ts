@@ -7,7 +7,7 @@ import { listOverrides } from '../review/overrides/overrides.ts';
 import { hasAllRecords, loadPullRecords } from '../review/pull-records.ts';
 import { toPlainLine } from './plain-line.ts';
 
-export const MAX_REVIEW_FINDINGS = 2;
+const MAX_REVIEW_FINDINGS = 2;
 
 const UNFIXED_STATES: ReadonlySet<SubjectFinding['state']> = new Set(['open', 'resolved', 'withdrawn']);
 

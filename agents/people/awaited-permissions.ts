@@ -13,9 +13,9 @@ import { needsPermissionLookup } from './needed-lookups.ts';
 import { getOverrideLookup, listOverrideRefusals } from './override-lookups.ts';
 
 /** A lookup takes about one second, or five through another node. After this time, the event's own data decides. */
-export const APPROVER_WAIT_MS = 20_000;
+const APPROVER_WAIT_MS = 20_000;
 /** Without the lookup these people cannot approve, so waiting longer costs nothing and outlasts a short outage. */
-export const OTHERS_WAIT_MS = 600_000;
+const OTHERS_WAIT_MS = 600_000;
 const MAX_EVENTS = 10_000;
 /** Actions that end the wait for the forge. */
 const ANSWER_TYPES: readonly string[] = [PERMISSION_ASKED, OVERRIDE_REFUSED.type];

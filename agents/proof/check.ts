@@ -42,7 +42,7 @@ export interface CheckParts {
 }
 
 /** Test files that a check tries. */
-export const MAX_CHECKED_TESTS = 3;
+const MAX_CHECKED_TESTS = 3;
 const OTHER_TESTS = `Nothing shows that the passing tests are in this file. Make \`tests\` run only $${TEST_FILE_VARIABLE}.`;
 const MAX_ERROR_CHARS = 240;
 const INSTALL_SCRIPT = /"(postinstall|prepare)"\s*:/;

@@ -37,7 +37,7 @@ export interface Judgement extends Pick<Proof, 'result' | 'atBase' | 'reason' | 
 
 /** Of a suite with more test files than this, only the nearest ones run. */
 export const MAX_SUITE_FILES = 150;
-export const NEARBY_FILES = 5;
+const NEARBY_FILES = 5;
 const MAX_FIX_BYTES = 4_000;
 /** No run can tell a regression from an intended change. */
 const CHANGED = 'The base confirms that the change alters this behaviour. If that is intended, it needs no fix.';

@@ -16,7 +16,7 @@ const TEMPLATES = 'generals/_prove';
 const CODE_LINES = { before: 50, after: 25 };
 const EXAMPLE_LINES = 35;
 const MAX_TEST_PATHS = 6;
-export const MAX_PART_CHARS = 4_000;
+const MAX_PART_CHARS = 4_000;
 
 interface TestSetup {
   readonly suite: TestSuite;

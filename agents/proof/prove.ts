@@ -40,7 +40,7 @@ export const PROOF_BUDGET: Budget = { turns: 10, tokens: 100_000, seconds: 1_200
 export const MAX_ATTEMPTS = 3;
 const MAX_REASON_CHARS = 1_000;
 const MAX_OPINION_CHARS = 550;
-export const MAX_OUTPUT_CHARS = 4_000;
+const MAX_OUTPUT_CHARS = 4_000;
 
 /** None of them changes a file: the test and the fix are part of the answer. */
 const PROOF_TOOLS: ReadonlyMap<string, Tool<CommandContext>> = new Map(

@@ -4,8 +4,8 @@ import type { CommitReview } from './commit-review.ts';
 import { describeOverLimit, isAffordable, sumSpending } from './spending.ts';
 import type { Steps } from './steps.ts';
 
-export const CONCURRENT_COMMITS = 3;
-export const MAX_FAILURES_IN_A_ROW = 3;
+const CONCURRENT_COMMITS = 3;
+const MAX_FAILURES_IN_A_ROW = 3;
 
 const INTERRUPTED = { problem: 'the backtest was interrupted', fix: 'Run the same command again to continue.' };
 

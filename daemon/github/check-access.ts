@@ -6,7 +6,7 @@ import type { Secret } from '../config/secret.ts';
 import type { GitHub } from './client.ts';
 
 /** Refused requests count against the rate limit, but an App may be granted the permission at any time. */
-export const RETRY_MS = 15 * 60_000;
+const RETRY_MS = 15 * 60_000;
 const MAX_REPOSITORIES = 1_000;
 const CHECKS_ROUTE = /^GET .*\/check-(?:runs|suites)$/;
 

@@ -20,7 +20,7 @@ const ErrorsSchema = z.object({ errors: z.array(z.object({ type: z.string().opti
 /** If GitHub states no duration, clients must wait this long and then back off exponentially. */
 const DEFAULT_WAIT_S = 60;
 /** No limit of GitHub lasts longer than an hour. */
-export const MAX_WAIT_S = 3_600;
+const MAX_WAIT_S = 3_600;
 const RATE_LIMIT_MESSAGE = /\brate limit\b/i;
 const TOO_QUICK_MESSAGE = /was submitted too quickly/i;
 export const MAX_CREATIONS_PER_HOUR = 500;

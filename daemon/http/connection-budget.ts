@@ -3,7 +3,7 @@ import type { Server, Socket } from 'node:net';
 import type { Logger } from '../../roles/ports/runtime.ts';
 
 /** The rest is for the store, which stops the node if it cannot open a file, and for peers and child processes. */
-export const OPEN_FILES_SHARE = 0.5;
+const OPEN_FILES_SHARE = 0.5;
 const LOG_THROTTLE_MS = 10_000;
 
 /** Like the limit of open files, these apply to the whole process. */

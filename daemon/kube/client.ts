@@ -72,7 +72,7 @@ export interface KubeClientOptions {
 export const TIMEOUT_MS = 30_000;
 /** A read that gets 429 with Retry-After is repeated. Writes are not delayed: their callers retry, and hold leases. */
 export const MAX_THROTTLED_RETRIES = 3;
-export const MAX_RETRY_AFTER_MS = 5_000;
+const MAX_RETRY_AFTER_MS = 5_000;
 /** The library's name for the context of a service account. */
 const POD_CONTEXT = 'inClusterContext';
 

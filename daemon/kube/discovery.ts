@@ -23,7 +23,7 @@ const ResourcesSchema = z.object({
 type Resource = z.infer<typeof ResourcesSchema>['resources'][number];
 type GroupVersion = Pick<ClusterKind, 'group' | 'version'>;
 
-export const MAX_GROUP_VERSIONS = 500;
+const MAX_GROUP_VERSIONS = 500;
 const MAX_KINDS_PER_VERSION = 200;
 const CONCURRENT_REQUESTS = 16;
 /** An extension API server that hangs must not hide the other groups. */

@@ -21,7 +21,7 @@ const UNVERIFIED_BLOCK_MS = 10_000;
 /** A running node dials a listed peer much more often than this. */
 const UNLISTED_TTL_MS = 60_000;
 /** A node of another org is not dialled for this time. */
-export const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
+const FOREIGN_DIAL_BLOCK_MS = 10 * 60_000;
 
 export interface AdmissionOptions {
   readonly self: PeerId;

@@ -34,7 +34,7 @@ export interface NetworkProblem {
 export const PROXY_VARIABLES = { 'https:': 'HTTPS_PROXY', 'http:': 'HTTP_PROXY' } as const;
 const CA_VARIABLES = ['NODE_EXTRA_CA_CERTS', 'SSL_CERT_FILE'];
 /** A system's whole CA store takes a quarter of this. */
-export const MAX_CA_FILE_BYTES = 2 ** 20;
+const MAX_CA_FILE_BYTES = 2 ** 20;
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[\w\s+/=]+-----END CERTIFICATE-----/g;
 
 let cachedSettings: NetworkSettings | undefined;

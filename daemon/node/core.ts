@@ -372,7 +372,7 @@ export function exitOnDiskFailure({ replica, runtime }: Core): void {
 }
 
 /** Part of the 25 s shutdown budget. A peer that is up needs milliseconds. */
-export const FINAL_REPLICATION_TIMEOUT_MS = 4_000;
+const FINAL_REPLICATION_TIMEOUT_MS = 4_000;
 
 /** Waits until this node's last records are replicated: it may never come back. */
 async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<void> {

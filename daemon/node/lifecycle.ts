@@ -12,7 +12,7 @@ export interface LifecycleStep {
 }
 
 /** Shutdown timeout for all steps together (W8). Kubernetes kills the process after 30 s. */
-export const STOP_TIMEOUT_MS = 25_000;
+const STOP_TIMEOUT_MS = 25_000;
 /** Minimum timeout of a step, however long the earlier ones took: the store, which closes last, must sync within it. */
 const MIN_STEP_TIMEOUT_MS = 1_000;
 

@@ -44,7 +44,7 @@ export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots
   credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
 
-export const SANDBOX_ATTEMPTS = 3;
+const SANDBOX_ATTEMPTS = 3;
 
 export class GitWorkspace implements Workspace {
   readonly baseSha: string;

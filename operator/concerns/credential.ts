@@ -4,9 +4,9 @@ import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { type ConcernFacts, error, warning, withSubject } from './concern.ts';
 
 /** Renewal starts 12 hours before expiry, so by then it has failed for an hour. */
-export const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
+const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
 /** An issuing key is replaced by hand. */
-export const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
+const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
 const RENEW_FIX =
   'Start an issuer of the org, or get a new credential: run `mindmesh join` with an invite, or `mindmesh org issue`. In Kubernetes, run the command that `mindmesh org invite` prints.';

@@ -24,7 +24,7 @@ export interface HealthReportParts {
 
 export const CHECK_INTERVAL_MS = 5_000;
 /** Of each list. A presence above the size limit of gossip is not sent, and its node would look dead. */
-export const MAX_BYTES = 8 * 1024;
+const MAX_BYTES = 8 * 1024;
 const MAX_CHARS = 600;
 const MAX_ASSUMED_CONTEXTS = 5;
 

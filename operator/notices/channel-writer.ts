@@ -25,7 +25,7 @@ export interface ChannelWriterParts {
 }
 
 /** Average time between edits of live messages. Slack allows about 50 edits a minute. */
-export const EDIT_INTERVAL_MS = 2_000;
+const EDIT_INTERVAL_MS = 2_000;
 const MAX_EDITS_AT_ONCE = 10;
 const MAX_REMEMBERED_TEXTS = 2_000;
 

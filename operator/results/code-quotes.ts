@@ -19,7 +19,7 @@ export interface CodeQuotesParts {
 type Quote = Pick<SubjectFinding, 'code' | 'codeProblem'>;
 type FileRef = Parameters<Forge['file']>[0];
 
-export const MAX_QUOTED_FINDINGS = 20;
+const MAX_QUOTED_FINDINGS = 20;
 const MAX_CACHED_QUOTES = 1_000;
 /** A slow forge must not hold up the rest of the page. */
 const TIMEOUT_MS = 5_000;

@@ -4,7 +4,7 @@ import { buildCronSubject } from '../../protocols/work/cron.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
 import { eachRow } from '../../roles/replica/tables/rows.ts';
 
-export const MATCH_PERIOD_MS = 7 * DAY_MS;
+const MATCH_PERIOD_MS = 7 * DAY_MS;
 /** Bounds the cost of a request. On a busier mesh, the period is shorter. */
 export const MAX_COUNTED_DISTRIBUTIONS = 10_000;
 

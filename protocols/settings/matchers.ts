@@ -3,7 +3,7 @@ import * as z from 'zod';
 import { isObject } from '../../lib/json.ts';
 
 /** `steps` bounds the compiled size of an expression, to which the time per character is proportional. */
-export const MATCHER_LIMITS = { items: 100, chars: 1_000, steps: 2_000 } as const;
+const MATCHER_LIMITS = { items: 100, chars: 1_000, steps: 2_000 } as const;
 
 /** A condition on one label of an alert. */
 export interface Matcher {

@@ -12,7 +12,7 @@ interface Boot {
 }
 
 /** Duplicates take over each other's connections, so each is unreachable until it redials. */
-export const SILENCE_TIMEOUT_MS = 40_000;
+const SILENCE_TIMEOUT_MS = 40_000;
 
 /** One late presence of a process that was killed proves nothing. */
 const MIN_RETURNS = 2;

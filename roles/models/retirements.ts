@@ -5,7 +5,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { ModelChoice } from './model-plan.ts';
 
 /** Enough time to try another model. */
-export const NOTICE_DAYS = 60;
+const NOTICE_DAYS = 60;
 
 export interface RetirementsParts {
   readonly providers: ReadonlyMap<string, { readonly provider: ModelProvider }>;

@@ -35,7 +35,7 @@ export interface RunModelsParts {
 }
 
 /** Answer length assumed for requests without a limit: the most that models for writing code return. */
-export const DEFAULT_ANSWER_TOKENS = 32_000;
+const DEFAULT_ANSWER_TOKENS = 32_000;
 /** Agents time out on requests that wait longer. */
 const RATE_WAIT_MS = 60_000;
 

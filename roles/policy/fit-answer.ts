@@ -5,7 +5,7 @@ import { type Answer, type Finding, isTestSuggestion } from '../../protocols/wor
 import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
-export const ANSWER_LIMITS = {
+const ANSWER_LIMITS = {
   findings: 100,
   recommendations: 20,
   summary: 8_000,

@@ -4,11 +4,8 @@ import { formatDuration } from '../../protocols/settings/units.ts';
 /** A row of docs/limits.md, in Markdown. The value comes from the constant that the code enforces. */
 type Limit = readonly [what: string, value: string, whenExceeded: string];
 
-export interface LimitTopic {
-  /** The heading, whose anchor the guides link to. */
-  readonly title: string;
-  readonly limits: readonly Limit[];
-}
+/** Rows by heading. The guides link to the headings. */
+export type Limits = Readonly<Record<string, readonly Limit[]>>;
 
 const UNIT_NAMES: Readonly<Record<string, string>> = { d: 'days', m: 'min' };
 
@@ -16,6 +13,10 @@ const UNIT_NAMES: Readonly<Record<string, string>> = { d: 'days', m: 'min' };
 export function count(value: number, unit = ''): string {
   return `${value.toLocaleString('en').replaceAll(',', ' ')} ${unit}`.trim();
 }
+
+export const characters = (value: number): string => count(value, 'characters');
+
+export const filesAndSize = (files: number, bytes: number): string => `${count(files, 'files')}, ${size(bytes)}`;
 
 /** `256 KiB` */
 export function size(bytes: number): string {

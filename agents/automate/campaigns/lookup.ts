@@ -11,7 +11,7 @@ import type { EventHistory } from '../../../roles/replica/tables/event-history.t
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 
 /** Bounds the work for one record. An hourly schedule starts this many in a week. */
-export const MAX_UPDATED_CAMPAIGNS = 168;
+const MAX_UPDATED_CAMPAIGNS = 168;
 
 /** Returns the campaign of a repository's event. A replay has none. */
 export function getCampaignId({ id, type, causationid, repository }: MeshEvent): EventId | undefined {

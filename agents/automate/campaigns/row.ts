@@ -13,7 +13,7 @@ import { type EventHistory, findLastFailure } from '../../../roles/replica/table
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { describeBrief, joinDetails, type Outcome } from './brief-outcome.ts';
 
-export const MAX_DETAIL_CHARACTERS = 1_200;
+const MAX_DETAIL_CHARACTERS = 1_200;
 
 const SKIP_REASONS: Readonly<Record<string, string>> = CAMPAIGN_SKIPS;
 

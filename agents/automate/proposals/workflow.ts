@@ -19,7 +19,7 @@ import { findSettled, formatOutcome, markUnpublished, publishProposal } from './
 import { SurveySchema, surveyRepository } from './survey.ts';
 
 /** Answers of one task, if others keep changing the issue in the meantime. */
-export const MAX_PROPOSAL_ROUNDS = 5;
+const MAX_PROPOSAL_ROUNDS = 5;
 
 const StateSchema = z.object({
   /** State of the default workflow. After an answer it is that of the turn before, from which a next round continues. */

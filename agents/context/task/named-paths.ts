@@ -9,7 +9,7 @@ import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 const ATTRIBUTES_FILE = '.gitattributes';
-export const MAX_ATTRIBUTE_FILES = 10;
+const MAX_ATTRIBUTE_FILES = 10;
 /** For more directories, listing the repository saves requests. */
 const MAX_PROBES = 3;
 

@@ -25,7 +25,7 @@ export const FIX_CHECKS_PROMPT =
 /** The jobs of a matrix usually fail for one reason. */
 export const MAX_CHECKS = 5;
 const MAX_NAMES = 50;
-export const MAX_ANNOTATIONS = 20;
+const MAX_ANNOTATIONS = 20;
 export const MAX_CHARS = { name: 200, summary: 2_000, annotation: 500, total: 24_000 };
 /** Share of a check's space that its summary and annotations may take from its log. */
 const DETAILS_SHARE = 0.3;

@@ -21,7 +21,7 @@ type Reply<T> = { readonly state: ConversingState; readonly actions: readonly Au
 );
 
 /** Share of the remaining tokens that the plan or one attempt may spend on tools: later attempts need some too. */
-export const TOKEN_SHARES: Readonly<Record<Stage, number>> = { plan: 0.2, write: 0.6 };
+const TOKEN_SHARES: Readonly<Record<Stage, number>> = { plan: 0.2, write: 0.6 };
 
 /**
  * Gives the model its next turn in the conversation of the task.

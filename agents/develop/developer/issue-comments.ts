@@ -41,7 +41,7 @@ interface RelevantComment extends RankedComment {
 }
 
 /** About the length of a long issue. */
-export const MAX_TOTAL_CHARS = 16_000;
+const MAX_TOTAL_CHARS = 16_000;
 
 /** Returns the comments on an issue up to the approval of its text: people answer open questions there. */
 export async function loadApprovedComments(

@@ -44,7 +44,7 @@ export interface AnalysisRequest extends IssueScope {
 
 const TEMPLATE_FOLDER = 'generals/product-owner-general';
 /** About 12 000 tokens for the comments of an issue. */
-export const MAX_COMMENTS_CHARS = 40_000;
+const MAX_COMMENTS_CHARS = 40_000;
 const TIMEOUT_FIX = 'Raise budget.seconds in the general’s manifest, then run `mindmesh dlq retry EVENT`.';
 
 /** Finds what the issue leaves open, with the model or else with the offline rules, which are labelled as such (W9). */

@@ -36,7 +36,7 @@ export type IssueReply = z.infer<typeof SplittingReplySchema>;
 export const SPLITTING_FORM: OutputFormat<IssueReply> = { name: ISSUE_FORM.name, schema: SplittingReplySchema };
 
 /** Few and decisive, because nobody answers a questionnaire. */
-export const MAX_QUESTIONS = 5;
+const MAX_QUESTIONS = 5;
 const MAX_QUESTION_CHARS = 400;
 const MAX_DESCRIPTION_CHARS = 12_000;
 

@@ -10,9 +10,9 @@ import type { AnalysisState } from '../../review/default-workflow/state.ts';
 import type { InvestigatorParts } from '../parts.ts';
 import { findListedRepository, listCodeRepositories, refuseUnlisted, suggestEntry } from './listed.ts';
 
-export const MAX_EXPANDED_PATTERNS = 10;
+const MAX_EXPANDED_PATTERNS = 10;
 export const MAX_SHOWN_REPOSITORIES = 50;
-export const NAMES_WAIT_MS = 10_000;
+const NAMES_WAIT_MS = 10_000;
 
 const StoredSchema = z.object({ codeRead: z.array(CodeReadSchema), matchingNames: z.array(z.string()) }).partial();
 

@@ -27,7 +27,7 @@ interface Range {
 /** Each costs up to three requests to the forge. */
 export const MAX_LISTED_CHANGES = 15;
 /** About 4 000 tokens. Every later turn repeats it. */
-export const DIFF_PART_BYTES = 12_000;
+const DIFF_PART_BYTES = 12_000;
 const MAX_PATHS = 100;
 const MAX_TITLE_CHARS = 200;
 const SEVERAL_COMMITS_NOTE =

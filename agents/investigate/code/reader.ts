@@ -28,7 +28,7 @@ export interface CodeReaderParts {
 
 export const CODE_READ_TIMEOUT_MS = 60_000;
 /** Lines of a file if the call names no last line. */
-export const DEFAULT_FILE_LINES = 200;
+const DEFAULT_FILE_LINES = 200;
 export const MAX_SIMILAR_TAGS = 20;
 const MAX_PROBLEM_CHARS = 600;
 

@@ -28,7 +28,7 @@ export const INVESTIGATION_DELAYS_MS = [0, 20_000, 5 * MINUTE_MS, 25 * MINUTE_MS
 export const MAX_INCIDENT_INVESTIGATIONS = 6;
 
 /** New critical alerts that follow each other this closely share an investigation. */
-export const CRITICAL_DELAY_MS = 20_000;
+const CRITICAL_DELAY_MS = 20_000;
 
 /** Time for a decision to reach the node that is about to investigate. */
 const REPLICATION_MARGIN_MS = 2_000;

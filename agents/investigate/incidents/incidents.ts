@@ -42,7 +42,7 @@ export interface IncidentsParts {
 /** After this time, a flapping alert opens a new incident. */
 export const ALERT_MEMORY_MS = DAY_MS;
 /** Bounds the cost of a decision. The investigations of the last hour are kept, because the limit counts them. */
-export const MAX_REMEMBERED_ALERTS = 5_000;
+const MAX_REMEMBERED_ALERTS = 5_000;
 
 /** Groups alerts into incidents. It remembers the recent decisions of all orchestrators, so any can take over. */
 export class Incidents implements Adviser {

@@ -9,9 +9,9 @@ export const INCIDENT_GAP_MS = 10 * MINUTE_MS;
 /** An incident accepts no new alert after this age, so that steady alerts cannot keep it open forever. */
 export const INCIDENT_AGE_MS = 30 * MINUTE_MS;
 /** Links between an alert and the first of its incident. Longer chains would swallow unrelated alerts. */
-export const MAX_DISTANCE = 2;
+const MAX_DISTANCE = 2;
 /** If an incident spans more namespaces or nodes, sharing one of them says too little about a critical alert. */
-export const MAX_SPREAD = 3;
+const MAX_SPREAD = 3;
 
 /** A notification about an alert group. */
 export interface AlertNotification extends Pick<AlertDecision, 'receivedAt' | 'severity' | 'keys'> {

@@ -3,7 +3,7 @@ import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import type { Templates } from '../../../roles/ports/templates.ts';
 import { detectLanguage } from '../../../roles/text/diff/language.ts';
 
-export const MAX_LANGUAGES = 4;
+const MAX_LANGUAGES = 4;
 
 /** Renders the hints for the languages with the most changed lines. */
 export function renderLanguageHints(files: readonly ChangedFile[], templates: Templates): readonly string[] {

@@ -11,7 +11,7 @@ export interface RuleScope {
 }
 
 export const ALL_FILES = '**';
-export const MAX_FRONT_MATTER_CHARS = 4_000;
+const MAX_FRONT_MATTER_CHARS = 4_000;
 const KEY = /^\s*["']?([a-z][\w-]*)["']?\s*:(.*)/i;
 /** A comma in braces separates no patterns. */
 const ITEM = /(?:\{(?:[^{}]|\{[^{}]*\})*\}|[^,\n])+/g;

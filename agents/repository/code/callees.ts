@@ -52,7 +52,7 @@ const WITHOUT_KEYWORD: Partial<Record<Language['family'], (names: string) => str
 const MAX_CALLS = 60;
 /** Definitions of one name whose files are read, the nearest first. */
 const MAX_CANDIDATES = 5;
-export const MAX_LINES = 40;
+const MAX_LINES = 40;
 /** Of all the functions in one prompt. */
 export const MAX_CHARS = 4_000;
 

@@ -38,8 +38,8 @@ export interface UsedName {
 }
 
 const MAX_SEARCHED_NAMES = 40;
-export const MAX_LISTED_NAMES = 20;
-export const MAX_USES = 15;
+const MAX_LISTED_NAMES = 20;
+const MAX_USES = 15;
 /** A changed body breaks fewer callers than a changed signature. Of more than `total` uses, any sample is arbitrary. */
 const MAX_BODY_USES = { shown: 8, total: 50 } as const;
 const MAX_TEST_USES = 2;
@@ -47,7 +47,7 @@ const MAX_TEST_USES = 2;
 const MAX_CANDIDATES = 25;
 /** Namesakes and mentions of a name are rarely what a reviewer looks for. */
 const MAX_DOUBTFUL_USES = 2;
-export const MAX_LIST_CHARS = 6_000;
+const MAX_LIST_CHARS = 6_000;
 /** What the list adds to a name and to a use. */
 const FRAME_CHARS = { name: 50, use: 10 } as const;
 /** A longer line is minified, or data. */

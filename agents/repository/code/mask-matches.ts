@@ -5,7 +5,7 @@ import { type Redact, splitAtMasks } from '../../../roles/text/secrets/redact.ts
 
 /** The name of a secret may be this many lines away from its value. */
 const CONTEXT_LINES = 6;
-export const MAX_TEXT_CHARS = 200;
+const MAX_TEXT_CHARS = 200;
 /** Files that are read and masked at a time. */
 const BATCH_FILES = 200;
 const UNREAD_TEXT = '[not shown: the file could not be read]';

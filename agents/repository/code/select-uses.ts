@@ -9,7 +9,7 @@ import { isRuby } from './ruby-namespaces.ts';
 /** Files that are read to see which definition their lines mean. The names share them. */
 export const MAX_READ_FILES = 400;
 /** A name with more uses, or a method with more definitions in other files, is too common for a list to be useful. */
-export const MAX_TOTAL = 300;
+const MAX_TOTAL = 300;
 const MAX_NAMESAKES = 5;
 /** `const total = require('./total')` defines nothing. */
 const IMPORTED = /= (?:require|await import)\(/;

@@ -18,10 +18,10 @@ interface Width {
 }
 
 /** For a mechanical edit, at every width. */
-export const MINIMAL: Width = { whole: 15, around: 3 };
+const MINIMAL: Width = { whole: 15, around: 3 };
 /** Also the widest for tests, whose long functions are mostly lists of cases. */
-export const NARROW: Width = { whole: 30, around: 10 };
-export const WIDE: Width = { whole: 150, around: 25 };
+const NARROW: Width = { whole: 30, around: 10 };
+const WIDE: Width = { whole: 150, around: 25 };
 /** The narrowest first. */
 const WIDTHS: readonly Width[] = [NARROW, WIDE];
 /** A longer patch fills a page by itself. */

@@ -46,7 +46,7 @@ const TEMPLATE = 'generals/_shared/check-findings';
 /** Only the most severe findings are verified. */
 export const MAX_FINDINGS = 40;
 const MAX_EARLIER = 20;
-export const MAX_PROMPT_TOKENS = 40_000;
+const MAX_PROMPT_TOKENS = 40_000;
 const BYTES_PER_TOKEN = 3;
 /** Reserved for the response schema, which some servers receive as part of the prompt. */
 const FORM_BYTES = 1_500;

@@ -7,7 +7,7 @@ import { type EvidenceSource, type Place, readVersion } from './source.ts';
 /** The check reads only this much of a finding's detail. */
 export const MAX_FINDING_CHARS = 1_500;
 const CITED_CONTEXT_LINES = 5;
-export const MAX_CITED_LINES = 40;
+const MAX_CITED_LINES = 40;
 /** Files that are searched for the definitions that one finding names, besides its own. */
 const MAX_NAMED_FILES = 3;
 

@@ -37,13 +37,13 @@ interface Clues {
 }
 
 /** Each file costs a request to the forge. */
-export const MAX_SUPPORT_FILES = 15;
+const MAX_SUPPORT_FILES = 15;
 const PASSAGE_LINES = 20;
 /** An import has a name, but shows nothing about it. A row of a diff starts with its sign. */
 const IMPORT = /^[+-]?\s*(?:import|from \S+ import|(?:pub )?use|using|#include) /;
 /** A name in more passages than this does not show which of them a finding relies on. */
 const MAX_PASSAGES_PER_NAME = 4;
-export const MAX_PASSAGES_PER_FINDING = 6;
+const MAX_PASSAGES_PER_FINDING = 6;
 /** Added to the number of names that a passage shares with a finding. */
 const BONUS = { definition: 3, namedFile: 2, shortRead: 0.5 } as const;
 

@@ -33,12 +33,12 @@ export const MAX_PAGE_TOKENS = 50_000;
 /** The estimate is too high for most text, so a page of this size is tried even if it seems not to fit. */
 const MIN_PAGE_TOKENS = 400;
 /** Share of the available tokens that the briefing may take from the diff. */
-export const BRIEFING_SHARE = 0.25;
+const BRIEFING_SHARE = 0.25;
 /** The functions around the hunks may add this share to a page, and to a small one `MIN_GROWTH_TOKENS`. */
 const MAX_GROWTH = 0.5;
 const MIN_GROWTH_TOKENS = 8_000;
 /** Of each list of files that are only named: about 300 paths. */
-export const MAX_OMITTED_LIST_CHARS = 12_000;
+const MAX_OMITTED_LIST_CHARS = 12_000;
 
 const OTHER_FIELDS =
   'The diff has only the files of your field. The following files changed too, and are left to the code reviewer. Read one with your tools if a finding or your decision depends on it, and claim nothing about those that you have not read.';

@@ -2,9 +2,9 @@ import { compareText } from '../../../protocols/ids.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 
 /** Fewer locales are all shown. */
-export const MIN_LOCALES = 3;
+const MIN_LOCALES = 3;
 /** A file with a longer changed line is shown. */
-export const MAX_TRANSLATION_CHARS = 2_000;
+const MAX_TRANSLATION_CHARS = 2_000;
 
 const LOCALE = '(?<locale>[a-z]{2}(?:[-_](?:r?[A-Za-z]{2}|[A-Z][a-z]{3}|\\d{3})){0,2})';
 const DIRECTORY = '(?:^|/)(?:_?locales?|i18n|l10n|langs?|languages|translations?|po)/';

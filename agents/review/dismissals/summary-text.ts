@@ -9,7 +9,7 @@ import { type DismissedRemark, isDismissedRemark, isSeriousRemark, type Remark }
 
 /** What a pull request shows of people's decisions. */
 
-export const MAX_LISTED_DISMISSALS = 20;
+const MAX_LISTED_DISMISSALS = 20;
 const MAX_TITLE_CHARS = 120;
 
 /** compat: 17d5b54b takes an item that starts with a bold severity for an open remark. */

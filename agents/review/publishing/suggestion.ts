@@ -37,7 +37,7 @@ export interface SuggestionSource {
 /** Files that have no syntax to break. */
 const PROSE = /\.(md|markdown|rst|adoc|txt)$/i;
 const BUILD_TEXT = /(^|\/)(CMakeLists|requirements[^/]*|constraints)\.txt$/i;
-export const MAX_RANGE_LINES = 50;
+const MAX_RANGE_LINES = 50;
 /** A parser stops reporting at some point, and a new problem may lie beyond it. */
 const MAX_KNOWN_PROBLEMS = 10;
 

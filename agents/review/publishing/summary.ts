@@ -59,13 +59,13 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
 /** Replaces the severity for a suggested test. compat: 17d5b54b parses this text. */
 export const SUGGESTED_TEST_PREFIX = 'Test:';
-export const MAX_SENTENCE_CHARS = 400;
-export const MAX_ADVICE_CHARS = 1_000;
+const MAX_SENTENCE_CHARS = 400;
+const MAX_ADVICE_CHARS = 1_000;
 /** Defects that are shown expanded. The rest are collapsed. */
-export const MAX_UNFOLDED = 10;
+const MAX_UNFOLDED = 10;
 /** GitHub accepts 65 535 bytes in a check, and the marker needs some. */
-export const MAX_BYTES = 58_000;
-export const MAX_LISTED_REMARKS = 300;
+const MAX_BYTES = 58_000;
+const MAX_LISTED_REMARKS = 300;
 
 interface SummaryLimits {
   readonly detailChars: number;

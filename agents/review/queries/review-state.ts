@@ -41,7 +41,7 @@ export interface HeadReview extends HeadEvents {
 }
 
 /** Open pull requests that one list reads. */
-export const MAX_LISTED_PULLS = 5_000;
+const MAX_LISTED_PULLS = 5_000;
 
 /** Least advanced state first. */
 const STATE_ORDER: readonly ReviewProgress['state'][] = ['pending', 'given-up', 'skipped', 'reviewed'];

@@ -42,13 +42,13 @@ export interface ReconcilerParts
 
 export const RECONCILE_INTERVAL_MS = 5 * MINUTE_MS;
 /** Time for a node to meet its peers, and for the first poll to report what it has missed. */
-export const START_DELAY_MS = 15_000;
+const START_DELAY_MS = 15_000;
 /** Delay before a repository with unfinished work is compared again. */
-export const FOLLOW_UP_MS = 30_000;
+const FOLLOW_UP_MS = 30_000;
 /** The tasks of one event end within moments of each other. */
 const DEBOUNCE_MS = 3_000;
 /** For all repositories together. A read costs up to nine requests. */
-export const ROUND_BUDGET: RoundBudget = { requests: 10, reads: 20 };
+const ROUND_BUDGET: RoundBudget = { requests: 10, reads: 20 };
 
 interface Watch {
   readonly reconciler: RepositoryReconciler;

@@ -53,7 +53,7 @@ export interface Comparison {
 }
 
 /** Time for the webhook or the poll of an update to arrive. Its event has more detail than a comparison. */
-export const GRACE_MS = MINUTE_MS;
+const GRACE_MS = MINUTE_MS;
 /** The owner of a pull request requests its retries. One that is this late was dropped. */
 const RETRY_GRACE_MS = 3 * MINUTE_MS;
 /** Ends the requests for a merged head if its generals keep skipping it, as when they do not know its override. */

@@ -15,7 +15,7 @@ export interface Advice {
   readonly isRelease: boolean;
 }
 
-export const MAX_RECOMMENDATIONS = 3;
+const MAX_RECOMMENDATIONS = 3;
 
 /**
  * Returns the advice to show. A general decides about the rollout without knowing the findings of others, so while a

@@ -13,11 +13,11 @@ export interface CodeSearchParts {
 }
 
 /** Longest time that an agent waits for one search; it continues without a result. */
-export const SEARCH_TIMEOUT_MS = 20_000;
+const SEARCH_TIMEOUT_MS = 20_000;
 /** Limit for reading a repository of any size. */
 const INDEXING_TIMEOUT_MS = 10 * 60_000;
 /** An older index is updated before it is searched. */
-export const INDEX_TTL_MS = 5 * 60_000;
+const INDEX_TTL_MS = 5 * 60_000;
 /** Pause after a failure before the repository is read again. */
 const RETRY_DELAY_MS = 60_000;
 

@@ -8,7 +8,7 @@ import { defineTool, type Tool } from './tool.ts';
 // The tools with which an investigation reads the repositories in `alerts.repositories`. They only validate a call: the
 // node that has the forge credential executes it.
 
-export const MAX_REVISION_CHARS = 200;
+const MAX_REVISION_CHARS = 200;
 
 /** Quoted in trusted sentences, so it has no spaces. */
 export const RevisionSchema = z

@@ -6,7 +6,7 @@ import { NO_MATCH, searchLines } from './files/grep.ts';
 import { formatListResult } from './tool-result.ts';
 
 /** Enough to see whether a file is worth reading. */
-export const MAX_HIT_CHARS = 1_200;
+const MAX_HIT_CHARS = 1_200;
 /** `taxOf` or `tax_of`, but not `tax`. */
 const IDENTIFIER = /^(?=.*(?:[a-z][A-Z]|[A-Za-z]_[A-Za-z]))\w+$/;
 const OUTDATED_NOTE = 'The change modifies, moves or removes this file: use read_file.';

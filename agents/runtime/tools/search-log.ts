@@ -6,7 +6,7 @@ import { defineTool, type Tool } from './tool.ts';
 import { countFitting, formatTextResult, MAX_LINES } from './tool-result.ts';
 
 /** Fits into a small context window too. */
-export const MAX_LOG_RESULT_CHARS = 6_000;
+const MAX_LOG_RESULT_CHARS = 6_000;
 const CONTEXT_LINES = 2;
 
 const SEARCH_LOG = defineTool({

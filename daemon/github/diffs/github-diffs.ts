@@ -57,7 +57,7 @@ const CACHE_BYTES = 32 * 2 ** 20;
 /** TTL of a diff whose gaps git did not fill. It serves the generals of one review; after that git is retried. */
 const INCOMPLETE_DIFF_TTL_MS = 60_000;
 /** How long to wait for an unavailable git server before falling back to the API's diff. */
-export const GIT_OUTAGE_TIMEOUT_MS = 600_000;
+const GIT_OUTAGE_TIMEOUT_MS = 600_000;
 /** A failure this long after the last one is a new outage. */
 const OUTAGE_GAP_MS = HOUR_MS;
 const MAX_OUTAGES = 1_024;

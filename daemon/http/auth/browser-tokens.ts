@@ -13,9 +13,9 @@ export const BROWSER_TOKEN_TTL_MS = 7 * DAY_MS;
 /** Tokens from an issuer whose clock is further ahead would last too long, and are rejected. */
 const MAX_CLOCK_SKEW_MS = DAY_MS;
 /** Leaves capacity for the tokens that other nodes issue during a partition. */
-export const MAX_ISSUED = 1_000;
+const MAX_ISSUED = 1_000;
 /** Keeps one person from locking out the others. */
-export const MAX_ISSUED_PER_USER = 250;
+const MAX_ISSUED_PER_USER = 250;
 
 const FileSchema = z.object({ tokens: z.array(BrowserTokenSchema) });
 

@@ -41,9 +41,9 @@ export const MAX_BODY_BYTES = 32 * 2 ** 20;
  * Fits one request of maximum size and many typical ones. Each takes three to four times its size while it is read and
  * sent.
  */
-export const DEFAULT_BODY_MEMORY: BodyMemoryPoolOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
+const DEFAULT_BODY_MEMORY: BodyMemoryPoolOptions = { bytes: 48 * 2 ** 20, waitMs: 5_000 };
 /** Agents time out on a stream that is idle for 300 s, and proxies after 60 s, while a model may reason for longer. */
-export const KEEP_ALIVE_MS = 30_000;
+const KEEP_ALIVE_MS = 30_000;
 /** Request headers that belong to the protocol: https://code.claude.com/docs/en/llm-gateway-protocol */
 const FORWARDED_HEADERS = /^(accept|openai-beta|anthropic-.*)$/;
 

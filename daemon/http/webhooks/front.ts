@@ -43,7 +43,7 @@ export interface WebhookParts {
 
 const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
 /** Large bodies that are processed at once. With their copies and garbage, they must fit into a Pod of 512 MiB. */
-export const LARGE_BODIES_BYTES = 32 * 1024 * 1024;
+const LARGE_BODIES_BYTES = 32 * 1024 * 1024;
 /**
  * How long a rejected sender may take to read the response. Closing a socket with unread bytes would discard the
  * response.

@@ -13,7 +13,7 @@ interface RefusedHookEntry extends FailingHook {
 }
 
 /** Anybody can forge webhook ids, so only the newest are kept. */
-export const MAX_HOOKS = 8;
+const MAX_HOOKS = 8;
 
 /** Remembers each webhook whose last delivery was rejected, until one of its deliveries is accepted. */
 export class RefusedDeliveries {

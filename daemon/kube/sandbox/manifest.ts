@@ -23,7 +23,7 @@ const HELPER_RESOURCES = { requests: SMALL_REQUESTS, limits: { cpu: '1', memory:
 const SHARED_ROOT = '/shared';
 const GIB = 2 ** 30;
 /** GKE Autopilot rejects a Pod that requests more, and adds 1 GiB for each container that requests nothing. */
-export const MAX_DISK_REQUEST_BYTES = 10 * GIB;
+const MAX_DISK_REQUEST_BYTES = 10 * GIB;
 
 /**
  * Returns the Job of a sandbox. The helper and the services are sidecars, so the Job ends with the container `tests`.

@@ -18,7 +18,7 @@ export interface McpServerOptions extends Omit<McpEndpoint, 'allowed' | 'startTi
 
 const MIN_START_MS = 20_000;
 /** Age at which the list of tools is refreshed, and a start that timed out is tried again. */
-export const REFRESH_MS = 60_000;
+const REFRESH_MS = 60_000;
 /** A listing that fails faster than this delays no turn noticeably. */
 const QUICK_FAILURE_MS = 1_000;
 const START_TIMEOUT_FIX = 'Check that the server starts and responds, or raise its `timeout` in tools.mcp.';

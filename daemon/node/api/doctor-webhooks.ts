@@ -6,7 +6,7 @@ import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
 import { findWebhookGaps, type WebhookGap } from '../../github/setup/webhook-gaps.ts';
 
-export const MAX_CHECKED_WEBHOOKS = 10;
+const MAX_CHECKED_WEBHOOKS = 10;
 const TIMEOUT_MS = 15_000;
 
 export interface WebhookFacts {

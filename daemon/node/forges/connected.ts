@@ -5,7 +5,7 @@ import { listConnectedRepositories } from '../../../roles/replica/queries/connec
 import type { Config } from '../../config/config.ts';
 import type { Core } from '../core.ts';
 
-export const LIST_CONNECTED_TIMEOUT_MS = 30_000;
+const LIST_CONNECTED_TIMEOUT_MS = 30_000;
 
 export function composeListConnected({ ingest }: Config, { card, store, roster, platform }: Core): ListConnected {
   const paths = [ingest.github.path, ingest.gitea.path];

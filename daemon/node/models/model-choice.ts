@@ -7,10 +7,10 @@ import type { ModelChoice } from '../../../roles/models/model-plan.ts';
 import type { Config } from '../../config/config.ts';
 
 /** Length of an answer: a review is short, a code change with its tests is not. */
-export const ANSWER_TOKENS = 2_048;
-export const CODE_TOKENS = 16_384;
+const ANSWER_TOKENS = 2_048;
+const CODE_TOKENS = 16_384;
 /** Reasoning counts towards the answer: this is ten minutes of it at 50 tokens a second. */
-export const REASONING_TOKENS = 30_720;
+const REASONING_TOKENS = 30_720;
 /** A truncated answer is retried once with this many times the tokens. */
 const RETRY_TOKEN_FACTOR = 4;
 /** Timeout factor for code: a server that does not stream is silent that much longer. */

@@ -31,8 +31,8 @@ interface CheckoutChange extends Pick<ForgePullRequest, 'base' | 'head' | 'title
 }
 
 /** The messages of the newest commits, up to this many, serve as the pull request description. */
-export const MAX_MESSAGES = 30;
-export const MAX_BODY_CHARS = 8_000;
+const MAX_MESSAGES = 30;
+const MAX_BODY_CHARS = 8_000;
 const MAX_NAMED_FILES = 20;
 
 /** @throws MeshError `not-found` for an unknown commit, `usage`, `git-failed` */

@@ -4,7 +4,7 @@ import { isTableFile } from '../files/names.ts';
 import { asDamage, type FileDamage, verifyFile } from '../files/verify.ts';
 
 /** Byte budget per round, applied separately to changed and to unchanged files. The last file may exceed it. */
-export const ROUND_BYTES = 48 * 1024 * 1024;
+const ROUND_BYTES = 48 * 1024 * 1024;
 
 /**
  * Budget for unchanged files in a round that nobody asked for. Only a disk fault changes them, and verifying them at the

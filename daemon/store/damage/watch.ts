@@ -19,7 +19,7 @@ export interface DamageWatchParts {
   readonly log: Logger;
 }
 
-export const SCRUB_INTERVAL_MS = 15_000;
+const SCRUB_INTERVAL_MS = 15_000;
 
 /** Tracks whether an open store is damaged (L11). The state never resets. */
 export class DamageWatch {

@@ -27,7 +27,7 @@ interface GitOwnCommitsParts extends GitClonesParts {
 }
 
 /** How far below the tip of a branch or tag a commit is found. */
-export const MAX_OWN_DEPTH = 16_384;
+const MAX_OWN_DEPTH = 16_384;
 const FETCH_DEPTHS = [128, 2_048, MAX_OWN_DEPTH];
 export const MAX_RANGE_COMMITS = 1_000;
 /** A commit that was removed from its branch stays readable for this long. */

@@ -36,9 +36,9 @@ interface KeptPod {
 }
 
 /** Covers a model's turn between two commands. A task that waits for longer starts another Pod. */
-export const IDLE_POD_MS = 5 * 60_000;
+const IDLE_POD_MS = 5 * 60_000;
 /** After this time a Pod takes no further command. */
-export const POD_REUSE_MS = HOUR_MS;
+const POD_REUSE_MS = HOUR_MS;
 const CHECK_START_MS = 2 * 60_000;
 /** From the start of a Pod until it is ready. The API server answers pings also for a kubelet that hangs. */
 export const PREPARE_MS = SERVICE_START_MS + 60_000;

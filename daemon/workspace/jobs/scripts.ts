@@ -10,7 +10,7 @@ export const SHARED_DIRS = [WORK_DIR, PACKAGES_DIR, SANDBOX_HOME, '/tmp', '/var/
 const LEASE_FILE = `${LEASE_DIR}/lease`;
 export const LEASE_RENEWAL_MS = 10_000;
 /** After this long without a renewal, the Pod ends. */
-export const LEASE_S = 90;
+const LEASE_S = 90;
 
 /** The first process of `tests`: it adopts orphans, and ends the Job when the node is gone. */
 export const AWAIT_LEASE_END = `idle=0; while [ $idle -lt ${LEASE_S} ] && [ "$now" != end ]; do sleep 1; last=$now; [ ! -e ${LEASE_FILE} ] || read -r now < ${LEASE_FILE}; [ "$now" = "$last" ] && idle=$((idle + 1)) || idle=0; done`;

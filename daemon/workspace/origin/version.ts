@@ -3,7 +3,7 @@ import type { Origin } from './origin.ts';
 
 /** Higher than any minimum that a plugin or the project's own configuration requires. */
 const FALLBACK_TAG = 'v9999.0.0';
-export const MAX_TAG_DISTANCE = 1_000;
+const MAX_TAG_DISTANCE = 1_000;
 
 const REF = /^([0-9a-f]+)\s+refs\/tags\/(.+?)(?:\^\{\})?$/gm;
 /** `v1.2.3`, `1.2rc1` or `20250517`, also after the name of a package: `core-v1.2.3`, `@acme/core@1.2.3`. */

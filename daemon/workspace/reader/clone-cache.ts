@@ -38,10 +38,10 @@ interface Entry {
 
 export const DEFAULT_MAX_CLONES = 8;
 /** Each fetch adds a pack, and many packs slow git down. */
-export const MAX_FETCHES = 200;
+const MAX_FETCHES = 200;
 /** The list of the largest commit takes 15 MB. */
 const MAX_LISTED_COMMITS = 2;
-export const HISTORY_DEPTH = 200;
+const HISTORY_DEPTH = 200;
 /** A branch is fetched again after this time. */
 const BRANCH_TTL_MS = 60_000;
 /** How long an oversized fetch is remembered, so that it is not repeated for each call. */

@@ -25,7 +25,7 @@ const PLAIN = ['--no-color', '--no-notes', '--no-show-signature', '--no-ext-diff
 const FORMAT = ['--encoding=UTF-8', '--date=short', '--format=%x00%H%n%P%n%ad%n%B%n%x00'];
 const PREFIXES = ['--src-prefix=a/', '--dst-prefix=b/'];
 /** Each change costs reading and masking two files. */
-export const MAX_CHANGES = 5;
+const MAX_CHANGES = 5;
 
 export const DEFAULT_TIME_MS = 15_000;
 

@@ -7,7 +7,7 @@ import { grepUtf16, UTF16_MARK } from './grep-utf16.ts';
 import { matchParts } from './match-parts.ts';
 
 /** About 100 000 lines of code with their paths. */
-export const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
+const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
 /** Pins the output format, which a checkout's configuration could change. */
 const FORMAT = ['-z', '-n', '--full-name', '--no-color', '--no-column', '--no-textconv'];
 const NO_MATCH_CODE = 1;

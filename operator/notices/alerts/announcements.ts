@@ -6,7 +6,7 @@ import { getMessageRow, LOOKBACK_MS } from '../message.ts';
 import type { ThreadMember } from './thread.ts';
 
 /** A thread announces further alerts this often, unless they are more severe. The rest of a minute is for posting. */
-export const ANNOUNCEMENT_INTERVAL_MS = 55_000;
+const ANNOUNCEMENT_INTERVAL_MS = 55_000;
 
 /** Keeps the record of a message small. */
 const MAX_ANNOUNCED = 2_000;

@@ -91,7 +91,7 @@ export class Investigations {
 }
 
 /** After this time the channel says that an investigation has no answer, for example while the model is down. */
-export const LATE_ANSWER_MS = 5 * MINUTE_MS;
+const LATE_ANSWER_MS = 5 * MINUTE_MS;
 
 /** Returns the wall-clock time at which the investigation of an alert is late; undefined if none is open. */
 export function findLateTime({ event, tasks, distribution, receivedAt = 0 }: EventHistory): number | undefined {

@@ -16,7 +16,7 @@ import type { ThreadMember } from './thread.ts';
 import { loadThread } from './thread.ts';
 
 /** Older replies are no longer edited, because an alert may flap hundreds of times in one thread. */
-export const MAX_EDITED_REPLIES = 40;
+const MAX_EDITED_REPLIES = 40;
 /** A message that comes later would pass for a new outage. */
 const LATE_POST_MS = 10 * MINUTE_MS;
 

@@ -25,8 +25,8 @@ const STYLES = {
 
 export const MAX_NAMED_ALERTS = 10;
 /** Together they fit into the 4,000 characters of a chat message, and each alert stays formatted as code. */
-export const ALERTS_PER_LIST = 25;
-export const MAX_LISTED_CHARACTERS = 120;
+const ALERTS_PER_LIST = 25;
+const MAX_LISTED_CHARACTERS = 120;
 const MAX_CAPTION_CHARACTERS = 160;
 const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_DIAGNOSIS_CHARACTERS = 300;

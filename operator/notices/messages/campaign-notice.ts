@@ -10,7 +10,7 @@ import { MAX_TEXT_CHARACTERS } from './result-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
 /** A message has at most 30 links and commands. */
-export const MAX_NOTICE_ROWS = 25;
+const MAX_NOTICE_ROWS = 25;
 /** Shared by the rows that have a detail. */
 const DETAIL_CHARACTERS = 1_200;
 const MIN_DETAIL_CHARACTERS = 200;

@@ -129,7 +129,7 @@ function readLabels(
 }
 
 /** Limit for the labels that differ within a group, and for the values of each. */
-export const MAX_DIFFERING = 20;
+const MAX_DIFFERING = 20;
 
 /**
  * Lists the values of labels that not all alerts share, such as the clusters of a group. Those with few values come
@@ -164,7 +164,7 @@ function formatTruncationNote({ firing, leftOut }: AlertGroup): string {
 }
 
 /** Limit for the lines of a group with their descriptions. Every turn of an investigation pays for them. */
-export const MAX_DESCRIBED_CHARS = 12_000;
+const MAX_DESCRIBED_CHARS = 12_000;
 
 /** Shared annotations first, then one line for each alert, the firing ones first. */
 function formatSummary(payload: JsonObject, { alerts, firing }: AlertGroup, clip: EventTruncator): string {

@@ -16,7 +16,7 @@ export interface SweepLimits {
 }
 
 /** A more recent delivery may still be on its way into the log, and from there to the node that checks. */
-export const MIN_DELIVERY_AGE_MS = 2 * 60_000;
+const MIN_DELIVERY_AGE_MS = 2 * 60_000;
 /**
  * Maximum backoff between requests for an event that is never accepted, for instance because its secret is wrong. The
  * backoff doubles with each attempt.

@@ -8,8 +8,8 @@ import { createReporter, type Reporter, type ReporterParts, selectNewActs } from
 import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
 
 /** For this long after a pull request or one of its checks has changed, its checks are read in every round. */
-export const ACTIVE_MS = HOUR_MS;
-export const MAX_ACTIVE_PULLS = 20;
+const ACTIVE_MS = HOUR_MS;
+const MAX_ACTIVE_PULLS = 20;
 const MAX_REMEMBERED_ISSUES = 2_000;
 /** One failing thread must not block the others. After this many failures, the forge itself counts as down. */
 const MAX_OUTAGES = 3;

@@ -11,7 +11,7 @@ export interface Attribute {
 }
 
 /** Each is compared with every skipped file of a change. */
-export const MAX_ATTRIBUTES = 200;
+const MAX_ATTRIBUTES = 200;
 /** Git ignores longer lines too. */
 const MAX_LINE_CHARS = 2_048;
 const LINE = /^(?:"((?:\\.|[^"\\])+)"|([^\s#!]\S*))\s(.*)/;

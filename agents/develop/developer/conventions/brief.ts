@@ -19,7 +19,7 @@ export interface BriefQuery {
 
 /** About 8 000 tokens. */
 const MAX_BRIEF_CHARS = 24_000;
-export const MAX_TEMPLATE_CHARS = 4_000;
+const MAX_TEMPLATE_CHARS = 4_000;
 const SHOWN_SUBJECTS = 12;
 
 /** In GitHub's lookup order, then those of Gitea and Forgejo. The file name is case-insensitive. */

@@ -17,7 +17,7 @@ export interface CommitConventionsSource {
   readonly signal: AbortSignal;
 }
 
-export const HISTORY_LIMIT = 50;
+const HISTORY_LIMIT = 50;
 const MAX_SUBJECT_CHARS = 120;
 /** The smallest sample that establishes a convention. */
 const MIN_SUBJECTS = 5;

@@ -8,7 +8,7 @@ import { isNamedIn, type ReviewFeedback } from '../pull/feedback.ts';
 import type { DeveloperStep } from './developer-step.ts';
 
 /** About 20 000 tokens. */
-export const MAX_DIFF_BYTES = 60_000;
+const MAX_DIFF_BYTES = 60_000;
 const MAX_LINES_CHARS = 12_000;
 /** Lines before and after those of a remark. */
 const SURROUNDING_LINES = 3;

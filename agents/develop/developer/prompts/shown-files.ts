@@ -21,7 +21,7 @@ interface FileQuery {
 }
 
 /** About 150 000 tokens. */
-export const MAX_SHOWN_BYTES = 450_000;
+const MAX_SHOWN_BYTES = 450_000;
 /** Of a longer file, a model with tools reads only the lines that it needs. */
 const MAX_UNREQUESTED_BYTES = 4_000;
 const OMITTED_FILES = 'These files are not shown. Change them only by edits:';

@@ -14,9 +14,9 @@ export type PullConversation = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissi
 type ConversationParts = Pick<AgentParts, 'approvers' | 'redact'> & { readonly forge: Forge };
 type Statement = ForgeComment | ForgeReview;
 
-export const MAX_REMARKS = 50;
-export const MAX_REMARKS_CHARS = 60_000;
-export const MAX_TALK_CHARS = 24_000;
+const MAX_REMARKS = 50;
+const MAX_REMARKS_CHARS = 60_000;
+const MAX_TALK_CHARS = 24_000;
 
 /**
  * Loads the requests in the event's comment or review from the forge, and the earlier conversation. Comments by

@@ -20,7 +20,7 @@ export interface PushedCommit {
 }
 
 /** Leaves room in the description for many commits. */
-export const MAX_ENTRY_CHARS = 1_500;
+const MAX_ENTRY_CHARS = 1_500;
 
 /** Updates the description. If the forge rejects that, the task still succeeds: its reply describes the commit. */
 export async function updateDescription(

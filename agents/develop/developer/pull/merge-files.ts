@@ -18,7 +18,7 @@ export interface Unmergeable {
   readonly why: string;
 }
 
-export const MAX_FILE_BYTES = 2 ** 20;
+const MAX_FILE_BYTES = 2 ** 20;
 
 /**
  * Carries the changes of a pull request over to the tip of its base.

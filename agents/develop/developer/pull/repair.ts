@@ -34,7 +34,7 @@ const REPAIR = {
   }),
 };
 
-export const MAX_FINDINGS = 20;
+const MAX_FINDINGS = 20;
 const MAX_FINDING_CHARS = 2_000;
 const MAX_NAMED = 5;
 const MAX_NAME_CHARS = 100;

@@ -7,7 +7,7 @@ import { defineTool } from '../../../runtime/tools/tool.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import type { WorkContext } from './work-context.ts';
 
-export const MAX_OUTPUT_CHARS = 12_000;
+const MAX_OUTPUT_CHARS = 12_000;
 /** Of each end of the output. Far more than is shown, so that no secret is split before it is masked. */
 const KEEP_BYTES = 65_536;
 const MAX_LIST_CHARS = 4_000;

@@ -9,7 +9,7 @@ import { type Draft, toChanges } from './conversation.ts';
 
 /** Every checkpoint holds the whole change. */
 export const MAX_CHANGED_FILES = 300;
-export const MAX_DRAFT_CHARS = 6_000_000;
+const MAX_DRAFT_CHARS = 6_000_000;
 const MAX_FILE_BYTES = 2 * 2 ** 20;
 export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
 

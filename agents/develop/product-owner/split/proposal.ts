@@ -14,7 +14,7 @@ import type { ProductOwnerParts } from '../parts.ts';
 
 export const MAX_PARTS = 8;
 /** With the description, a plan must fit into one comment and one record. */
-export const MAX_PLAN_BYTES = 24_000;
+const MAX_PLAN_BYTES = 24_000;
 const MAX_TITLE_CHARS = 120;
 
 /** A plan requires its own approval code, so an issue that would be implemented without one is not split. */

@@ -22,7 +22,7 @@ export interface Consultation {
 }
 
 /** All answers of a turn together, which leaves room for the results of other tools. */
-export const MAX_ANSWERS_CHARS = 40_000;
+const MAX_ANSWERS_CHARS = 40_000;
 export const MAX_ANSWER_CHARS = 12_000;
 const MIN_ANSWER_CHARS = 300;
 /** Share of the remaining context window for answers. The rest is for fences and multi-byte characters. */

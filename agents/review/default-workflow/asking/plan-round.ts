@@ -21,7 +21,7 @@ export const MAX_CHILDREN = 12;
 /** Share of a task's remaining tokens and time that its children get. The rest is for its own answer. */
 const CHILD_SHARE = 0.5;
 /** With less, a general cannot even read its prompt and answer. */
-export const MIN_CHILD_TOKENS = 8_000;
+const MIN_CHILD_TOKENS = 8_000;
 const MIN_CHILD_MS = 10_000;
 
 export interface Asking {

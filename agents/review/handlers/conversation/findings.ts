@@ -15,7 +15,7 @@ export interface DisputableFindings {
   readonly target?: { readonly id: string; readonly isNamed: boolean };
 }
 
-export const MAX_SHOWN_FINDINGS = 10;
+const MAX_SHOWN_FINDINGS = 10;
 
 /** A comment is about the one finding whose id it contains or, if it contains no id, about the only open one. */
 function selectDisputable(remarks: readonly Remark[], comment: string): DisputableFindings {

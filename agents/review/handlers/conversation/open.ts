@@ -14,9 +14,9 @@ import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { loadDisputable } from './findings.ts';
 import type { Conversation, Standing } from './state.ts';
 
-export const MAX_QUESTION_CHARS = 8_000;
-export const MAX_COMMENT_CHARS = 2_000;
-export const MAX_EARLIER_COMMENTS = 12;
+const MAX_QUESTION_CHARS = 8_000;
+const MAX_COMMENT_CHARS = 2_000;
+const MAX_EARLIER_COMMENTS = 12;
 const MAX_TITLE_CHARS = 200;
 const MAX_DETAIL_CHARS = 500;
 

@@ -16,7 +16,7 @@ import type { Conversation } from './state.ts';
 
 const TEMPLATES = 'generals/_conversation';
 /** Size of the diff and the briefing. A question concerns part of a change, and tools can read the rest. */
-export const MAX_CONTEXT_BYTES = { member: 60_000, outsider: 15_000 } as const;
+const MAX_CONTEXT_BYTES = { member: 60_000, outsider: 15_000 } as const;
 const BRIEFING_SHARE = 0.25;
 /** The sentences around the diff. */
 const FRAME_TOKENS = 400;

@@ -5,7 +5,7 @@ import { renderBlocks, renderCode, renderInline, truncateMarkdown } from '../../
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { LessonOutcome } from './lesson.ts';
 
-export const MAX_REPLY_CHARS = 6_000;
+const MAX_REPLY_CHARS = 6_000;
 
 /** Public, so it mentions neither costs nor service errors. */
 export const NO_ANSWER = 'I cannot answer right now, and have not changed anything. Please ask again later.';

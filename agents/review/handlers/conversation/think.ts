@@ -15,7 +15,7 @@ import { NO_ANSWER } from './reply-text.ts';
 import { type ConversationState, VerdictSchema } from './state.ts';
 
 /** Upper limits: a manifest may allow less. */
-export const BUDGET = { turns: 6, tokens: 200_000, seconds: 600 } as const;
+const BUDGET = { turns: 6, tokens: 200_000, seconds: 600 } as const;
 const FORM = { name: 'reply', schema: VerdictSchema };
 const MAX_SUMMARY_CHARS = 6_000;
 

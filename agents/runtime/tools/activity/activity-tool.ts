@@ -11,9 +11,9 @@ import { defineReadTool } from '../read-tools.ts';
 import type { Tool } from '../tool.ts';
 import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../tool-result.ts';
 
-export const MAX_PAGE_ROWS = 100;
-export const MAX_QUERY_CHARS = 200;
-export const MAX_FIELD_CHARS = 200;
+const MAX_PAGE_ROWS = 100;
+const MAX_QUERY_CHARS = 200;
+const MAX_FIELD_CHARS = 200;
 
 export const QuerySchema = z.string().max(MAX_QUERY_CHARS).optional();
 export const SkipSchema = z.int().min(0).max(1_000_000).optional();

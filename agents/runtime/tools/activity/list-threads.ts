@@ -23,7 +23,7 @@ import {
 } from './activity-tool.ts';
 
 /** Each has an excerpt, and the last ones share only common words with the query. */
-export const MAX_SEARCH_ROWS = 20;
+const MAX_SEARCH_ROWS = 20;
 
 const IssueArgumentsSchema = z.strictObject({
   query: QuerySchema,

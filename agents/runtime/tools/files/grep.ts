@@ -16,9 +16,9 @@ import {
 } from './file-tool.ts';
 import { spansLines } from './line-feed.ts';
 
-export const MAX_MATCHES = 80;
+const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
-export const MAX_LINES = 300;
+const MAX_LINES = 300;
 /** If fewer fit with their context, the rest of these is listed without it. */
 const MAX_LISTED_WITH_CONTEXT = 30;
 /** Matches that are reported as `places`, so that one broad search does not displace the files that were read. */

@@ -17,7 +17,7 @@ import {
 export const MAX_COMMITS = 10;
 const MAX_MESSAGE_CHARS = 1_000;
 /** Limits of the change of one commit. */
-export const MAX_ROWS = 60;
+const MAX_ROWS = 60;
 const MAX_ROW_CHARS = 200;
 const CONTEXT_ROWS = 3;
 

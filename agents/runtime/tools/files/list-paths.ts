@@ -4,7 +4,7 @@ import { selectPaths } from '../../../../roles/text/patterns/search-glob.ts';
 import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../tool-result.ts';
 import { defineFileTool, NO_FILE_REFUSAL, PlaceSchema } from './file-tool.ts';
 
-export const MAX_ENTRIES = 200;
+const MAX_ENTRIES = 200;
 
 export const LIST_PATHS = defineFileTool(
   'Lists files. below: a directory, or a glob such as *.ts or src/**/*cart*. In a long list, directories are collapsed.',

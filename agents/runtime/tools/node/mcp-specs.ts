@@ -11,10 +11,10 @@ import { maskText } from './node-tool.ts';
 /** Each turn repeats the description of every tool. */
 const MAX_DESCRIPTION_CHARS = 1_000;
 /** Above this size, a schema loses details. */
-export const DETAILED_SCHEMA_CHARS = 4_000;
+const DETAILED_SCHEMA_CHARS = 4_000;
 /** Above this size, it loses nested properties. */
 export const MAX_SCHEMA_CHARS = 16_000;
-export const MAX_ENUM_VALUES = 20;
+const MAX_ENUM_VALUES = 20;
 const SHORT_DESCRIPTION_CHARS = 120;
 
 /** A tool as the model gets it. */

@@ -7,7 +7,7 @@ export interface Repositories {
 }
 
 export const GITHUB_SITE = 'https://github.com';
-export const MAX_REPOSITORIES = 100;
+const MAX_REPOSITORIES = 100;
 const REPOSITORY_PATH = /^(.*)\/(\w[\w.-]{0,99}\/[\w.-]{1,100}?)(?:\.git)?\/?$/;
 /** What follows the repository in the URL of a pull request, an issue or a file. */
 const PAGE_PATH = /(?<=\/[^/]+\/[^/]+)\/(?:(?:pulls?|issues)\/\d+(?:\/|$)|src\/(?:branch|commit|tag)\/).*/;

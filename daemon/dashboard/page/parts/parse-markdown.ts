@@ -2,7 +2,7 @@
 import { Lexer, type Token } from 'marked';
 
 /** Some texts take quadratic time to parse. */
-export const MAX_CHARACTERS = 12_000;
+const MAX_CHARACTERS = 12_000;
 /** More than 8 quotes or lists that open in one line: each level parses its content again. */
 const DEEP_LINE = /^[ \t]*(?:(?:>|[-+*][ \t]|\d{1,9}[.)][ \t])[ \t]*){9}/m;
 /** A table of more than 20 columns: short rows are padded, so a small text could make millions of cells. */

@@ -13,7 +13,7 @@ export interface Runtime extends Pick<InstallOutcome, 'notes' | 'problems'> {
 }
 
 /** Each version takes about 120 MB of every sandbox's memory. */
-export const MAX_RUNTIMES = 4;
+const MAX_RUNTIMES = 4;
 const BUN_VERSION = '1.5.0';
 /** Major versions of npm, and the Node versions that they support. */
 const NPM_RELEASES: readonly (readonly [version: string, node: string])[] = [

@@ -88,7 +88,7 @@ export const CHANGE_CAUSE = 'kubernetes.io/change-cause';
 /** Rancher Fleet and Config Sync write the commit that they applied. */
 export const MANIFEST_COMMIT_KEYS: readonly string[] = ['fleet.cattle.io/commit', 'configmanagement.gke.io/token'];
 /** A longer value is not searched. */
-export const MAX_PROVENANCE_CHARS = 2_000;
+const MAX_PROVENANCE_CHARS = 2_000;
 
 export function readProvenance(key: string, value: unknown): Provenance {
   if (typeof value !== 'string' || value.length > MAX_PROVENANCE_CHARS) return {};

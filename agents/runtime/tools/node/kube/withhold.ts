@@ -39,7 +39,7 @@ const SHOWN_ANNOTATIONS: ReadonlySet<string> = new Set([
 /** Annotations that are written for people to read. */
 const PROSE_ANNOTATION = /^(?:(?:kubernetes\.io\/|a8r\.io\/)?description|(?:a8r\.io\/)?owner|team)$/;
 /** A longer one is withheld, because a secret that is cut before masking is no longer recognised. */
-export const MAX_PROSE_CHARS = 1_000;
+const MAX_PROSE_CHARS = 1_000;
 /** Annotations that quote the whole object, including the values that stay withheld. */
 const QUOTED_MANIFEST = /last-applied|\/applied$|\/original$/;
 

@@ -37,7 +37,7 @@ interface Container {
 }
 
 export const MAX_PODS = 10;
-export const MAX_LOGS = 30;
+const MAX_LOGS = 30;
 
 /** Selects the logs to read, and returns notes on the others. */
 export async function findSources(

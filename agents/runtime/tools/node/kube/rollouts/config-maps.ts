@@ -7,8 +7,8 @@ import { createValuePolicy } from '../withhold.ts';
 import { compareObjects } from './changes.ts';
 import { explainFailure, type Reading } from './gitops.ts';
 
-export const MAX_CONFIG_MAPS = 6;
-export const MAX_CHANGED_KEYS = 10;
+const MAX_CONFIG_MAPS = 6;
+const MAX_CHANGED_KEYS = 10;
 /** kustomize ends a name with the hash of the content, and people with a version. */
 const SUFFIX = /-(?:[a-z0-9]{10}|v?\d+)$/;
 

@@ -6,7 +6,7 @@ import { joinParts } from '../../node-tool.ts';
 import { formatImages } from '../summaries/workloads.ts';
 import { getRevisionKind, type Revision, toRevisions, type WorkloadKind } from './revisions.ts';
 
-export const MAX_LISTED_ROLLOUTS = 25;
+const MAX_LISTED_ROLLOUTS = 25;
 
 /** Lists the latest rollout of each workload in a namespace or in all, newest first. */
 export async function listLatestRollouts(
