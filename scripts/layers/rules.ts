@@ -188,10 +188,10 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/launcher/', imports: [...ADAPTER, 'daemon/sandbox/'], pure: false },
     {
       path: 'daemon/workspace/',
-      imports: [...ADAPTER, 'daemon/sandbox/', 'daemon/search-lines.ts', DIFFS, 'roles/policy/failure.ts'],
+      imports: [...ADAPTER, 'daemon/sandbox/', DIFFS, 'roles/policy/failure.ts'],
       pure: false,
     },
-    // Like the workspace, it runs a model's patterns with a time limit.
+    // It runs a model's patterns with a time limit.
     { path: 'daemon/kube/', imports: [...ADAPTER, 'daemon/search-lines.ts', 'daemon/sandbox/pods.ts'], pure: false },
     // Shared by the forge adapters.
     {

@@ -75,8 +75,8 @@ export async function dropSecretMatches(
       }
     }
   }
-  const isVisible = search.matchParts(withSecrets.map(({ parts }) => parts));
-  const dropped = new Set(withSecrets.filter((_, index) => !isVisible[index]).map(({ match }) => match));
+  const visible = new Set(await search.matchParts(withSecrets.map(({ parts }) => parts)));
+  const dropped = new Set(withSecrets.filter((_, index) => !visible.has(index)).map(({ match }) => match));
   return matches.filter((match) => !dropped.has(match));
 }
 

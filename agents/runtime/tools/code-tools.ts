@@ -60,7 +60,7 @@ export const CODE_DIFF = defineCodeTool(
 export const CODE_READ = defineCodeTool('file', 'Reads lines of a file at a commit.', FileSchema);
 export const CODE_GREP = defineCodeTool(
   'search',
-  'Finds the lines with a text at a commit, such as a message from a log.',
+  'Finds the lines with a text at a commit, such as a message from a log. A match lies within one line.',
   SearchSchema,
 );
 

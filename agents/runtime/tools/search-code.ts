@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { SearchHit, Snippet } from '../../../roles/ports/code/retrieval.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { defineFileTool, type FileContext, refuseGitFailure } from './files/file-tool.ts';
-import { NO_MATCH, searchLines } from './files/grep.ts';
+import { searchLines } from './files/grep.ts';
 import { formatListResult } from './tool-result.ts';
 
 /** Enough to see whether a file is worth reading. */
@@ -20,7 +20,7 @@ export const SEARCH_CODE = defineFileTool(
     // A query for an identifier should find its uses, including those in the change, which is not indexed.
     if (IDENTIFIER.test(query)) {
       const exact = await refuseGitFailure(searchLines({ pattern: query }, toolContext), toolContext);
-      if ('text' in exact && exact.text !== NO_MATCH) return exact;
+      if ('text' in exact && exact.places !== undefined) return exact;
     }
     const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
     if ('refusal' in found) return { ...found, needs: 'alternative' };

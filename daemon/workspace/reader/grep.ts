@@ -1,28 +1,29 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import { compareText } from '../../../protocols/ids.ts';
 import type { GrepQuery, GrepResult, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import { listCommitFiles } from '../shallow-clone.ts';
-import { widenAnchors } from './anchors.ts';
+import { filterLines, NO_MATCH_CODE, patternError, TEXT_LOCALE } from './filter-lines.ts';
 import type { LocalCommit } from './git-directories.ts';
-import { grepUtf16, UTF16_MARK } from './grep-utf16.ts';
-import { matchParts } from './match-parts.ts';
+import { BYTE_ORDER_MARKS, readMarkedLines } from './marked-files.ts';
+import { confineToPart, markParts } from './match-parts.ts';
 
 /** About 100 000 lines of code with their paths. */
 const MAX_OUTPUT_BYTES = 16 * 2 ** 20;
 /** Pins the output format, which a checkout's configuration could change. */
 const FORMAT = ['-z', '-n', '--full-name', '--no-color', '--no-column', '--no-textconv'];
-const NO_MATCH_CODE = 1;
-/** POSIX reads these differently: an escape of anything but an operator, an escape in a class, and a special group. */
-const PERL_SYNTAX = /\\[^.[\](){}*+?|^$\\]|\[[^\]]*\\|\(\?/;
+/** Lets `$` match before a carriage return, which git keeps in the line. */
+const ANY_LINE_END = '(*ANYCRLF)';
 /** They are arguments of a process, and git compares each with every file. */
 const MAX_PATHSPECS = 200;
+
+type Engine = '-F' | '-P' | '-E';
 
 /** @throws MeshError `git-failed` */
 export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
   const { git, sha, files } = commit;
-  const { pattern, syntax, ignoresCase, isWord, paths = [], select } = query;
-  const search: Pick<GrepResult, 'sha' | 'matchParts'> = { sha, matchParts: (lines) => matchParts(query, lines) };
+  const { paths = [], select } = query;
   const selected = select && new Set(select((files ?? (await listCommitFiles(sha, git))).map(({ path }) => path)));
-  if (selected?.size === 0) return { ...search, items: [], cut: false, isSelectionEmpty: true };
+  if (selected?.size === 0) return { sha, items: [], cut: false, isSelectionEmpty: true, matchParts: async () => [] };
   const pathspecs = selected ? toPathspecs([...selected]) : paths.map((path) => `:(top)${path}`);
   const run = async (options: readonly string[], locale: string, input?: Buffer) => {
     const args = ['grep', ...FORMAT, '--no-recurse-submodules', ...options, sha, '--', ...pathspecs] as const;
@@ -30,36 +31,57 @@ export async function grepCommit(commit: LocalCommit, query: GrepQuery, signal: 
     const { code, output, problem, isCut } = await git.read(args, MAX_OUTPUT_BYTES, { env, signal, input });
     const items = parseMatches(String(output), sha).filter(({ path }) => selected?.has(path) ?? true);
     const hasFailed = !isCut && code !== 0 && code !== NO_MATCH_CODE;
-    return { items, problem, hasFailed, cut: hasFailed || isCut || problem.includes('unable to read') };
+    return { items, problem, hasFailed, cut: isCut || problem.includes('unable to read') };
   };
-  const flags = ['-I', ...(ignoresCase ? ['-i'] : []), ...(isWord ? ['-w'] : [])];
-  // In the C locale, `.` matches one byte and case folding is ASCII-only.
-  const runText = (engine: string, sought = pattern) => run([engine, ...flags, '-e', sought], 'C.UTF-8');
-  const regex = query.decodesText ? widenAnchors(pattern) : pattern;
+  const runText = (engine: Engine) => run(['-I', ...toOptions(query, engine)], TEXT_LOCALE);
+  const preferred = query.syntax === 'fixed' ? '-F' : '-P';
   const [first, marks] = await Promise.all([
-    syntax === 'fixed' ? runText('-F') : runText('-P', regex),
-    query.decodesText ? run(['-E', '-a', '-o', '-f', '-'], 'C', UTF16_MARK) : undefined,
+    runText(preferred),
+    query.decodesText ? run(['-E', '-a', '-o', '-f', '-'], 'C', BYTE_ORDER_MARKS) : undefined,
   ]);
-  const lacksPcre = first.hasFailed && first.problem.includes('not compiled with USE_LIBPCRE');
-  const { items, problem, hasFailed, cut } = lacksPcre ? await runText('-E') : first;
-  if (hasFailed)
-    throw new MeshError(
-      'git-failed',
-      { what: 'grep', problem: problem.replace(regex, () => pattern) },
-      { fix: 'Check the search pattern.' },
-    );
-  const marked = new Set(marks?.items.flatMap(({ path, line }) => (line === 1 ? [path] : [])));
-  const utf16 = await grepUtf16(commit, [...marked], query, signal);
-  const needsPcre = regex !== pattern || PERL_SYNTAX.test(pattern.replaceAll('\\\\', ''));
-  const isMisread = lacksPcre && query.decodesText === true && needsPcre;
-  const isCutBySyntax = isMisread || utf16.isCutBySyntax;
+  const isPosix = first.hasFailed && first.problem.includes('not compiled with USE_LIBPCRE');
+  const engine = isPosix ? '-E' : preferred;
+  const found = isPosix ? await runText(engine) : first;
+  if (found.hasFailed) throw patternError(found.problem.replace(ANY_LINE_END, ''));
+  if (marks?.hasFailed) throw new MeshError('git-failed', { what: 'grep for UTF-16', problem: marks.problem });
+
+  const firstLines = marks?.items.filter(({ line }) => line === 1) ?? [];
+  const { lines, decoded, cut } = await readMarkedLines(commit, firstLines, signal);
+  const marked = new Set(firstLines.map(({ path }) => path));
+  const items = found.items
+    .filter(({ path, line }) => !decoded.has(path) && !(line === 1 && marked.has(path)))
+    .concat(await filterLines(lines, toOptions(query, engine), signal))
+    .map((match) => ({ ...match, text: match.text.replace(/\r$/, '') }))
+    .sort((a, b) => compareText(a.path, b.path) || a.line - b.line);
   return {
-    ...search,
-    items: [...items.filter(({ path }) => !utf16.decoded.has(path)), ...utf16.items],
-    cut: cut || marks?.cut === true || utf16.cut || isCutBySyntax,
-    isCutBySyntax,
-    decoded: utf16.decoded,
+    sha,
+    items,
+    cut: found.cut || marks?.cut === true || cut,
+    isPosix,
+    decoded,
+    matchParts: (parts) => matchParts(parts, query, engine, signal),
   };
+}
+
+function toOptions({ pattern, ignoresCase, decodesText }: GrepQuery, engine: Engine): string[] {
+  const flags = ignoresCase ? [engine, '-i'] : [engine];
+  // Without the parentheses, git first tries the pattern on the whole file, where `\A` and lookarounds see other lines.
+  return engine === '-P' && decodesText
+    ? [...flags, '(', '-e', ANY_LINE_END + pattern, ')']
+    : [...flags, '-e', pattern];
+}
+
+async function matchParts(
+  lines: readonly (readonly string[])[],
+  query: GrepQuery,
+  engine: Engine,
+  signal: AbortSignal,
+): Promise<readonly number[]> {
+  // POSIX has no syntax that confines a match to a part.
+  if (engine === '-E') return [];
+  const parts = lines.flatMap((each, index) => markParts(each).map((text) => ({ index, text })));
+  const pattern = engine === '-P' ? confineToPart(query.pattern) : query.pattern;
+  return (await filterLines(parts, toOptions({ ...query, pattern }, engine), signal)).map(({ index }) => index);
 }
 
 /** Returns pathspecs that cover the files: their own paths, or else their directories, as deep as the limit allows. */
@@ -83,7 +105,7 @@ function parseMatches(output: string, sha: string): LineMatch[] {
     matches.push({
       path: output.slice(start + sha.length + 1, pathEnd),
       line: Number(output.slice(pathEnd + 1, numberEnd)),
-      text: output.slice(numberEnd + 1, output[end - 1] === '\r' ? end - 1 : end),
+      text: output.slice(numberEnd + 1, end),
     });
     start = end + 1;
   }

@@ -1,47 +1,24 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { GrepQuery } from '../../../roles/ports/code/git-reader.ts';
-import { searchLines } from '../../search-lines.ts';
+// A search must not reveal whether it matched a secret. So a line with one counts only if the pattern also matches
+// within a visible part, in a way that holds whatever the secret is. Each part is searched as a line of its own, with a
+// marker where a secret was. No match may touch a marker, which keeps `^` and `$` from matching there.
 
-/** An escape, a class, or the start of a special group. */
-const TOKEN = /\\(?:x[\da-f]{2}|.)|\[\^?\]?(?:\\.|[^\]\\])*\]|\(\?:?/gis;
-/** These look beyond the match, or mean something else to git. */
-const UNSUPPORTED = /^(?:\(\?$|\[\^?\]|\[.*\[:|\\[Bv\d])/;
+const [AFTER_SECRET, BEFORE_SECRET] = ['\x01', '\x02'];
+/** Lookarounds, possessive quantifiers and these escapes can depend on text outside the match, so they find no part. */
+const MAY_LOOK_OUTSIDE = /\(\?(?!:|i\))|\(\*|[*+?}]\+|\\[BEQRXgz]/;
+/** A word that touches a secret is dropped, because `\b` would test the secret's first or last character. */
+const FIRST_WORD = /^[\p{L}\p{M}\p{N}\p{Pc}]+/u;
+const LAST_WORD = /(?<![\p{L}\p{M}\p{N}\p{Pc}])[\p{L}\p{M}\p{N}\p{Pc}]+$/u;
+const NOTHING = '(*FAIL)';
 
-/**
- * Returns whether each line has a match within one of its parts. Git then finds that line too, whatever is between
- * the parts, so the answer reveals nothing about it.
- * @throws MeshError `git-failed`
- */
-export function matchParts(query: GrepQuery, lines: readonly (readonly string[])[]): boolean[] {
-  const pattern = compile(query);
-  if (pattern === undefined || lines.length === 0) return lines.map(() => false);
-  const texts = lines.map((parts) => parts.join('\n'));
-  const indexes = searchLines(pattern, texts);
-  if (indexes !== undefined) return indexes.map((index) => index >= 0);
-  throw new MeshError('git-failed', { what: 'grep', problem: 'the pattern is too slow' }, { fix: 'Simplify it.' });
+/** Returns the visible parts of one line as lines to search. */
+export function markParts(parts: readonly string[]): string[] {
+  return parts.map((part, index) => {
+    const marked = index === 0 ? part : AFTER_SECRET + part.replace(FIRST_WORD, '');
+    return index === parts.length - 1 ? marked : marked.replace(LAST_WORD, '') + BEFORE_SECRET;
+  });
 }
 
-/** False for lookarounds and other syntax with which `matchParts` finds nothing. */
-export function hasEquivalent(query: GrepQuery): boolean {
-  return compile(query) !== undefined;
-}
-
-/** Returns a pattern that never matches a line feed, or undefined if there is no equivalent. */
-function compile({ pattern, syntax, ignoresCase }: GrepQuery): RegExp | undefined {
-  if (syntax === 'fixed') return new RegExp(RegExp.escape(pattern), ignoresCase ? 'iu' : 'u');
-  const source = pattern.replace(/^\(\?i\)/, '');
-  if (source.match(TOKEN)?.some((token) => UNSUPPORTED.test(token))) return undefined;
-  try {
-    return new RegExp(source.replace(TOKEN, translate), ignoresCase || source !== pattern ? 'iu' : 'u');
-  } catch {
-    return undefined;
-  }
-}
-
-function translate(token: string): string {
-  if (token === '(?:') return token;
-  if (token === '\\b') return String.raw`(?<!\n)\b(?!\n)`;
-  // Perl allows a backslash before any punctuation.
-  const escaped = token.replace(/\\(.)/gs, (all, sign: string) => (/[a-z\d]/i.test(sign) ? all : RegExp.escape(sign)));
-  return String.raw`(?:(?!\n)${escaped})`;
+/** Returns a Perl regex for marked parts. */
+export function confineToPart(regex: string): string {
+  return MAY_LOOK_OUTSIDE.test(regex) ? NOTHING : `(?!${AFTER_SECRET})(?:${regex})(?<!${BEFORE_SECRET})`;
 }

@@ -5,7 +5,7 @@ import type { Listing } from '../forge/forge.ts';
  * limit, or `workspace-full`.
  */
 export interface GitReader {
-  /** Returns the matching lines of text files, in the order of `git grep`. */
+  /** Returns the matching lines of text files, by path and line. */
   grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult>;
   /** Returns texts by path, without files that are missing, binary or too large. Earlier paths are read first. */
   readFiles(query: FilesQuery, signal: AbortSignal): Promise<ReadonlyMap<string, string>>;
@@ -26,11 +26,9 @@ export interface GrepQuery extends Revision {
   /** `regex`: Perl's syntax, or the extended one of POSIX if git was built without PCRE. */
   readonly syntax: 'fixed' | 'regex';
   readonly ignoresCase?: boolean;
-  /** Matches whole words only. */
-  readonly isWord?: boolean;
   /**
-   * Searches files as an editor shows them: also in UTF-16, where `isWord` is ignored, and with anchors that skip a byte
-   * order mark or a carriage return. This reads all files twice.
+   * Searches files as an editor shows them: also in UTF-16, and with anchors that skip a byte order mark or a carriage
+   * return. This reads all files twice.
    */
   readonly decodesText?: boolean;
   /** Git pathspecs, in which `*` also matches `/`. Default: all files. */
@@ -43,14 +41,17 @@ export interface GrepQuery extends Revision {
 export interface GrepResult extends Listing<LineMatch> {
   /** The commit that `ref` resolved to. */
   readonly sha: string;
-  /** It is `cut` because of the pattern, which needs PCRE where there is none: in UTF-16, or in this git. */
-  readonly isCutBySyntax?: boolean;
+  /** Git has no PCRE, so it read the pattern as an extended regex of POSIX. */
+  readonly isPosix?: boolean;
   /** `select` picked no file. */
   readonly isSelectionEmpty?: true;
   /** Texts of the searched files in UTF-16, which `readFiles` omits. */
   readonly decoded?: ReadonlyMap<string, string>;
-  /** Repeats the search in lines of which only parts may be seen. A match lies within one part. */
-  matchParts(lines: readonly (readonly string[])[]): boolean[];
+  /**
+   * Repeats the search in lines of which only parts may be seen. Returns the indexes of those that match within one
+   * part, whatever is between the parts.
+   */
+  matchParts(lines: readonly (readonly string[])[]): Promise<readonly number[]>;
 }
 
 export interface LineMatch {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { GrepResult, LineMatch } from '../../../../roles/ports/code/git-reader.ts';
+import type { LineMatch } from '../../../../roles/ports/code/git-reader.ts';
 import { splitLines } from '../../../../roles/text/diff/hunks.ts';
 import { selectPaths } from '../../../../roles/text/patterns/search-glob.ts';
 import type { Redact } from '../../../../roles/text/secrets/redact.ts';
@@ -14,7 +14,6 @@ import {
   PlaceSchema,
   refuseGitFailure,
 } from './file-tool.ts';
-import { spansLines } from './line-feed.ts';
 
 const MAX_MATCHES = 80;
 /** Limits a page of matches with their context. */
@@ -24,13 +23,9 @@ const MAX_LISTED_WITH_CONTEXT = 30;
 /** Matches that are reported as `places`, so that one broad search does not displace the files that were read. */
 const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
-/** Rare in code, and common in regular expressions. */
-const REGEX_SYNTAX = /\S\|\S|\\[bdsw.(]|\.[*+]|^\^/;
-const LINE_FEED_FIX =
-  'Lines are searched one by one, so nothing matches a line feed. Use $ for the end of a line, and context for the next.';
-const SYNTAX_FIX = 'Use an exact text, or a regex with only text, ranges such as [0-9], (a|b), ?, * and +.';
-
-export const NO_MATCH = 'No line matches.';
+const CUT_NOTE = 'The search did not cover all files. Narrow it down.';
+const POSIX_NOTE =
+  'This git has no PCRE, so it read the pattern as a POSIX extended regex: \\d and (?…) do not work, $ fails before a carriage return, and lines with a secret are skipped.';
 
 const GrepArgumentsSchema = z.strictObject({
   pattern: OneLineSchema.min(1, 'must not be empty; to see a file use read_file, and for a directory list_paths'),
@@ -42,7 +37,7 @@ const GrepArgumentsSchema = z.strictObject({
 });
 
 export const GREP = defineFileTool(
-  'Finds lines with an exact text, or with a Perl regex if regex is true. path: a file, a directory, or a ripgrep glob such as *.ts, src/**/*.{c,h} or !*.md. context: lines to show around each match, which often saves reading the file.',
+  'Finds lines with an exact text, or with a Perl regex if regex is true. A match lies within one line. path: a file, a directory, or a ripgrep glob such as *.ts, src/**/*.{c,h} or !*.md. context: lines to show around each match, which often saves reading the file.',
   GrepArgumentsSchema,
   (args, context) => refuseGitFailure(searchLines(args, context), context),
 );
@@ -62,16 +57,12 @@ export async function searchLines(
   const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
   const candidates = found.items.filter(({ path }) => readable.has(path));
   const matches = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
-  const gap = describeGap(found, regex ? pattern : '');
-  if (matches.length === 0 && gap === undefined) {
-    const isMistaken = regex === undefined && REGEX_SYNTAX.test(pattern);
-    return { text: isMistaken ? `${NO_MATCH} The pattern was read as exact text; for a regex, set regex.` : NO_MATCH };
-  }
-  const total = `${gap ? 'at least ' : ''}${matches.length}`;
-  const incomplete = gap ? [gap] : [];
-  const needs = gap ? 'correction' : 'nothing';
+  const gaps = [...(found.cut ? [CUT_NOTE] : []), ...(found.isPosix ? [POSIX_NOTE] : [])];
+  if (matches.length === 0 && gaps.length === 0)
+    return { text: regex ? 'No line matches.' : 'No line contains this exact text.' };
+  const total = `${gaps.length > 0 ? 'at least ' : ''}${matches.length}`;
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
-  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...incomplete].join(' '), needs };
+  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...gaps].join(' '), needs: 'nothing' };
   // Much context leaves room for few matches. The next ones show whether another page is worth a call.
   const further = matches.slice(skip + page.length, skip + MAX_LISTED_WITH_CONTEXT);
   const texts = await readFiles([...page, ...further].map(({ path }) => path));
@@ -84,22 +75,13 @@ export async function searchLines(
   const notes = [
     `Matches ${skip + 1} to ${last} of ${total}; files: ${new Set(matches.map(({ path }) => path)).size}.`,
     ...(last < matches.length ? [`Continue with ${tool} and skip ${last}.`] : []),
-    ...incomplete,
+    ...gaps,
   ];
   const places = page
     .slice(0, Math.min(shown.length, MAX_PLACES))
     .map(({ path, line }) => ({ path, from: Math.max(1, line - context), to: line + context }));
   // Already masked. Masking again would mistake `password.ts:12` for a secret.
-  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places, needs };
-}
-
-/** Returns why a search may have missed lines, with the fix. */
-function describeGap(
-  { cut, isCutBySyntax }: Pick<GrepResult, 'cut' | 'isCutBySyntax'>,
-  regex: string,
-): string | undefined {
-  if (spansLines(regex)) return LINE_FEED_FIX;
-  return cut ? `The search did not cover all files. ${isCutBySyntax ? SYNTAX_FIX : 'Narrow it down.'}` : undefined;
+  return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places };
 }
 
 interface MatchSource {

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Git } from '../../../../../daemon/workspace/git.ts';
 import { CommitReader } from '../../../../../daemon/workspace/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
+import { createRedactor } from '../../../../../roles/text/secrets/redact.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { call, readNeed, unfence } from '../../../../support/call-code-tool.ts';
 import { Checkout } from '../../../../support/checkout.ts';
@@ -10,6 +13,8 @@ import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 import { openWorkingFiles } from '../../../../support/working-files.ts';
 
 const KEY = drawPrivateKey('leaked', 'rsa');
+
+const NO_TEXT = 'No line contains this exact text.';
 
 const repeat = (count: number, line: (number: number) => string) =>
   Array.from({ length: count }, (_, index) => `${line(index + 1)}\n`).join('');
@@ -61,8 +66,7 @@ test('general / git tools / all pages of a search together agree with git grep o
   const search = (path: string, pattern = 'needle') => call('grep', { pattern, path }, toolContext);
   assert.match(await search('missing'), /^Refused: No file matches/);
   for (const path of ['private', 'private/plan.md', '*.md']) assert.equal(await search(path), await search('missing'));
-  assert.equal(await search('*.ts', 'thread'), 'No line matches.');
-  assert.match(await search('*.ts', 'needle|thread'), /^No line matches\. .*set regex/);
+  assert.equal(await search('*.ts', 'needle|thread'), NO_TEXT);
   assert.match(await search('{a,b}'.repeat(100)), /^Invalid: .*alternatives/);
 });
 
@@ -158,7 +162,7 @@ test('general / git tools / a line within a private key is not found, nor is a p
   });
   const toolContext = checkout.toToolContext();
   for (const pattern of [line.slice(1, 13), 'hunter'])
-    assert.equal(await call('grep', { pattern }, toolContext), 'No line matches.');
+    assert.equal(await call('grep', { pattern }, toolContext), NO_TEXT);
   assert.match(unfence(await call('grep', { pattern: '"' }, toolContext)), /^app\.yaml:2: "\[[a-z ]+\]"$/);
   const around = await call('grep', { pattern: '+', path: 'plus.pem', context: 1 }, toolContext);
   // A plus at the start of a line stays, because it may be the sign of a diff.
@@ -179,7 +183,7 @@ test('general / git tools / no result of a search depends on a secret', async ()
     return String(one);
   };
   for (const pattern of ['password = "H', 'Hunter2Code99', 'assigned'])
-    assert.equal(await search({ pattern }), 'No line matches.');
+    assert.equal(await search({ pattern }), NO_TEXT);
   for (const pattern of [
     '= "(H|\\[)',
     '= "(?!H)',
@@ -190,6 +194,12 @@ test('general / git tools / no result of a search depends on a secret', async ()
     '^";|Hun',
     '".{13}"',
     'assigned|Hun',
+    '= "\\B|Hun',
+    '= "\\Z|Hun',
+    '= ".|Hun',
+    '(?<![a-z\\d])";|Hun',
+    '(?:= "H|= )++"',
+    '= "(*COMMIT)(?:H(*FAIL)|)',
   ])
     assert.equal(await search({ pattern, regex: true }), 'No line matches.');
   assert.match(await search({ pattern: 'other|Hunter', regex: true }), /^Matches 1 to 1 of 1; files: 1\./);
@@ -197,6 +207,16 @@ test('general / git tools / no result of a search depends on a secret', async ()
   assert.match(await search({ pattern: 'PASSWORD = "', ignoreCase: true }), /a\.js:1: const password = "\[/);
   for (const pattern of ['^const \\bpass\\w+\\s*\\=.*', '(?i)(?:TOKEN|PASSWORD) [=:]', '";$'])
     assert.match(await search({ pattern, regex: true }), /a\.js:1: const password = "\[/);
+});
+
+test('general / git tools / a word boundary or a line end beside a secret reveals nothing', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': 'id=keyOwnSecret12345678end;\r\n' });
+  const toolContext = checkout.toToolContext({ redact: createRedactor(['OwnSecret12345678']) });
+  const search = (pattern: string) => call('grep', { pattern, regex: true }, toolContext);
+  for (const pattern of ['key\\b|Own', '\\bend|Own', ';\\z|Own'])
+    assert.equal(await search(pattern), 'No line matches.');
+  assert.match(await search('^id\\b'), /^a\.txt:1: id=key\[/m);
 });
 
 test('general / git tools / a broken or catastrophic pattern is refused, and so is a search that is too slow', async () => {
@@ -232,10 +252,9 @@ test('general / git tools / files in UTF-16 are searched and masked like others'
   assert.equal(unfence(await search({ pattern: 'needle', ignoreCase: true })), 'a.ps1:2: needle größe\nb.rc:1: NEEDLE');
   assert.equal(unfence(await search({ pattern: 'gr..e$', regex: true, path: '*.ps1' })), 'a.ps1:2: needle größe');
   assert.equal(unfence(await search({ pattern: 'one\\r$', regex: true })), 'a.ps1:1: one');
-  assert.match(await search({ pattern: '[[:alpha:]x[y]eedle', regex: true }), /^Refused: .*exact text/);
-  assert.equal(await search({ pattern: KEY.split('\n')[3]?.slice(0, 20) }), 'No line matches.');
-  assert.match(await search({ pattern: '(?<=n)eedle', regex: true }), /^Refused: .*did not cover all files/);
-  assert.equal(await readNeed('grep', { pattern: '(?<=n)eedle|plain', regex: true }, toolContext), 'correction');
+  assert.equal(await search({ pattern: KEY.split('\n')[3]?.slice(0, 20) }), NO_TEXT);
+  const found = await search({ pattern: '(?<=n)[[:alpha:]]edle|^NEE|plain', regex: true });
+  assert.equal(unfence(found), 'a.ps1:2: needle größe\nb.rc:1: NEEDLE\nd.txt:1: plain');
 });
 
 test('general / git tools / anchors match beside a carriage return and a byte order mark', async () => {
@@ -247,13 +266,14 @@ test('general / git tools / anchors match beside a carriage return and a byte or
     ['(?i)^NODE:\\d+$|^first', '1,3'],
     ['^$', '2'],
     ['(?-m)^node:20$', '3'],
+    ['20\\r(?!\\s)', '3'],
     ['\\Anode|\\Afirst', '1,3'],
-    ['20\\z|first\\Z', '1,3'],
+    ['20\\Z|first\\Z', '1,3'],
     ['(?<=^|:)(first|20)', '1,3'],
     ['a\\^b\\$', '4'],
     ['\\Qa^b$\\E', '4'],
     ['^a[[:digit:]^][^a]', '4'],
-    ['^\\p{^L}', '1,2'],
+    ['^\\p{^L}', '2'],
   ] as const)
     assert.equal((await search(pattern)).match(/(?<=^a\.txt:)\d/gm)?.join(), lines, pattern);
   assert.match(await search('^a($'), /'\^a\(\$': missing/);
@@ -268,48 +288,36 @@ function failGitOn(t: TestContext, option: string, problem: string) {
   });
 }
 
-test('general / git tools / a search is incomplete if git fails to list the files in UTF-16', async (t) => {
+test('general / git tools / a search fails if git cannot list the files in UTF-16', async (t) => {
   using checkout = new Checkout();
   checkout.commit({ 'a.ps1': Buffer.from('\uFEFFneedle\n', 'utf16le') });
   failGitOn(t, '-a', 'fatal: Out of memory, malloc failed');
   const found = await call('grep', { pattern: 'needle' }, checkout.toToolContext());
-  assert.match(found, /^Refused: .*did not cover all files\. Narrow it down\.$/);
+  assert.match(found, /^Refused: The read failed: .*Out of memory/);
+  assert.equal(await readNeed('grep', { pattern: 'needle' }, checkout.toToolContext()), 'retry');
 });
 
-test('general / git tools / a git without PCRE searches UTF-16, and reports patterns that it misreads', async (t) => {
+test('general / git tools / a search leaves no temporary file, and fails if it cannot write one', async (t) => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.ps1': Buffer.from('\uFEFFneedle\n', 'utf16le') });
+  const dir = join(checkout.root, 'temporary');
+  const { TMPDIR } = process.env;
+  t.after(() => (TMPDIR === undefined ? delete process.env.TMPDIR : Object.assign(process.env, { TMPDIR })));
+  process.env.TMPDIR = dir;
+  assert.equal(await readNeed('grep', { pattern: 'needle' }, checkout.toToolContext()), 'retry');
+  mkdirSync(dir);
+  assert.equal(unfence(await call('grep', { pattern: 'needle' }, checkout.toToolContext())), 'a.ps1:1: needle');
+  assert.deepEqual(readdirSync(dir), []);
+});
+
+test('general / git tools / a git without PCRE searches UTF-16, and says which syntax it used', async (t) => {
   using checkout = new Checkout();
   checkout.commit({ 'a.ps1': Buffer.from('\uFEFFneedle\n', 'utf16le'), 'b.txt': 'node:20.1\r\n' });
   failGitOn(t, '-P', 'fatal: cannot use Perl-compatible regexes when not compiled with USE_LIBPCRE');
   const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
   assert.equal(unfence(await search('needle', false)), 'a.ps1:1: needle');
-  assert.match(await search('needle|[^a]0\\.1'), /^Matches 1 to 2 of 2;/);
-  assert.equal(await search('thread|C:\\\\dir'), 'No line matches.');
-  for (const pattern of ['node:\\d', '20.1$', 'node[\\]:]2'])
-    assert.match(await search(pattern), /^Refused: .*did not cover all files\. Use an exact text/, pattern);
-});
-
-test('general / git tools / a regex that spans lines is incomplete, with or without matches', async () => {
-  using checkout = new Checkout();
-  checkout.commit({ 'a.txt': 'one\r\nC:\\new\r\n' });
-  const search = (pattern: string, regex = true) => call('grep', { pattern, regex }, checkout.toToolContext());
-  for (const pattern of [
-    '\\r\\n',
-    'e[\\r\\n]+C',
-    'e[\\s\\S]*C',
-    'e[\\W\\w]*C',
-    '\\x0a',
-    'e\\RC',
-    '(?is)e.*C',
-    'e(?:.|\\s)*C',
-  ])
-    assert.match(await search(pattern), /^Refused: .*one by one/, pattern);
-  assert.equal(await readNeed('grep', { pattern: 'e\\nC|new', regex: true }, checkout.toToolContext()), 'correction');
-  for (const found of [
-    await search('[ \\t\\n]*[\\s\\w][^\\n]\\\\new'),
-    await search('\\Q:\\new\\E'),
-    await search('\\new', false),
-  ])
-    assert.match(found, /^Matches 1 to 1 of 1;/);
+  assert.match(await search('needle|[^a]0\\.1'), /^Matches 1 to 2 of at least 2;.*POSIX/s);
+  assert.match(await search('node:\\d'), /^Refused: .*POSIX/);
 });
 
 test('general / git tools / a total that is not complete says so', async () => {
