@@ -9,12 +9,12 @@ export async function call(tool: BuiltInToolName, given: object, toolContext: To
   return 'text' in outcome ? outcome.text : `Refused: ${'refusal' in outcome && outcome.refusal}`;
 }
 
-/** Returns what a task still needs after a valid call. */
-export async function readNeed(tool: BuiltInToolName, given: object, toolContext: ToolContext): Promise<string> {
+/** Whether a valid call reports that its source could not be read. */
+export async function isUnreadable(tool: BuiltInToolName, given: object, toolContext: ToolContext): Promise<boolean> {
   const checked = TOOLS[tool].check(JSON.stringify(given));
   assert.ok(checked.ok);
   const outcome = await checked.run(toolContext);
-  return ('needs' in outcome && outcome.needs) || ('refusal' in outcome ? 'retry' : 'nothing');
+  return 'isUnreadable' in outcome && outcome.isUnreadable === true;
 }
 
 /** Returns the text between the markers of a result. */

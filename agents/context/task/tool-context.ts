@@ -11,10 +11,10 @@ import type { PatternLists } from '../../../roles/text/diff/naming.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
-import type { ReadNeed, ToolRefusal } from './tool-refusal.ts';
+import type { ReadOutcome, ToolRefusal } from './tool-refusal.ts';
 
 /** Result of one call of `ask_general`. */
-export type AskOutcome = { readonly text: string; readonly needs: ReadNeed } | ToolRefusal;
+export type AskOutcome = ({ readonly text: string } & ReadOutcome) | ToolRefusal;
 
 /** What the node's tools can access. */
 export interface NodeAccess extends NodeTools {

@@ -31,7 +31,7 @@ const StateSchema = TranscriptSchema.extend({
   beganIn: z.string().optional(),
   /** The last prompt and those before it do not hold the whole diff. */
   hasUnread: z.boolean().optional(),
-  /** The error of each read that has been neither repeated nor replaced. */
+  /** The error of each source that could not be read. */
   failedReads: z.record(z.string(), z.string()).optional(),
   batches: BatchesSchema.optional(),
   /** Why this specialist reads the change. */

@@ -1,3 +1,12 @@
+// An automation that reports "nothing to do" is believed, so it must not say that after it failed to look. Its answer is
+// marked as partial if:
+// 1. The context window or the budget ended its tool calls.
+// 2. A source could not be read. A source is a tool together with the `path` of the call, if it has one. A call that
+//    cannot read it records the error, and data from the same source in a later turn removes the error.
+// 3. The model is unsure.
+// Any other refusal, such as that of an invalid pattern or a missing file, is only part of the conversation: the model
+// has seen it, and decides what it still needs.
+
 import { truncate } from '../../../lib/truncate.ts';
 import { isActivityTool } from '../../../protocols/manifest.ts';
 import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
@@ -7,7 +16,6 @@ import type { ToolCall } from '../../../roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
 import { findUsedCommand } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import type { ReadNeed } from '../../context/task/tool-refusal.ts';
 import type { CallResult } from '../../runtime/loop/act.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
 import { parseArguments } from '../../runtime/tools/tool.ts';
@@ -35,44 +43,25 @@ export function mustCheckAll({ manifest, task: { event }, parts }: StepContext):
   );
 }
 
-/** Returns the errors of the reads that are still missing after a turn. */
-export function trackFailedReads(
+/** Returns the errors of the sources that are still unread after a turn. */
+export function noteUnreadSources(
   before: AnalysisState['failedReads'],
   reads: readonly CallResult[],
 ): Record<string, string> {
-  const failed = new Map(Object.entries(before ?? {}));
-  // Calls of the same turn were chosen before the model saw the error, so they clear only earlier ones.
-  for (const { call, needs, outcome } of reads) {
-    const { retry, correction, excerpt, alternative } = toKeys(call);
-    failed.delete(retry);
-    // A missing file is an answer only to its own call.
-    if (outcome !== 'done' && needs === 'nothing') continue;
-    // One call replaces one invalid call. If it fails too, its own error is kept.
-    const invalid = [...failed.keys()].filter((key) => key.startsWith(toPrefix(call)));
-    if (!failed.delete(correction) && invalid[0] !== undefined) failed.delete(invalid[0]);
-    if (needs === 'nothing') for (const key of [excerpt, alternative]) failed.delete(key);
-  }
-  for (const { call, needs, text } of reads)
-    if (needs !== 'nothing') failed.set(toKeys(call)[needs], `${call.name}: ${describeFailure(text)}`);
-  return Object.fromEntries(failed);
+  const errors = new Map(Object.entries(before ?? {}));
+  for (const { call, outcome } of reads) if (outcome === 'done') errors.delete(toSource(call));
+  for (const { call, isUnreadable, text } of reads)
+    if (isUnreadable) errors.set(toSource(call), `${call.name}: ${describeFailure(text)}`);
+  return Object.fromEntries(errors);
+}
+
+function toSource(call: ToolCall): string {
+  return JSON.stringify([call.name, parseArguments(call.arguments)?.path]);
 }
 
 /** Omits the fenced data of a result that failed in part. */
 function describeFailure(text: string): string {
   return truncate(text.replace(/^<<<.*/ms, '').trim() || 'The tool reported an error.', MAX_ERROR_CHARS);
-}
-
-/** Returns the keys of the errors that a call can clear. The order of its arguments and null values do not matter. */
-function toKeys(call: ToolCall): Record<Exclude<ReadNeed, 'nothing'>, string> {
-  const args = parseArguments(call.arguments) ?? {};
-  const given = Object.keys(args).filter((key) => args[key] !== null);
-  const retry = `${call.name} ${JSON.stringify(args, given.sort())}`;
-  const excerpt = call.name === 'read_file' ? `lines ${JSON.stringify(args, ['path', 'base'])}` : retry;
-  return { retry, correction: toPrefix(call) + retry, excerpt, alternative: '*' };
-}
-
-function toPrefix({ name }: ToolCall): string {
-  return `invalid ${name}: `;
 }
 
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */

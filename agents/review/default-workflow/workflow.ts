@@ -36,7 +36,7 @@ import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { type AnalysisState, decodeState } from './state.ts';
-import { mustCheckAll, trackFailedReads } from './unchecked.ts';
+import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
 
 /**
@@ -122,7 +122,7 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
   const reads = acted.results.filter(({ call }) => tools.get(call.name)?.hasEffect !== true);
-  const failures = mustCheckAll(step) && { failedReads: trackFailedReads(resumed.failedReads, reads) };
+  const failures = mustCheckAll(step) && { failedReads: noteUnreadSources(resumed.failedReads, reads) };
   const state = withShownCode({ ...acted.transcript, childTokens, ...failures }, 'fetched', acted.places);
   return { to: 'think', state, actions: acted.actions };
 }

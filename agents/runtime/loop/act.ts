@@ -5,7 +5,6 @@ import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import type { ReadNeed } from '../../context/task/tool-refusal.ts';
 import { isAskCall } from '../tools/ask-general.ts';
 import type { TextResult } from '../tools/tool.ts';
 import { isLegacyFailureText } from './legacy.ts';
@@ -21,7 +20,6 @@ const MAX_WRITES = 5;
 
 /** Result of one call, for the model and the audit. */
 interface ToolResult extends TextResult {
-  readonly needs: ReadNeed;
   readonly outcome: 'done' | 'refused' | 'failed';
 }
 
@@ -109,7 +107,7 @@ export function isFailedResult({ isError, text }: Extract<Message, { role: 'tool
 
 const OVER_TURN_LIMIT = refuse('this turn has reached its limit of calls or output. Repeat the call in the next turn.');
 const OVER_WRITE_LIMIT = refuse(`at most ${MAX_WRITES} writes are allowed per task.`);
-const CONTEXT_FULL = refuse('this result does not fit into your context window. Request less at a time.', 'excerpt');
+const CONTEXT_FULL = refuse('this result does not fit into your context window. Request less at a time.');
 
 async function executeCall(
   call: ToolCall,
@@ -120,22 +118,20 @@ async function executeCall(
   const tool = tools.get(call.name);
   if (tool === undefined) {
     const available = [...tools.keys()].join(', ') || 'none';
-    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`, 'alternative');
+    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`);
   }
   if (tool.hasEffect && writes >= MAX_WRITES) return OVER_WRITE_LIMIT;
   try {
     const outcome = await tool.run(call.arguments, name);
     if (isWait(outcome)) return outcome;
-    return 'text' in outcome
-      ? { outcome: 'done', needs: 'nothing', ...outcome }
-      : refuse(outcome.refusal, outcome.needs);
+    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal, outcome.isUnreadable);
   } catch (error) {
     return toFailureResult(error, task);
   }
 }
 
-function refuse(reason: string, needs: ReadNeed = 'retry'): ToolResult {
-  return { outcome: 'refused', text: `Refused: ${reason}`, needs };
+function refuse(reason: string, isUnreadable?: boolean): ToolResult {
+  return { outcome: 'refused', text: `Refused: ${reason}`, isUnreadable };
 }
 
 /**
@@ -143,7 +139,7 @@ function refuse(reason: string, needs: ReadNeed = 'retry'): ToolResult {
  */
 function toFailureResult(error: unknown, { signal }: TaskContext): ToolResult {
   if (signal.aborted || !(error instanceof MeshError) || error.retryable) throw error;
-  return { outcome: 'failed', text: `Failed: ${quoteUntrusted(errorMessage(error))}`, needs: 'retry' };
+  return { outcome: 'failed', text: `Failed: ${quoteUntrusted(errorMessage(error))}`, isUnreadable: true };
 }
 
 /** Quotes and truncates text from a model or a server, for use in our own sentences. */

@@ -57,7 +57,10 @@ export class IndexedCodeSearch implements CodeSearch {
   async #query({ repository }: SourceRef, { query, limit }: SearchQuery, { problem }: IndexingRun) {
     // An outdated index is better than none.
     if (this.#isIndexed(repository)) return this.#parts.retrieval.search(repository, query, limit);
-    return { refusal: `The code of this repository cannot be searched here: ${problem ?? 'it has no index'}.` };
+    return {
+      refusal: `The code of this repository cannot be searched here: ${problem ?? 'it has no index'}.`,
+      isUnreadable: true,
+    };
   }
 
   /** Returns the latest indexing run if it is recent enough, otherwise starts another. */

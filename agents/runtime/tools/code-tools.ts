@@ -70,6 +70,10 @@ function defineCodeTool(kind: CodeQuery['kind'], description: string, schema: z.
     access: 'read',
     description,
     arguments: named,
-    run: async ({ repository, ...args }, { code }: ToolContext) => code?.(repository, { kind, ...args }) ?? NOT_SERVED,
+    run: async ({ repository, ...args }, { code }: ToolContext) => {
+      const outcome = (await code?.(repository, { kind, ...args })) ?? NOT_SERVED;
+      // The refusal of another node does not say whether the call or the source is at fault.
+      return { ...outcome, isUnreadable: 'refusal' in outcome };
+    },
   });
 }

@@ -20,10 +20,7 @@ const NoArgumentsSchema = z.strictObject({});
 export const MAX_COMMENTS = 50;
 const MAX_CHECK_CHARS = 1_000;
 
-export const NO_ISSUE_REFUSAL: ToolRefusal = {
-  refusal: 'This event is not about an issue or pull request.',
-  needs: 'nothing',
-};
+export const NO_ISSUE_REFUSAL: ToolRefusal = { refusal: 'This event is not about an issue or pull request.' };
 
 /** Defines a tool that reads the forge. Anything missing is reported to the model, not thrown. */
 export function defineReadTool<A>(
@@ -36,7 +33,7 @@ export function defineReadTool<A>(
     description,
     arguments: schema,
     run: async (args, toolContext) => {
-      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.' };
+      if (toolContext.forge === undefined) return { refusal: 'This node cannot read the forge.', isUnreadable: true };
       const found = await read(args, toolContext, toolContext.forge);
       return typeof found === 'string' ? { text: found } : found;
     },
@@ -95,7 +92,7 @@ export const READ_CHECKS = defineReadTool(
   NoArgumentsSchema,
   async (_args, toolContext, forge) => {
     const { repository, sha, signal } = toolContext;
-    if (sha === undefined) return { refusal: 'This event has no commit.', needs: 'nothing' };
+    if (sha === undefined) return { refusal: 'This event has no commit.' };
     const { items, cut } = await forge.checks({ repository, sha }, signal);
     if (items.length === 0 && !cut) return 'This commit has no checks.';
     const ranked = items.toSorted((a, b) => rankCheck(a) - rankCheck(b));

@@ -16,14 +16,14 @@ export const SEARCH_CODE = defineFileTool(
   z.strictObject({ query: z.string().min(2).max(500), limit: z.int().min(1).max(20).optional() }),
   async ({ query, limit = 8 }, toolContext) => {
     const { repository, branch, search, isReadable, redact, signal } = toolContext;
-    if (search === undefined) return { refusal: 'This node cannot read repositories.', needs: 'alternative' };
+    if (search === undefined) return { refusal: 'This node cannot read repositories.', isUnreadable: true };
     // A query for an identifier should find its uses, including those in the change, which is not indexed.
     if (IDENTIFIER.test(query)) {
       const exact = await refuseGitFailure(searchLines({ pattern: query }, toolContext), toolContext);
       if ('text' in exact && exact.places !== undefined) return exact;
     }
     const found = await search.search({ repository, branch, isReadable }, { query, limit }, signal);
-    if ('refusal' in found) return { ...found, needs: 'alternative' };
+    if ('refusal' in found) return found;
     const changed = await listChangedPaths(toolContext);
     // The index may be older than the settings.
     const hits = found.filter(({ path }) => isReadable(path));

@@ -20,13 +20,10 @@ const SEARCH_LOG = defineTool({
   run: async ({ job, text = '', fromLine = 1 }, { task, toolContext }: StepContext) => {
     const log = await task.failedRun?.readLog(job);
     if (log === undefined)
-      return {
-        refusal: 'No failed job of this commit has this name and a readable log. Use its full name.',
-        needs: 'correction',
-      };
-    if (log === '') return { refusal: 'The log of this job is not available.' };
+      return { refusal: 'No failed job of this commit has this name and a readable log. Use its full name.' };
+    if (log === '') return { refusal: 'The log of this job is not available.', isUnreadable: true };
     const lines = log.split('\n');
-    if (fromLine > lines.length) return { refusal: `The log ends with line ${lines.length}.`, needs: 'nothing' };
+    if (fromLine > lines.length) return { refusal: `The log ends with line ${lines.length}.` };
     const columns = lines.map((line) => line.toLowerCase().indexOf(text.toLowerCase()));
     const isNearMatch = (at: number) =>
       columns.slice(Math.max(0, at - CONTEXT_LINES), at + CONTEXT_LINES + 1).some((column) => column >= 0);

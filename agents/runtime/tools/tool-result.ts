@@ -58,7 +58,7 @@ export function formatLinesResult(
   const raw = text.split(/(?<=\n)/);
   const total = text === '' ? 0 : raw.length;
   if (total === 0) return { text: 'The file is empty.', shown: { from, to: 0, of: 0 } };
-  if (from > total) return { refusal: `The file ends with line ${total}.`, needs: 'nothing' };
+  if (from > total) return { refusal: `The file ends with line ${total}.` };
   // The whole file is masked, because the range may start within a private key.
   const lines = redact(cleanPlain(text).value).split('\n');
   const wanted = lines.slice(from - 1, Math.min(total, to, from - 1 + MAX_LINES));

@@ -6,7 +6,7 @@ import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Effect } from '../../../roles/ports/effects.ts';
 import type { ToolSpec } from '../../../roles/ports/models/model.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
-import type { ReadNeed, ToolRefusal } from '../../context/task/tool-refusal.ts';
+import type { ReadOutcome, ToolRefusal } from '../../context/task/tool-refusal.ts';
 
 /** A visible effect; the code that performs it adds its name. */
 export type Intent = Pick<Effect, 'kind' | 'target' | 'body'>;
@@ -14,10 +14,8 @@ export type Intent = Pick<Effect, 'kind' | 'target' | 'body'>;
 /** Result of a call: text for the model, or an effect. The model also gets the `refusal`. */
 export type ToolOutcome = TextResult | { readonly intent: Intent } | ToolRefusal;
 
-export interface TextResult {
+export interface TextResult extends ReadOutcome {
   readonly text: string;
-  /** Set if a part of the read failed. */
-  readonly needs?: ReadNeed;
   /** The call changed something, so the model gets its result even if the context window is full. */
   readonly wrote?: boolean;
   /** The lines of the repository that the text shows. */

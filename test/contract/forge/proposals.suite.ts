@@ -491,8 +491,8 @@ function silenceSuite(lab: ForgeLab): void {
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
     ['an unreadable file', [call('read_file', { path: 'blob.bin' }), call('list_paths'), silent], /not a text file/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
-    ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^list_paths: Refused/],
-    ['an unknown tool', [call('shell'), silent], /^shell: Refused/],
+    ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^$/],
+    ['an unknown tool', [call('shell'), silent], /^$/],
     ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
     ['low confidence, in words', [{ ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
   ];
@@ -518,20 +518,20 @@ function silenceSuite(lab: ForgeLab): void {
     assert.deepEqual(await observe(propose('A.')), ['updated', undefined, undefined, false]);
   });
 
-  for (const [tools, cause] of [
-    ['list_issues', 'unchecked'],
-    ['read_file', undefined],
+  for (const [tools, args, cause] of [
+    ['list_issues', {}, 'unchecked'],
+    ['read_file', { path: 'blob.bin' }, undefined],
   ] as const) {
-    test(`proposal / a general that replies with ${tools}, and is silent after an invalid call`, async () => {
+    test(`proposal / a general that replies with ${tools}, and is silent after a failed read`, async () => {
       const { run, event } = createScene(lab, 'comment', `tools: [${tools}]\n`);
-      const { incomplete } = await run(event(), [call(tools, { unknown: 1 }), silent], { forge });
+      const { incomplete } = await run(event(), [call(tools, args), silent], { forge });
       assert.equal(incomplete?.cause, cause);
     });
 
-    test(`proposal / a general that reviews with ${tools}, and finds nothing after an invalid call`, async () => {
+    test(`proposal / a general that reviews with ${tools}, and finds nothing after a failed read`, async () => {
       const { run, toEvent } = createScene(lab, 'review', `tools: [read_diff, ${tools}]\n`, 'pull_request');
       const event = toEvent(pullRequestEvent({ number: (await openChange(lab)).at.number }));
-      const { incomplete, read } = await run(event, [call(tools, { unknown: 1 }), silent], { forge });
+      const { incomplete, read } = await run(event, [call(tools, args), silent], { forge });
       assert.deepEqual([incomplete?.cause, read], [cause, 'model']);
     });
   }

@@ -54,12 +54,12 @@ export async function consult(
   const room = Math.min(MAX_ANSWERS_CHARS, ROOM_SHARE * (transcript.room ?? Number.POSITIVE_INFINITY));
   const maxChars = Math.max(MIN_ANSWER_CHARS, Math.min(MAX_ANSWER_CHARS, Math.floor(room / replies.length)));
   const toOutcome = ({ children, problems }: Round['calls'][number]): AskOutcome => {
-    if (children.length === 0) return { refusal: `${problems.join('; ')}.`, needs: 'correction' };
+    if (children.length === 0) return { refusal: `${problems.join('; ')}.` };
     const own = replies.filter(({ child }) => children.includes(child));
     const texts = own.map((reply) => formatReply(reply, maxChars, step.toolContext.redact));
     const isComplete = problems.length === 0 && own.every(({ task }) => task?.done && !task.done.result.incomplete);
     const text = [...texts, ...problems.map((problem) => `${problem}.`)].join('\n\n');
-    return { text, needs: isComplete ? 'nothing' : 'correction' };
+    return { text, isUnreadable: !isComplete };
   };
   return {
     answers: new Map(round.calls.map((call) => [keys[call.index] ?? '', toOutcome(call)])),

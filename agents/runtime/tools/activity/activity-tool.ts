@@ -41,7 +41,7 @@ export function defineActivityTool<A>(
 ): Tool {
   return defineReadTool(description, schema, async (args, toolContext, forge) => {
     const activity = await forge.activity?.({ repository: toolContext.repository }, toolContext.signal);
-    if (activity === undefined) return { refusal: 'The repository was renamed or transferred.' };
+    if (activity === undefined) return { refusal: 'The repository was renamed or transferred.', isUnreadable: true };
     return read(args, { ...toolContext, forge, activity });
   });
 }

@@ -47,7 +47,7 @@ export const LIST_COMMITS = defineActivityTool(
 );
 
 function refuseTag(argument: string): FileOutcome {
-  return { refusal: `"${argument}" is not a tag of this repository. List them with tags: true.`, needs: 'correction' };
+  return { refusal: `"${argument}" is not a tag of this repository. List them with tags: true.` };
 }
 
 async function listTags({ query, skip }: Arguments, context: ActivityContext): Promise<FileOutcome> {
@@ -70,7 +70,7 @@ async function listCommits(
   context: ActivityContext,
 ): Promise<FileOutcome> {
   if (path !== undefined && !(await createReadableFilter(context))(path)) return refuseExcluded(path);
-  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.', needs: 'correction' };
+  if (path?.includes('*')) return { refusal: 'path must be a file or a directory, not a glob.' };
   const base = from ? await context.activity.resolve(from) : undefined;
   if (from && base === undefined) return refuseTag('from');
   const { items: all, cut } = await context.activity.commits({ head, base, path, since: parseTime(since, context) });
@@ -90,10 +90,7 @@ async function readCommit(hash: string, head: string, args: Arguments, context: 
   const { repository, activity, forge, redact, signal } = context;
   const commit = await activity.commit(hash.toLowerCase(), head);
   if (commit === undefined)
-    return {
-      refusal: 'No such commit is in this history. For a commit of another tag, also pass that tag as "to".',
-      needs: 'correction',
-    };
+    return { refusal: 'No such commit is in this history. For a commit of another tag, also pass that tag as "to".' };
   const about = formatTextResult('COMMIT', `${formatHeader(commit, context)}\n${commit.message}`, redact);
   const [base] = commit.parents;
   if (base === undefined) return { text: `This commit has no parent, so its files are not listed.\n${about}` };

@@ -81,7 +81,7 @@ async function listThreads(isPullRequest: boolean, args: Arguments, context: Act
     formatThread(each, context) + (words.length > 0 ? formatExcerpt(each, context) : '');
   const size = words.length > 0 ? MAX_SEARCH_ROWS : undefined;
   const text = formatPage(isPullRequest ? 'PULLS' : 'ISSUES', { items, cut }, formatRow, { skip, size, notes });
-  return { text, ...(hasFailed && { needs: 'retry' }) };
+  return { text, isUnreadable: hasFailed };
 }
 
 /** A failed search, as at its rate limit, does not make the task wait. */
@@ -123,9 +123,9 @@ async function readThread(
 ): Promise<FileOutcome> {
   const { repository, activity, forge, redact, signal } = context;
   const thread = await activity.thread(number);
-  if (thread === undefined) return { refusal: `This repository has no #${number}.`, needs: 'nothing' };
+  if (thread === undefined) return { refusal: `This repository has no #${number}.` };
   if (thread.isPullRequest !== isPullRequest)
-    return { refusal: `#${number} is ${isPullRequest ? 'an issue' : 'a pull request'}.`, needs: 'nothing' };
+    return { refusal: `#${number} is ${isPullRequest ? 'an issue' : 'a pull request'}.` };
   const at = { repository, number };
   const change = isPullRequest ? await formatChange(await forge.changedFiles(at, signal), args, context) : undefined;
   if (change !== undefined && ('refusal' in change || args.diff || args.skip)) return change;

@@ -7,15 +7,18 @@ import type { FileContext } from './file-tool.ts';
 /** Returns a file as it was before the change, by its old or its new path. */
 export async function readBaseFile(path: string, { files, isReadable }: FileContext): ReturnType<FileView['read']> {
   const { items, cut } = await files.listChanges();
-  const unknown = { refusal: `The version of ${path} before the change is unavailable: there is no usable diff.` };
+  const unknown = {
+    refusal: `The version of ${path} before the change is unavailable: there is no usable diff.`,
+    isUnreadable: true,
+  };
   const file =
     items.find((each) => each.previousPath === path && each.status === 'renamed') ??
     items.find((each) => each.path === path);
   if (file === undefined) return cut ? unknown : files.read(path);
   if (!isReadable(file.previousPath ?? file.path) || !isReadable(file.path))
-    return { refusal: `${path} was renamed from or to an excluded path.`, needs: 'nothing' };
-  if (file.status === 'added') return { refusal: `The change adds ${path}.`, needs: 'nothing' };
-  if (file.isBinary) return { refusal: `${path} is not a text file.` };
+    return { refusal: `${path} was renamed from or to an excluded path.` };
+  if (file.status === 'added') return { refusal: `The change adds ${path}.` };
+  if (file.isBinary) return { refusal: `${path} is not a text file.`, isUnreadable: true };
   const head = file.status === 'removed' ? { text: '' } : await files.read(file.path);
   // The refusal would repeat a path that an untrusted author chose.
   if (head === undefined || 'refusal' in head) return (file.path === path && head) || unknown;

@@ -5,7 +5,7 @@ import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text
 import type { FileView } from '../../../context/task/file-view.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
-import type { ReadNeed, ToolRefusal } from '../../../context/task/tool-refusal.ts';
+import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from '../tool.ts';
 import { viewFiles } from './view-files.ts';
 
@@ -34,11 +34,10 @@ export type FileOutcome = TextResult | ToolRefusal;
 export const NO_FILE_REFUSAL: ToolRefusal = {
   refusal:
     'No file matches this path. Paths start at the repository root; for a directory at any depth use **/name/**.',
-  needs: 'nothing',
 };
 
 export function refuseExcluded(path: string): ToolRefusal {
-  return { refusal: `${path} is excluded by the settings of the repository.`, needs: 'nothing' };
+  return { refusal: `${path} is excluded by the settings of the repository.` };
 }
 
 export interface FileContext extends ToolContext {
@@ -59,7 +58,8 @@ export function defineFileTool<A>(
     arguments: schema,
     run: async (args, toolContext) => {
       const ref = await resolveRef(toolContext);
-      if (ref === undefined) return { refusal: 'The tag of this release was not found in the repository.' };
+      if (ref === undefined)
+        return { refusal: 'The tag of this release was not found in the repository.', isUnreadable: true };
       return read(args, await createFileContext({ ...toolContext, ref }));
     },
   });
@@ -92,12 +92,14 @@ export async function refuseGitFailure(
     return await read;
   } catch (error) {
     if (signal.aborted || !(error instanceof MeshError)) throw error;
-    return { refusal: `The read failed: ${JSON.stringify(redact(error.message))}`, needs: classifyGitFailure(error) };
+    return {
+      refusal: `The read failed: ${JSON.stringify(redact(error.message))}`,
+      isUnreadable: !isFaultOfCall(error),
+    };
   }
 }
 
-function classifyGitFailure({ facts: { what, problem } }: MeshError): ReadNeed {
-  // The pattern is invalid, or the search is too slow.
-  if (what === 'grep') return 'correction';
-  return /^fatal: (?:There is no path |file .* has only \d+ lines?$)/m.test(String(problem)) ? 'nothing' : 'retry';
+/** Whether the pattern is invalid or too slow, or the path or line does not exist. */
+function isFaultOfCall({ facts: { what, problem } }: MeshError): boolean {
+  return what === 'grep' || /^fatal: (?:There is no path |file .* has only \d+ lines?$)/m.test(String(problem));
 }

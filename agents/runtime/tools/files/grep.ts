@@ -62,7 +62,8 @@ export async function searchLines(
     return { text: regex ? 'No line matches.' : 'No line contains this exact text.' };
   const total = `${gaps.length > 0 ? 'at least ' : ''}${matches.length}`;
   const page = matches.slice(skip, skip + Math.min(MAX_MATCHES, Math.floor(MAX_LINES / (2 * context + 1))));
-  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...gaps].join(' '), needs: 'nothing' };
+  const isUnreadable = found.cut && matches.length === 0;
+  if (page.length === 0) return { refusal: [`There are ${total} matches.`, ...gaps].join(' '), isUnreadable };
   // Much context leaves room for few matches. The next ones show whether another page is worth a call.
   const further = matches.slice(skip + page.length, skip + MAX_LISTED_WITH_CONTEXT);
   const texts = await readFiles([...page, ...further].map(({ path }) => path));

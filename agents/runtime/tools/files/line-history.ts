@@ -30,8 +30,7 @@ export const LINE_HISTORY = defineFileTool(
     const lines = to === undefined ? undefined : { from: line ?? 1, to: Math.max(line ?? 1, to) };
     const read = async (): Promise<FileOutcome> => {
       const { items, cut } = await context.files.listCommits({ path, lines, limit: MAX_COMMITS });
-      if (items.length === 0 && !cut)
-        return { refusal: `No commit has ${lines ? 'these lines' : 'this path'}.`, needs: 'nothing' };
+      if (items.length === 0 && !cut) return { refusal: `No commit has ${lines ? 'these lines' : 'this path'}.` };
       const commits = items.map((commit) => formatCommit(commit, context)).join('\n\n');
       const notes = cut ? ['The history is truncated: there may be older commits.'] : [];
       return { text: formatTextResult('COMMITS', commits, context.redact, notes) };

@@ -13,7 +13,7 @@ export const LIST_PATHS = defineFileTool(
     const { items, cut } = await files.listPaths();
     const paths = selectPaths(below, [...new Set(items)].filter(isReadable));
     if (paths.length === 0)
-      return cut ? { refusal: `No listed file matches. ${INCOMPLETE_LIST_NOTE}` } : NO_FILE_REFUSAL;
+      return cut ? { refusal: `No listed file matches. ${INCOMPLETE_LIST_NOTE}`, isUnreadable: true } : NO_FILE_REFUSAL;
     const entries = collapseDirectories(paths);
     const lines = entries.slice(0, MAX_ENTRIES).map(formatEntry);
     const shown = lines.slice(0, countFitting(lines.map(redact)));

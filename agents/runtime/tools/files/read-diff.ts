@@ -18,7 +18,7 @@ export const READ_DIFF = defineFileTool(
     const { files, workingFiles, redact } = context;
     const { items: all, cut } = await files.listChanges();
     const items = await (workingFiles ? filterReadableFiles : filterReviewedFiles)(all, context);
-    if (items.length === 0) return { refusal: 'There are no changed files.', needs: cut ? 'retry' : 'nothing' };
+    if (items.length === 0) return { refusal: 'There are no changed files.', isUnreadable: cut };
     const shown = formatDiffPart({ items, cut }, part, { bytes: PART_BYTES, redact });
     return 'refusal' in shown ? shown : { text: shown.text };
   },
@@ -35,7 +35,7 @@ export function formatDiffPart(
     pages.push(nextPage(items, pages.at(-1)?.cursor ?? {}, { bytes, redact }));
   }
   const page = pages[part - 1];
-  if (page === undefined) return { refusal: `There are only ${pages.length} parts.`, needs: 'nothing' };
+  if (page === undefined) return { refusal: `There are only ${pages.length} parts.` };
   const notes = [
     ...first,
     `Part ${part} of ${pages.length}; ${items.length} files.`,

@@ -53,7 +53,7 @@ async function explainMissingFile(
 ): Promise<ToolRefusal> {
   const { items } = await files.listPaths();
   if (items.some((each) => each.startsWith(`${path}/`) && isReadable(each)))
-    return { refusal: `${path} is a directory. ${directoryHint}`, needs: 'nothing' };
+    return { refusal: `${path} is a directory. ${directoryHint}` };
   const missing = `There is no file ${path}.`;
   const stem = toStem(path);
   const segments = new Set(path.split('/'));
@@ -62,11 +62,8 @@ async function explainMissingFile(
     .filter((each) => toStem(each) === stem && isReadable(each))
     .sort((a, b) => countShared(b) - countShared(a))
     .slice(0, MAX_SIMILAR_PATHS);
-  if (similar.length === 0) return { refusal: missing, needs: 'nothing' };
-  return {
-    refusal: formatTextResult('PATHS', similar.join('\n'), redact, [`${missing} Similar paths:`]),
-    needs: 'nothing',
-  };
+  if (similar.length === 0) return { refusal: missing };
+  return { refusal: formatTextResult('PATHS', similar.join('\n'), redact, [`${missing} Similar paths:`]) };
 }
 
 /** `src/User_Cart.ts` → `usercart`. */

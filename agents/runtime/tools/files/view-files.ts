@@ -18,7 +18,7 @@ export function viewCommit(toolContext: ToolContext): FileView {
     read: async (path) => {
       const file = await forge().file({ repository, path, ref }, signal);
       if (file?.linksTo !== undefined) return { text: file.linksTo, isLink: true };
-      return file?.cut ? { refusal: `${path} is not a text file, or is larger than 1 MB.` } : file;
+      return file?.cut ? { refusal: `${path} is not a text file, or is larger than 1 MB.`, isUnreadable: true } : file;
     },
     listChanges: () => fetchChangedFiles({ ...toolContext, reviewedPaths: undefined }, forge()),
     grep: async (query) => {

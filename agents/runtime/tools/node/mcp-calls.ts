@@ -43,11 +43,11 @@ export function listMcpTools(step: StepContext): ReadonlyMap<string, McpTool> {
       const hasEffect = server.approval.includes(tool);
       const run = async (raw: string): Promise<McpOutcome> => {
         const args = parseArguments(raw);
-        if (args === undefined) return { refusal: 'the arguments are not a JSON object', needs: 'correction' };
+        if (args === undefined) return { refusal: 'the arguments are not a JSON object' };
         const call = { server, tool, args };
         if (hasEffect) return callWithApproval(call, step);
         const { text, isError } = await callTool(call, step);
-        return { text: fence(text, step), ...(isError && { needs: 'correction' }) };
+        return { text: fence(text, step), isUnreadable: isError };
       };
       return [toModelName(server.name, tool), { hasEffect, run }];
     }),

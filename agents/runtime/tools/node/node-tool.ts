@@ -30,7 +30,7 @@ export interface NodeToolOptions<A, More = unknown>
   readonly run: (args: A, context: NodeToolContext & More) => Promise<Report | { readonly refusal: string }>;
 }
 
-export const NOT_SERVED = { refusal: 'This node does not have that tool.' } as const;
+export const NOT_SERVED = { refusal: 'This node does not have that tool.', isUnreadable: true } as const;
 
 /** Defines a reading tool of the node, whose results and errors are masked and bounded. */
 export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): Tool {
@@ -43,7 +43,7 @@ export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): 
       const report = await run(args, { ...toolContext, ...node }).catch((error: unknown) => {
         throw maskFailure(error, redact);
       });
-      if ('refusal' in report) return { ...report, needs: 'correction' };
+      if ('refusal' in report) return report;
       return { ...formatReport(label, report, redact), fields: redactJson(report.fields, redact) };
     },
   });

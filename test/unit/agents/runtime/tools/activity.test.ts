@@ -4,7 +4,7 @@ import { Secret } from '../../../../../daemon/config/secret.ts';
 import { GitHubForge } from '../../../../../daemon/github/forge.ts';
 import { parseGeneralFile } from '../../../../../protocols/definitions/general-file.ts';
 import { isActivityTool } from '../../../../../protocols/manifest.ts';
-import { readNeed } from '../../../../support/call-code-tool.ts';
+import { isUnreadable } from '../../../../support/call-code-tool.ts';
 import { bindToolCalls, campaignEventOf, listNumbers, toToolContext } from '../../../../support/call-tool.ts';
 import { githubClient } from '../../../../support/emulated-github.ts';
 import { type ScriptedAnswer, scriptedHttp } from '../../../../support/scripted-http.ts';
@@ -77,7 +77,7 @@ for (const [status, header, value] of [
     });
     await call('list_issues', { query: 'plain' });
     assert.match(await call('list_issues', { query: 'plain' }), /1 to 20 of.*failed \(github-rate-limited\)/s);
-    assert.equal(await readNeed('list_issues', { query: 'plain' }, toolContext), 'retry');
+    assert.equal(await isUnreadable('list_issues', { query: 'plain' }, toolContext), true);
     assert.equal(searches.length, 1);
   });
 }

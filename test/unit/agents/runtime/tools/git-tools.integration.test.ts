@@ -7,7 +7,7 @@ import { CommitReader } from '../../../../../daemon/workspace/reader/commit-read
 import { LocalDirectory } from '../../../../../daemon/workspace/reader/local-directory.ts';
 import { createRedactor } from '../../../../../roles/text/secrets/redact.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
-import { call, readNeed, unfence } from '../../../../support/call-code-tool.ts';
+import { call, isUnreadable, unfence } from '../../../../support/call-code-tool.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 import { drawPrivateKey } from '../../../../support/seeded-data.ts';
 import { openWorkingFiles } from '../../../../support/working-files.ts';
@@ -228,11 +228,11 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   assert.match(await call('grep', { pattern: '^(a|aa)+$', regex: true }, toolContext), /^Refused: The read failed/);
   assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*timed out after/);
   assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
-  assert.equal(await readNeed('grep', { pattern: 'a(', regex: true }, toolContext), 'correction');
-  assert.equal(await readNeed('line_history', { path: 'a.txt' }, { ...toolContext, git }), 'retry');
-  assert.equal(await readNeed('line_history', { path: 'absent', line: 1 }, toolContext), 'nothing');
-  assert.equal(await readNeed('line_history', { path: 'a.txt', line: 3_000 }, toolContext), 'nothing');
-  assert.equal(await readNeed('grep', { pattern: 'a', path: 'absent' }, toolContext), 'nothing');
+  assert.equal(await isUnreadable('grep', { pattern: 'a(', regex: true }, toolContext), false);
+  assert.equal(await isUnreadable('line_history', { path: 'a.txt' }, { ...toolContext, git }), true);
+  assert.equal(await isUnreadable('line_history', { path: 'absent', line: 1 }, toolContext), false);
+  assert.equal(await isUnreadable('line_history', { path: 'a.txt', line: 3_000 }, toolContext), false);
+  assert.equal(await isUnreadable('grep', { pattern: 'a', path: 'absent' }, toolContext), false);
 });
 
 test('general / git tools / files in UTF-16 are searched and masked like others', async () => {
@@ -294,7 +294,7 @@ test('general / git tools / a search fails if git cannot list the files in UTF-1
   failGitOn(t, '-a', 'fatal: Out of memory, malloc failed');
   const found = await call('grep', { pattern: 'needle' }, checkout.toToolContext());
   assert.match(found, /^Refused: The read failed: .*Out of memory/);
-  assert.equal(await readNeed('grep', { pattern: 'needle' }, checkout.toToolContext()), 'retry');
+  assert.equal(await isUnreadable('grep', { pattern: 'needle' }, checkout.toToolContext()), true);
 });
 
 test('general / git tools / a search leaves no temporary file, and fails if it cannot write one', async (t) => {
@@ -304,7 +304,7 @@ test('general / git tools / a search leaves no temporary file, and fails if it c
   const { TMPDIR } = process.env;
   t.after(() => (TMPDIR === undefined ? delete process.env.TMPDIR : Object.assign(process.env, { TMPDIR })));
   process.env.TMPDIR = dir;
-  assert.equal(await readNeed('grep', { pattern: 'needle' }, checkout.toToolContext()), 'retry');
+  assert.equal(await isUnreadable('grep', { pattern: 'needle' }, checkout.toToolContext()), true);
   mkdirSync(dir);
   assert.equal(unfence(await call('grep', { pattern: 'needle' }, checkout.toToolContext())), 'a.ps1:1: needle');
   assert.deepEqual(readdirSync(dir), []);
