@@ -7,6 +7,7 @@ import { Git, type GitCredential, REMOTE_COMMANDS } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
 import { readBlobs } from '../reader/blobs.ts';
 import type { TreeFile } from '../shallow-clone.ts';
+import { withWatchdog } from '../watchdog.ts';
 
 export interface ScratchCloneOptions {
   /** Directory of the clone. Existing content is deleted. */
@@ -27,7 +28,6 @@ export interface ScratchClone {
   read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, Buffer>>;
 }
 
-const DISK_POLL_MS = 500;
 /** A small pack can hold a huge file; git exits rather than unpack it. */
 const ENV = { GIT_ALLOC_LIMIT: '256m' };
 
@@ -45,45 +45,30 @@ export async function withScratchClone<T>(
   const clear = () => rm(dir, { recursive: true, force: true, maxRetries: 3 });
   const [home, workTree, gitDir] = [join(dir, 'home'), join(dir, 'tree'), join(dir, 'git')];
   const git = new Git({ home, gitDir, workTree, protocol: url.startsWith('http://') ? 'http' : 'https' });
-  const controller = new AbortController();
-  const signal = AbortSignal.any([callerSignal, controller.signal]);
-  const checkDisk = async () => {
-    if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes) controller.abort(tooLargeError(options));
+  const checkSize = async () => {
+    if ((await measureBytes(join(gitDir, 'objects'))) > diskBytes) throw tooLargeError(options);
   };
-  const poll = async () => {
-    await checkDisk();
-    if (!signal.aborted) cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
-  };
-  let cancelPoll = clock.after(DISK_POLL_MS, () => void poll());
   let lastCommand = 'init';
-  const cancelDeadline = clock.after(timeMs, () => controller.abort(timeoutError(lastCommand, timeMs)));
-  // Any command may fetch missing objects, so each gets the credential.
-  const run: ScratchClone['run'] = (args, input = '') => {
-    [lastCommand] = args;
-    return git.run(args, { credential, signal, input, env: ENV });
-  };
-  const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
-    const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
-    await run(['fetch', ...baseArgs, ...extraArgs, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
-    await checkDisk();
-    signal.throwIfAborted();
-  };
-  try {
+  const limits = { timeMs, late: () => timeoutError(lastCommand, timeMs), checkSize };
+  return withWatchdog(limits, clock, callerSignal, async (signal) => {
+    // Any command may fetch missing objects, so each gets the credential.
+    const run: ScratchClone['run'] = (args, input = '') => {
+      [lastCommand] = args;
+      return git.run(args, { credential, signal, input, env: ENV });
+    };
+    const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
+      const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
+      await run(['fetch', ...baseArgs, ...extraArgs, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
+      await checkSize();
+    };
     await clear();
     for (const each of [home, workTree]) await mkdir(each, { recursive: true, mode: 0o700 });
     await run(['init', '--quiet', '--template=']);
     await run(['config', 'remote.origin.url', url]);
     // Otherwise the server omits the files of commits that we already have, although we fetched them without files.
     await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
-    return await work({ run, fetch, read: (files) => readBlobs(git, files, signal) });
-  } catch (error) {
-    throw controller.signal.aborted ? controller.signal.reason : error;
-  } finally {
-    controller.abort();
-    cancelPoll();
-    cancelDeadline();
-    await clear();
-  }
+    return work({ run, fetch, read: (files) => readBlobs(git, files, signal) });
+  }).finally(clear);
 }
 
 function tooLargeError({ repository, diskBytes }: ScratchCloneOptions): MeshError {

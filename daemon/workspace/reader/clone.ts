@@ -6,6 +6,7 @@ import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
 import { isSha } from '../refs.ts';
+import { withWatchdog } from '../watchdog.ts';
 
 export interface CloneOptions {
   readonly dir: string;
@@ -23,7 +24,6 @@ export interface CloneFetch {
 }
 
 const FETCH_TIME_MS = 10 * 60_000;
-const DISK_POLL_MS = 500;
 const ENV = {
   // A small pack can hold a huge file; git exits rather than unpack it.
   GIT_ALLOC_LIMIT: '512m',
@@ -68,15 +68,17 @@ export class Clone {
       `--depth=${depth}`,
     ];
     const bytesBefore = this.bytes;
+    const checkSize = async () => this.#checkGrowth((await this.#measure()) - bytesBefore);
+    const limits = { timeMs: FETCH_TIME_MS, late: () => gitTimeoutError('fetch', FETCH_TIME_MS), checkSize };
     try {
-      await this.#withinLimits(signal, (limited) =>
+      await withWatchdog(limits, this.#clock, signal, (limited) =>
         this.git.run(['fetch', ...flags, this.#options.url, `+${source}:${ref}`], { credential, signal: limited }),
       );
     } finally {
       await this.#removeLeftovers();
       this.bytes = await this.#measure();
     }
-    if (this.bytes - bytesBefore > this.#options.fetchBytes) throw this.#tooLarge();
+    this.#checkGrowth(this.bytes - bytesBefore);
     return isSha(source) ? source : (await this.git.run(['rev-parse', '--verify', `${ref}^{commit}`])).trim();
   }
 
@@ -91,28 +93,10 @@ export class Clone {
     this.#isCreated = true;
   }
 
-  async #withinLimits(signal: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>): Promise<void> {
-    const limit = new AbortController();
-    const poll = async () => {
-      if ((await this.#measure()) - this.bytes > this.#options.fetchBytes) limit.abort(this.#tooLarge());
-      if (!limit.signal.aborted) cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
-    };
-    let cancelPoll = this.#clock.after(DISK_POLL_MS, () => void poll());
-    const cancelDeadline = this.#clock.after(FETCH_TIME_MS, () => limit.abort(gitTimeoutError('fetch', FETCH_TIME_MS)));
-    try {
-      await work(AbortSignal.any([signal, limit.signal]));
-    } catch (error) {
-      throw limit.signal.aborted ? limit.signal.reason : error;
-    } finally {
-      limit.abort();
-      cancelPoll();
-      cancelDeadline();
-    }
-  }
-
-  #tooLarge(): MeshError {
+  #checkGrowth(bytes: number): void {
     const { repository, fetchBytes } = this.#options;
-    return new MeshError(
+    if (bytes <= fetchBytes) return;
+    throw new MeshError(
       'workspace-full',
       { repository, problem: `a fetch needs more than ${fetchBytes} bytes` },
       { fix: 'The repository is too large to be searched. This limit is not configurable.' },
