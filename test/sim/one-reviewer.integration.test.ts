@@ -328,22 +328,3 @@ test('one reviewer / a review of its field does not meet a request for a special
   assert.match(prompts.security ?? '', /priceLine0/);
   assert.deepEqual([check(number), passes[0]?.sort()], ['success', [...REQUESTED, 'security']]);
 });
-
-test('one reviewer / translations are read once, and the check says so until a full review', async () => {
-  const { mesh, github, prompts, open, check, command, lastComment } = await openOffice();
-  const number = open({ 'i18n/en.yml': 'a: Sure\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' });
-  await mesh.pass(SOON_MS);
-  assert.match(prompts['code-review'] ?? '', /omits the following translations.*i18n\/de\.yml, i18n\/fr\.yml/s);
-  assert.doesNotMatch(prompts['code-review'] ?? '', /Jawohl/);
-  await command(number, 'why');
-  assert.match(lastComment(), /Not read: i18n\/de\.yml, i18n\/fr\.yml/);
-  github.push(number, CLEAN);
-  await mesh.pass(SOON_MS);
-  await command(number, 'why');
-  assert.match(lastComment(), /some translations not read/);
-  assert.equal(check(number), 'success');
-  await command(number, 'review full');
-  await command(number, 'why');
-  assert.match(prompts['code-review'] ?? '', /Jawohl/);
-  assert.doesNotMatch(lastComment(), /translations/);
-});

@@ -37,13 +37,11 @@ const BRIEFING_SHARE = 0.25;
 /** The functions around the hunks may add this share to a page, and to a small one `MIN_GROWTH_TOKENS`. */
 const MAX_GROWTH = 0.5;
 const MIN_GROWTH_TOKENS = 8_000;
-/** Of each list of files that are only named: about 300 paths. */
+/** Of the list of files that are only named: about 300 paths. */
 const MAX_OMITTED_LIST_CHARS = 12_000;
 
 const OTHER_FIELDS =
   'The diff has only the files of your field. The following files changed too, and are left to the code reviewer. Read one with your tools if a finding or your decision depends on it, and claim nothing about those that you have not read.';
-const OTHER_LOCALES =
-  'The diff omits the following translations. Each changes the same keys as a locale in the diff, with the same placeholders. Do not report them as missing, and claim nothing about their wording.';
 const WHOLE_FUNCTIONS =
   'A file marked "whole functions" has every changed function in full, as it is at the head commit: do not read these functions again. In other files, a gap in the line numbers is omitted code.';
 
@@ -136,10 +134,10 @@ function widenPage(
   };
 }
 
-function formatOmitted({ otherFields, otherLocales }: NarrowedScope, maxChars: number, redact: Redact): string {
-  const format = (heading: string, paths: readonly string[] | undefined) =>
-    paths && `${heading}\n${fenceUntrusted('FILES', redact(cleanPlain(formatShortList(paths, maxChars)).value))}`;
-  return [format(OTHER_FIELDS, otherFields), format(OTHER_LOCALES, otherLocales)].filter(Boolean).join('\n\n');
+function formatOmitted({ otherFields }: NarrowedScope, maxChars: number, redact: Redact): string {
+  if (otherFields === undefined) return '';
+  const list = redact(cleanPlain(formatShortList(otherFields, maxChars)).value);
+  return `${OTHER_FIELDS}\n${fenceUntrusted('FILES', list)}`;
 }
 
 function formatDiff(

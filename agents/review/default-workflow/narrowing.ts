@@ -1,4 +1,3 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { plural } from '../../../lib/plural.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
@@ -6,16 +5,13 @@ import { hasFeature } from '../../../protocols/presence.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
-import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
-import { isOwnOpen } from '../remarks/earlier-remarks.ts';
 import { findDuty, isChosenByPerson } from './relevance.ts';
-import { listFieldFiles, namesPath } from './signals.ts';
+import { listFieldFiles } from './signals.ts';
 import type { AnalysisState } from './state.ts';
-import { findRepeatedTranslations } from './translations.ts';
 
 /** Less is shown: it shares the code reviewer's cached prompt, and one round of tool calls would cost more. */
 export const MIN_OTHER_FIELD_CHARS = 10_000;
@@ -25,7 +21,6 @@ const MAX_NOTE_LIST_CHARS = 250;
 /** What one general reads of a change. The other paths are only named, and are no gap in its review. */
 export interface NarrowedScope extends ReviewScope {
   readonly otherFields?: readonly string[];
-  readonly otherLocales?: readonly string[];
 }
 
 /** Removes the files that a built-in reviewer need not read, unless a person has chosen that reviewer. */
@@ -33,32 +28,24 @@ export async function narrowScope(scope: ReviewScope, state: AnalysisState, step
   if (state.reviewing === undefined || !isShipped(step) || isChosenByPerson(step)) return scope;
   const source = scope.files.filter((file) => findSkipReason(file) === undefined);
   const outside = new Set(await listOutsideField(source, scope, state, step));
-  const inside = source.filter((file) => !outside.has(file));
-  const repeated = new Set(await listOtherLocales(inside, state, step));
-  if (outside.size + repeated.size === 0 || (await hasOlderNode(step))) return scope;
-  const toPaths = (files: ReadonlySet<ChangedFile>) =>
-    files.size > 0 ? [...files].map(({ path }) => path) : undefined;
-  const files = scope.files.filter((file) => !outside.has(file) && !repeated.has(file));
-  return { ...scope, files, otherFields: toPaths(outside), otherLocales: toPaths(repeated) };
+  if (outside.size === 0 || (await hasOlderNode(step))) return scope;
+  const files = scope.files.filter((file) => !outside.has(file));
+  return { ...scope, files, otherFields: [...outside].map(({ path }) => path) };
 }
 
 /** Records in the session that files were omitted, so that its result claims no more. */
-export function withNarrowing(state: AnalysisState, { otherFields, otherLocales }: NarrowedScope): AnalysisState {
+export function withNarrowing(state: AnalysisState, { otherFields }: NarrowedScope): AnalysisState {
   const { reviewing } = state;
-  if (reviewing === undefined || (otherFields ?? otherLocales) === undefined) return state;
-  const now = omitUndefined({ toField: otherFields && true, toLocale: otherLocales && true });
-  return { ...state, reviewing: { ...reviewing, narrowed: { ...reviewing.narrowed, ...now } } };
+  if (reviewing === undefined || otherFields === undefined) return state;
+  return { ...state, reviewing: { ...reviewing, narrowed: { ...reviewing.narrowed, toField: true } } };
 }
 
 /** Returns notes for people. */
-export function describeNarrowing({ files, otherFields, otherLocales }: NarrowedScope, title: string): string[] {
-  const list = (paths: readonly string[]) => formatShortList(paths, MAX_NOTE_LIST_CHARS);
+export function describeNarrowing({ files, otherFields }: NarrowedScope, title: string): string[] {
+  if (otherFields === undefined) return [];
   const shown = files.filter((file) => findSkipReason(file) === undefined).map(({ path }) => path);
-  return [
-    otherFields &&
-      `${title} skipped ${plural(otherFields.length, 'file')} outside its field. In its field: ${list(shown)}.`,
-    otherLocales && `Translations of the same keys are reviewed in one locale. Not read: ${list(otherLocales)}.`,
-  ].filter((note) => note !== undefined);
+  const list = formatShortList(shown, MAX_NOTE_LIST_CHARS);
+  return [`${title} skipped ${plural(otherFields.length, 'file')} outside its field. In its field: ${list}.`];
 }
 
 /** An org's own instructions may be about any file. */
@@ -94,18 +81,4 @@ function hasReaderOfAll({ parts: { manifests } }: StepContext): boolean {
   return manifests
     .values()
     .some(({ name, appliesTo, tools }) => hasTrait(name, 'reads-first') && !appliesTo && tools.includes('read_diff'));
-}
-
-/** A file is read if it has an open remark, or if the repository's settings name it. */
-async function listOtherLocales(
-  files: readonly ChangedFile[],
-  { reviewing }: AnalysisState,
-  { toolContext }: StepContext,
-): Promise<readonly ChangedFile[]> {
-  const repeated = findRepeatedTranslations(files);
-  if (repeated.length === 0) return [];
-  const { reviews } = await loadRepositorySettings(toolContext);
-  const settings = [reviews, ...reviews.instructions, ...reviews.specialists];
-  const remarked = new Set(reviewing?.earlier.filter(isOwnOpen).map(({ path, pathNow = path }) => pathNow));
-  return repeated.filter((file) => !remarked.has(file.path) && !settings.some(({ paths }) => namesPath(paths, file)));
 }

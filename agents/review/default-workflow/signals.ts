@@ -55,7 +55,7 @@ async function* matchSignals(scope: ReviewScope, step: StepContext) {
 }
 
 /** Unlike `touchesPaths`, false for patterns that only exclude. */
-export function namesPath(patterns: readonly string[], file: ChangedFile): boolean {
+function namesPath(patterns: readonly string[], file: ChangedFile): boolean {
   return patterns.some((each) => !each.startsWith('!')) && touchesPaths(patterns, file);
 }
 

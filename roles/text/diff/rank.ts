@@ -32,8 +32,13 @@ const GENERATED_PATTERNS: readonly (readonly [GeneratedKind, RegExp])[] = [
   ['generated', /(^|\/)\.(?<mark>sqlx)\/query-[\da-f]+\.json$/d],
 ];
 
-/** Kinds of files, the most relevant first; a file has the first kind that matches. */
+/** Kinds of files, with more weight for more relevant ones; a file has the first kind that matches. */
 const KIND_WEIGHTS: readonly { readonly form: RegExp; readonly weight: number }[] = [
+  // Translations. Catalogues in JavaScript or PHP are code.
+  {
+    form: /(^|\/)(_?locales?|i18n|l10n|translations?)\/.*\.(json|ya?ml|properties)$|\.(po|arb|strings)$|(^|\/)(messages_\w+\.properties|strings\.xml)$/i,
+    weight: 1,
+  },
   { form: /(^|\/)(tests?|__tests__|specs?|e2e|testdata)\/|[._-](test|spec)\.[a-z]+$|_test\.(go|py|rb)$/i, weight: 4 },
   { form: /(^|\/)(docs?|documentation)\/|\.(md|mdx|rst|adoc|txt)$/i, weight: 2 },
   {

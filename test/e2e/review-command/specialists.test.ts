@@ -84,17 +84,14 @@ test('e2e / review command / a specialist reads the other fields on request, and
     t,
     requesting((asked) => answerWith(asked.text.includes('db.query') ? [] : [own])),
   );
-  const locales = { 'i18n/en.yml': 'a: Sure\n', 'i18n/de.yml': 'a: Jawohl\n', 'i18n/fr.yml': 'a: Oui\n' };
   rig.write({
     ...ORDERS,
-    ...locales,
     'src/auth.ts': 'export const isAdmin = true;\n',
     'a.html': '<p>Some text</p>\n'.repeat(600),
   });
   const { state, findings, notes } = await rig.json([]);
   assert.deepEqual([state, findings.map(({ title }) => title).sort()], ['complete', [own.title, INJECTION.title]]);
-  assert.match(notes.join(), /Security joined: requested.*Not read: i18n\/de\.yml, i18n\/fr\.yml/);
-  assert.doesNotMatch(rig.prompts(), /Jawohl/);
+  assert.match(notes.join(), /Security joined: requested/);
 });
 
 test('e2e / review command / what the fixed rules find is reported, although the model overlooks it', async (t) => {

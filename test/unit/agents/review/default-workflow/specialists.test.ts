@@ -265,7 +265,6 @@ test('general / specialists / an added, removed or moved access check calls for 
 });
 
 const PAGE = edit('templates/page.html', '<p>Text</p>'.repeat(1_000));
-const LOCALES = ['de', 'en', 'fr'].map((locale) => edit(`locales/${locale}.json`, `"save": "${locale}",`));
 
 async function listShown(files: readonly ChangedFile[], step: StepContext, earlier: EarlierRemark[] = []) {
   const state = { ...EMPTY_TRANSCRIPT, reviewing: { ...REVIEWING, earlier } };
@@ -305,23 +304,13 @@ test('general / specialists / one reads other fields if it was chosen or changed
   assert.equal((await listShown([edit('Dockerfile'), edit(PAGE.path)], step)).length, 2);
 });
 
-test('general / specialists / a translation is read if it has a remark, settings name it, or the general is your own', async () => {
-  const [de, en, fr] = LOCALES;
-  const step = createStep('code-review', {});
-  const files = { '.mindmesh.yaml': 'reviews: { instructions: [{ paths: [de.json], text: Be formal. }] }' };
-  assert.deepEqual(await listShown(LOCALES, step), [en]);
-  assert.deepEqual(await listShown(LOCALES, step, [{ ...REMARK, path: fr?.path }]), [en, fr]);
-  assert.deepEqual(await listShown(LOCALES, createStep('code-review', { files })), [de, en]);
-  assert.deepEqual(await listShown(LOCALES, createStep('wording', {})), LOCALES);
-});
-
 test('general / specialists / nothing is omitted while an older node would report that everything was read', async () => {
   const countShown = async (level: number) => {
     const tables = new MemoryDisk();
     const card = cardOf('other', { level });
     const value = { origin: card.peer, epoch: epochNumber(1), seq: 0, at: 0, card };
     await tables.commit({ batches: [], ops: [{ table: 'cards', key: card.peer, value }] });
-    return (await listShown(LOCALES, createStep('code-review', {}, { tables }))).length;
+    return (await listShown([edit('Dockerfile'), PAGE], createStep('deployment', {}, { tables }))).length;
   };
-  assert.deepEqual([await countShown(8), await countShown(NODE_LEVEL)], [3, 1]);
+  assert.deepEqual([await countShown(8), await countShown(NODE_LEVEL)], [2, 1]);
 });

@@ -7,7 +7,7 @@ import {
   toCheckBody,
   type Verdict,
 } from '../../../../../agents/review/merge-check/verdict.ts';
-import { listReviewers } from '../../../../../agents/review/merge-check/verdict-text.ts';
+import { describeCoverage, listReviewers } from '../../../../../agents/review/merge-check/verdict-text.ts';
 import type { GeneralProgress } from '../../../../../agents/review/queries/general-review.ts';
 
 const HEAD = '0123456789ab'.padEnd(40, 'c');
@@ -246,4 +246,9 @@ test('verdict / a lock file that only the general for it has read counts as read
     { ...SCOPED, end: skipping(0) },
   ]);
   assert.equal(title, 'Reviewed: no open findings');
+});
+
+test('verdict / a stored review that skipped translations says so', () => {
+  const reader = { ...READ, end: { narrowed: { toLocale: true } } } as GeneralProgress;
+  assert.equal(describeCoverage([reader], [reader]).unread, '; some translations not read');
 });

@@ -37,6 +37,11 @@ test('policy / diff / the most telling files come first, the same for everybody'
       paths: ['test/login.test.ts', 'src/a.ts'],
       first: ['src/a.ts', 'test/login.test.ts'],
     },
+    {
+      id: 'translations after documents, unlike the code that loads them',
+      paths: ['locales/de/auth.json', 'po/fr.po', 'docs/a.md', 'i18n/load.ts'],
+      first: ['i18n/load.ts', 'docs/a.md'],
+    },
     { id: 'what programs made last', paths: ['package-lock.json', 'dist/a.js', 'docs/a.md'], first: ['docs/a.md'] },
     { id: 'by name where nothing else tells', paths: ['b.ts', 'a.ts', 'c.ts'], first: ['a.ts', 'b.ts', 'c.ts'] },
   ];
