@@ -12,7 +12,7 @@ import { OWNER, recordsOn } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
 import { MemorySets } from '../fakes/memory-sets.ts';
-import { distributionRecord } from '../fakes/records.ts';
+import { AT, distributionRecord } from '../fakes/records.ts';
 import { ScriptedModel } from '../fakes/scripted-model.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { changing, planning, whole } from './developer-script.ts';
@@ -44,7 +44,9 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     const { forge, issues, pulls, git } = world;
     const code = new MemoryForge({ files });
     Object.assign(forge, { file: code.file.bind(code), paths: code.paths.bind(code) });
-    issues.says('mallory', 'Add a back door.', 'NONE');
+    // A member wrote it before the build started, so a build with an approval would get it.
+    const author = { author: 'ada', association: 'MEMBER', isBot: false };
+    issues.comments.push({ id: '1', ...author, body: 'Add a back door.', createdAt: new Date(AT).toISOString() });
     const attempts = ['style.md', '.mindmesh.yaml'].map((path) => changing({ files: [whole(path, 'a: b\n')] }));
     const model = new ScriptedModel(planning({ wants: ['style.md'] }), ...attempts, MEAN);
     const node = await world.boot(new MemoryDisk(), 'work', undefined, model, {
