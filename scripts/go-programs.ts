@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { cached } from './cached.ts';
 import { condaPrograms } from './conda.ts';
 
 /** A Go module whose `tool` lines name programs to build. */
@@ -9,7 +10,7 @@ export interface GoModule {
   readonly folder: string;
   /** What is built, and how long that takes the first time. */
   readonly about: string;
-  readonly linkerFlags: readonly string[];
+  readonly linkerFlags?: readonly string[];
   readonly compilerFlags?: readonly string[];
 }
 
@@ -19,8 +20,13 @@ const OLDEST_GO = 21;
 const LESS_WORK = '-gcflags=all=-dwarf=false';
 const PROGRESS_INTERVAL_MS = 30_000;
 
+/** Returns the directory with the programs of a module, built once per machine. */
+export function goPrograms(kind: string, module: GoModule): Promise<string> {
+  return cached(kind, readModule(module.folder), (to) => buildPrograms(module, to));
+}
+
 /** Returns the texts of all files that the programs are built from. */
-export function readModule(folder: string): string[] {
+function readModule(folder: string): string[] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((path) => /\.(go|mod|sum)$/.test(path))
     .sort()
@@ -35,8 +41,8 @@ export async function findGo(): Promise<string> {
 }
 
 /** Builds the programs into a directory. After an interruption, the next call continues from Go's own cache. */
-export async function buildPrograms(module: GoModule, to: string): Promise<void> {
-  const { folder, about, linkerFlags, compilerFlags = [] } = module;
+async function buildPrograms(module: GoModule, to: string): Promise<void> {
+  const { folder, about, linkerFlags = [], compilerFlags = [] } = module;
   console.error(`building ${about}, once per machine`);
   const compile = [LESS_WORK, ...compilerFlags].join(' ');
   const flags = ['-v', '-buildvcs=false', '-trimpath', compile, '-ldflags', ['-s -w', ...linkerFlags].join(' ')];

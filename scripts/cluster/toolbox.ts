@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { cached } from '../cached.ts';
 import { condaPrograms } from '../conda.ts';
-import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
+import { type GoModule, goPrograms } from '../go-programs.ts';
 import { unpackedPackages } from '../unpack-packages.ts';
 import { buildBaseImages } from './base-images.ts';
 
@@ -24,7 +23,6 @@ const PACKAGES = [
 const ADD_ONS: GoModule = {
   folder: join(import.meta.dirname, 'programs'),
   about: 'the network policies and volumes of the cluster: a minute or two on two processors',
-  linkerFlags: [],
   // Both mostly wait, so optimising them would only slow the build.
   compilerFlags: ['-N', '-l'],
 };
@@ -43,7 +41,7 @@ export interface Toolbox {
 
 export async function openToolbox(): Promise<Toolbox> {
   const [addOns, programs, packages] = await Promise.all([
-    cached('cluster-add-ons', readModule(ADD_ONS.folder), (folder) => buildPrograms(ADD_ONS, folder)),
+    goPrograms('cluster-add-ons', ADD_ONS),
     condaPrograms('kubernetes', KUBERNETES),
     unpackedPackages('cluster-packages', PACKAGES),
   ]);

@@ -1,14 +1,12 @@
 import { join } from 'node:path';
-import { cached } from '../cached.ts';
-import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
+import { type GoModule, goPrograms } from '../go-programs.ts';
 
 const MODULE: GoModule = {
   folder: join(import.meta.dirname, 'programs'),
   about: 'the OpenTelemetry Collector from its Go modules: a few minutes on two processors',
-  linkerFlags: [],
 };
 
 /** Returns the program that tests start, built once per machine. */
 export async function installCollector(): Promise<string> {
-  return join(await cached('collector', readModule(MODULE.folder), (to) => buildPrograms(MODULE, to)), 'otelcol');
+  return join(await goPrograms('collector', MODULE), 'otelcol');
 }

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { sha256Of } from '../hash-file.ts';
 import { REPRODUCIBLE, runProgram } from '../run-program.ts';
@@ -28,19 +28,16 @@ const ARCHITECTURES: Partial<Record<NodeJS.Architecture, string>> = { x64: 'amd6
  * `kind load image-archive` and `skopeo copy docker-archive:…`.
  */
 export async function buildImage(image: Image, archive: string): Promise<void> {
-  const dir = mkdtempSync(join(dirname(resolve(archive)), '.image-'));
-  try {
-    runProgram('tar', ['--create', '--file', join(dir, 'layer.tar'), ...REPRODUCIBLE, '--directory', image.root, '.']);
-    const config = JSON.stringify(configOf(image, await sha256Of(join(dir, 'layer.tar'))));
-    const configFile = `${createHash('sha256').update(config).digest('hex')}.json`;
-    writeFileSync(join(dir, configFile), config);
-    const manifest = [{ Config: configFile, RepoTags: [image.name], Layers: ['layer.tar'] }];
-    writeFileSync(join(dir, 'manifest.json'), JSON.stringify(manifest));
-    const files = ['manifest.json', configFile, 'layer.tar'];
-    runProgram('tar', ['--create', '--file', resolve(archive), ...REPRODUCIBLE, '--directory', dir, ...files]);
-  } finally {
-    rmSync(dir, { recursive: true });
-  }
+  using dir = mkdtempDisposableSync(join(dirname(resolve(archive)), '.image-'));
+  const layer = join(dir.path, 'layer.tar');
+  runProgram('tar', ['--create', '--file', layer, ...REPRODUCIBLE, '--directory', image.root, '.']);
+  const config = JSON.stringify(configOf(image, await sha256Of(layer)));
+  const configFile = `${createHash('sha256').update(config).digest('hex')}.json`;
+  writeFileSync(join(dir.path, configFile), config);
+  const manifest = [{ Config: configFile, RepoTags: [image.name], Layers: ['layer.tar'] }];
+  writeFileSync(join(dir.path, 'manifest.json'), JSON.stringify(manifest));
+  const files = ['manifest.json', configFile, 'layer.tar'];
+  runProgram('tar', ['--create', '--file', resolve(archive), ...REPRODUCIBLE, '--directory', dir.path, ...files]);
 }
 
 const SECOND = 1e9;

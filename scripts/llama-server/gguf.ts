@@ -1,12 +1,4 @@
-/** Header values of a GGUF file, with their type numbers: github.com/ggml-org/ggml/blob/master/docs/gguf.md */
-export type GgufValue =
-  | { readonly type: 'u32'; readonly value: number }
-  | { readonly type: 'f32'; readonly value: number }
-  | { readonly type: 'bool'; readonly value: boolean }
-  | { readonly type: 'string'; readonly value: string }
-  | { readonly type: 'strings'; readonly value: readonly string[] }
-  | { readonly type: 'f32s'; readonly value: readonly number[] }
-  | { readonly type: 'i32s'; readonly value: readonly number[] };
+// Writes GGUF files: github.com/ggml-org/ggml/blob/master/docs/gguf.md
 
 export interface Tensor {
   readonly name: string;
@@ -16,14 +8,29 @@ export interface Tensor {
 }
 
 const ALIGNMENT = 32;
-const TYPES = { u32: 4, i32: 5, f32: 6, bool: 7, string: 8, array: 9 } as const;
+const ARRAY_TYPE = 9;
 const F32_TENSOR = 0;
 
+/** A type of header values, with its number in the format. */
+function defineType<T>(type: number, encode: (value: T) => Buffer) {
+  return {
+    one: (value: T) => Buffer.concat([u32(type), encode(value)]),
+    list: (values: readonly T[]) =>
+      Buffer.concat([u32(ARRAY_TYPE), u32(type), u64(values.length), ...values.map(encode)]),
+  };
+}
+
+export const U32 = defineType(4, u32);
+export const I32 = defineType(5, i32);
+export const F32 = defineType(6, f32);
+export const BOOL = defineType(7, (value: boolean) => Buffer.from([Number(value)]));
+export const STRING = defineType(8, text);
+
 /** Returns a GGUF file of version 3 with tensors of 32-bit floats. */
-export function ggufFile(header: Readonly<Record<string, GgufValue>>, tensors: readonly Tensor[]): Uint8Array {
+export function ggufFile(header: Readonly<Record<string, Buffer>>, tensors: readonly Tensor[]): Uint8Array {
   const values = Object.entries(header);
   const parts = [Buffer.from('GGUF'), u32(3), u64(tensors.length), u64(values.length)];
-  for (const [key, value] of values) parts.push(text(key), ...encode(value));
+  for (const [key, value] of values) parts.push(text(key), value);
   let offset = 0;
   for (const { name, shape, values: numbers } of tensors) {
     parts.push(text(name), u32(shape.length), ...shape.map(u64), u32(F32_TENSOR), u64(offset));
@@ -31,25 +38,6 @@ export function ggufFile(header: Readonly<Record<string, GgufValue>>, tensors: r
   }
   const head = padded(Buffer.concat(parts));
   return Buffer.concat([head, ...tensors.map(({ values: numbers }) => padded(Buffer.from(numbers.buffer)))]);
-}
-
-function encode(value: GgufValue): Buffer[] {
-  switch (value.type) {
-    case 'u32':
-      return [u32(TYPES.u32), u32(value.value)];
-    case 'f32':
-      return [u32(TYPES.f32), f32(value.value)];
-    case 'bool':
-      return [u32(TYPES.bool), Buffer.from([value.value ? 1 : 0])];
-    case 'string':
-      return [u32(TYPES.string), text(value.value)];
-    case 'strings':
-      return [u32(TYPES.array), u32(TYPES.string), u64(value.value.length), ...value.value.map(text)];
-    case 'f32s':
-      return [u32(TYPES.array), u32(TYPES.f32), u64(value.value.length), ...value.value.map(f32)];
-    case 'i32s':
-      return [u32(TYPES.array), u32(TYPES.i32), u64(value.value.length), ...value.value.map(i32)];
-  }
 }
 
 function text(value: string): Buffer {

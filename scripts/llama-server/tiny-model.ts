@@ -1,4 +1,4 @@
-import { type GgufValue, ggufFile, type Tensor } from './gguf.ts';
+import { BOOL, F32, ggufFile, I32, STRING, type Tensor, U32 } from './gguf.ts';
 
 /**
  * Returns an untrained language model of half a megabyte, with real weights, a real vocabulary of bytes and real
@@ -26,32 +26,27 @@ const TOKENS = [...SPECIAL, ...BYTES, BLANK];
 const CHAT_TEMPLATE =
   "{% for message in messages %}[{{ message['role'] }}]{{ message['content'] }}{% endfor %}{% if add_generation_prompt %}[assistant]{% endif %}";
 
-const u32 = (value: number): GgufValue => ({ type: 'u32', value });
-
-const HEADER: Readonly<Record<string, GgufValue>> = {
-  'general.architecture': { type: 'string', value: 'llama' },
-  'general.name': { type: 'string', value: 'tiny' },
-  'llama.context_length': u32(CONTEXT),
-  'llama.embedding_length': u32(WIDTH),
-  'llama.block_count': u32(LAYERS),
-  'llama.feed_forward_length': u32(HIDDEN),
-  'llama.attention.head_count': u32(HEADS),
-  'llama.attention.head_count_kv': u32(HEADS),
-  'llama.attention.layer_norm_rms_epsilon': { type: 'f32', value: 1e-5 },
-  'llama.rope.dimension_count': u32(WIDTH / HEADS),
-  'llama.vocab_size': u32(TOKENS.length),
-  'tokenizer.ggml.model': { type: 'string', value: 'llama' },
-  'tokenizer.ggml.tokens': { type: 'strings', value: TOKENS },
-  'tokenizer.ggml.scores': { type: 'f32s', value: TOKENS.map(() => 0) },
-  'tokenizer.ggml.token_type': {
-    type: 'i32s',
-    value: TOKENS.map(kindOf),
-  },
-  'tokenizer.ggml.unknown_token_id': u32(0),
-  'tokenizer.ggml.bos_token_id': u32(1),
-  'tokenizer.ggml.eos_token_id': u32(2),
-  'tokenizer.ggml.add_space_prefix': { type: 'bool', value: false },
-  'tokenizer.chat_template': { type: 'string', value: CHAT_TEMPLATE },
+const HEADER: Readonly<Record<string, Buffer>> = {
+  'general.architecture': STRING.one('llama'),
+  'general.name': STRING.one('tiny'),
+  'llama.context_length': U32.one(CONTEXT),
+  'llama.embedding_length': U32.one(WIDTH),
+  'llama.block_count': U32.one(LAYERS),
+  'llama.feed_forward_length': U32.one(HIDDEN),
+  'llama.attention.head_count': U32.one(HEADS),
+  'llama.attention.head_count_kv': U32.one(HEADS),
+  'llama.attention.layer_norm_rms_epsilon': F32.one(1e-5),
+  'llama.rope.dimension_count': U32.one(WIDTH / HEADS),
+  'llama.vocab_size': U32.one(TOKENS.length),
+  'tokenizer.ggml.model': STRING.one('llama'),
+  'tokenizer.ggml.tokens': STRING.list(TOKENS),
+  'tokenizer.ggml.scores': F32.list(TOKENS.map(() => 0)),
+  'tokenizer.ggml.token_type': I32.list(TOKENS.map(kindOf)),
+  'tokenizer.ggml.unknown_token_id': U32.one(0),
+  'tokenizer.ggml.bos_token_id': U32.one(1),
+  'tokenizer.ggml.eos_token_id': U32.one(2),
+  'tokenizer.ggml.add_space_prefix': BOOL.one(false),
+  'tokenizer.chat_template': STRING.one(CHAT_TEMPLATE),
 };
 
 function kindOf(token: string, at: number): number {

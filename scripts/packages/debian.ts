@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { runProgram } from '../run-program.ts';
@@ -17,24 +17,20 @@ export async function writeDebianPackage(
   platform: Platform,
   compression: 'xz' | 'none' = 'xz',
 ): Promise<void> {
-  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-debian-'));
-  try {
-    await fillReleaseFolder(join(dir, 'usr/lib/mindmesh'), platform);
-    mkdirSync(join(dir, 'usr/bin'));
-    symlinkSync('../lib/mindmesh/bin/mindmesh', join(dir, 'usr/bin/mindmesh'));
-    copy('mindmesh.service', join(dir, 'usr/lib/systemd/system/mindmesh.service'));
-    copy('mindmesh.yaml', join(dir, 'etc/mindmesh/mindmesh.yaml'));
-    const manual = join(dir, 'usr/share/doc/mindmesh');
-    for (const page of readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })) {
-      if (page.endsWith('.md')) cpSync(join(ROOT, 'docs', page), join(manual, page));
-    }
-    cpSync(join(ROOT, 'LICENSE'), join(manual, 'copyright'));
-    writeControl(join(dir, 'DEBIAN'), version, platform);
-    // Higher levels take four times as long and save only a tenth.
-    runProgram('dpkg-deb', ['--build', '--root-owner-group', `-Z${compression}`, '-z1', dir, file]);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-debian-'));
+  await fillReleaseFolder(join(dir.path, 'usr/lib/mindmesh'), platform);
+  mkdirSync(join(dir.path, 'usr/bin'));
+  symlinkSync('../lib/mindmesh/bin/mindmesh', join(dir.path, 'usr/bin/mindmesh'));
+  copy('mindmesh.service', join(dir.path, 'usr/lib/systemd/system/mindmesh.service'));
+  copy('mindmesh.yaml', join(dir.path, 'etc/mindmesh/mindmesh.yaml'));
+  const manual = join(dir.path, 'usr/share/doc/mindmesh');
+  for (const page of readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })) {
+    if (page.endsWith('.md')) cpSync(join(ROOT, 'docs', page), join(manual, page));
   }
+  cpSync(join(ROOT, 'LICENSE'), join(manual, 'copyright'));
+  writeControl(join(dir.path, 'DEBIAN'), version, platform);
+  // Higher levels take four times as long and save only a tenth.
+  runProgram('dpkg-deb', ['--build', '--root-owner-group', `-Z${compression}`, '-z1', dir.path, file]);
 }
 
 function copy(name: string, to: string): void {

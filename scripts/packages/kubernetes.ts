@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
@@ -36,13 +36,9 @@ export function writeChartDirectory(chart: string, version: string, image: strin
 
 /** Writes the chart as an archive, with GNU tar. */
 export function writeChart(archive: string, version: string, image: string): void {
-  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-chart-'));
-  try {
-    writeChartDirectory(join(dir, 'mindmesh'), version, image);
-    runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', dir, 'mindmesh']);
-  } finally {
-    rmSync(dir, { recursive: true });
-  }
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-chart-'));
+  writeChartDirectory(join(dir.path, 'mindmesh'), version, image);
+  runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', dir.path, 'mindmesh']);
 }
 
 /** Files in the order in which they are applied. */

@@ -1,4 +1,4 @@
-import { appendFileSync, chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sha256Of } from '../hash-file.ts';
@@ -9,17 +9,13 @@ import { fillReleaseFolder } from './release-folder.ts';
 
 /** Writes a shell script that is followed by an archive of everything it needs. */
 export async function writeOneFile(file: string, platform: Platform): Promise<void> {
-  const dir = mkdtempSync(join(tmpdir(), 'mindmesh-package-'));
-  try {
-    const [folder, archive] = [join(dir, 'release'), join(dir, 'release.tar.gz')];
-    await fillReleaseFolder(folder, platform);
-    runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', folder, '.']);
-    writeFileSync(file, unpackerFor((await sha256Of(archive)).slice(0, 16)));
-    appendFileSync(file, readFileSync(archive));
-    chmodSync(file, 0o755);
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-package-'));
+  const [folder, archive] = [join(dir.path, 'release'), join(dir.path, 'release.tar.gz')];
+  await fillReleaseFolder(folder, platform);
+  runProgram('tar', ['--create', '--gzip', '--file', archive, ...REPRODUCIBLE, '--directory', folder, '.']);
+  writeFileSync(file, unpackerFor((await sha256Of(archive)).slice(0, 16)));
+  appendFileSync(file, readFileSync(archive));
+  chmodSync(file, 0o755);
 }
 
 function unpackerFor(id: string): string {

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cached } from '../cached.ts';
@@ -23,12 +23,8 @@ export async function daemonOfRelease(
  */
 export function builtFrom(release: Release, kind: string, build: (checkout: string) => string): Promise<string> {
   return cached(kind, [release], async (part) => {
-    const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-release-'));
-    try {
-      await checkOut(release, checkout);
-      cpSync(build(checkout), part, { recursive: true });
-    } finally {
-      rmSync(checkout, { recursive: true });
-    }
+    using checkout = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-release-'));
+    await checkOut(release, checkout.path);
+    cpSync(build(checkout.path), part, { recursive: true });
   });
 }

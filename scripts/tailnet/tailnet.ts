@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { CACHE, cached } from '../cached.ts';
+import { CACHE } from '../cached.ts';
 import { killProcesses, processesOf, readLogTail, startProcess } from '../cluster/processes.ts';
-import { buildPrograms, type GoModule, readModule } from '../go-programs.ts';
+import { type GoModule, goPrograms } from '../go-programs.ts';
 import { runProgram } from '../run-program.ts';
 import { HUB_ADDRESS, headscaleFiles, SERVER_URL } from './headscale-files.ts';
 
@@ -44,7 +44,7 @@ const GUEST_ADDRESS = '10.77.0.250';
 
 /** Returns the directory with headscale, tailscale, tailscaled and containerboot, built once per machine. */
 export function tailnetPrograms(): Promise<string> {
-  return cached('tailnet-programs', readModule(FOLDER), (to) => buildPrograms(PROGRAMS, to));
+  return goPrograms('tailnet-programs', PROGRAMS);
 }
 
 /** Returns the flags with which `tailscale up` leaves the host's name, DNS and firewall alone. */

@@ -4,21 +4,19 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { cached } from '../../scripts/cached.ts';
-import { buildPrograms, type GoModule, readModule } from '../../scripts/go-programs.ts';
+import { type GoModule, goPrograms } from '../../scripts/go-programs.ts';
 import { runProgram } from '../../scripts/run-program.ts';
 
 const PATCHES = join(import.meta.dirname, '../../deploy/talos/machine');
 const VALIDATOR: GoModule = {
   folder: join(import.meta.dirname, '../../scripts/talos/programs'),
   about: 'the validator of Talos from its Go module: about 2 minutes on two processors',
-  linkerFlags: [],
 };
 
 let validate = '';
 before(
   async () => {
-    const programs = await cached('talos-programs', readModule(VALIDATOR.folder), (to) => buildPrograms(VALIDATOR, to));
+    const programs = await goPrograms('talos-programs', VALIDATOR);
     validate = join(programs, 'validate');
   },
   { timeout: 600_000 },
