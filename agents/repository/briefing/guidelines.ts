@@ -8,11 +8,9 @@ import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatShortList } from '../diff/page-text.ts';
-import { excerptGuide } from './contributing-guide.ts';
-import { type LoadedDocuments, truncateAtLine } from './document.ts';
-import { omitProcess } from './process-rules.ts';
-import { selectRelevant } from './relevant-rules.ts';
-import { isReviewFile, type RuleSource, readReviewRules } from './review-rules.ts';
+import type { LoadedDocuments } from './document.ts';
+import { excerptGuideline } from './excerpt.ts';
+import { type RuleSource, readReviewRules } from './review-rules.ts';
 import { type RuleFiles, readRuleFiles } from './rule-files.ts';
 
 export const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
@@ -31,7 +29,7 @@ const REVIEW_HEADING =
 
 /**
  * Loads the instructions that apply to the changed files. The base is read, so a change cannot write its own rules.
- * @param reader a reviewer gets no rules about process, such as commit messages and commands, and no inventories
+ * @param reader a reviewer also gets the rules for other reviewers
  */
 export async function loadGuidelines(
   changed: readonly string[],
@@ -55,15 +53,10 @@ export async function loadGuidelines(
   const { files, unread } = await readRuleFiles(paths, read, isReadable);
   const clean = (text: string) => redact(cleanPlain(text).value);
   const shown = files.map(({ name, text }) => {
-    const isGuide = name.endsWith(CONTRIBUTING_FILE);
-    const maxChars = isGuide ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
+    const maxChars = name.endsWith(CONTRIBUTING_FILE) ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
     const whole = clean(text);
-    const isAuthor = reader === 'author';
-    const excerpt = isGuide
-      ? excerptGuide(whole, maxChars, isAuthor)
-      : excerptInstructions(isAuthor ? { text: whole, note: '' } : selectForReviewer(whole, changed), maxChars);
-    const caveats = excerpt.isTruncated ? [`Only ${maxChars} characters of ${name} were read.`] : [];
-    return { text: `${clean(`=== ${name}`)}\n${excerpt.text}`, caveats };
+    const caveats = whole.length > maxChars ? [`Only ${maxChars} characters of ${name} were read.`] : [];
+    return { text: `${clean(`=== ${name}`)}\n${excerptGuideline(whole, maxChars)}`, caveats };
   });
   const rules = reader === 'reviewer' ? await loadReviewRules(changed, base, files, toolContext, forge) : undefined;
   const notes = [...Map.groupBy([...unread, ...(rules?.unread ?? [])], ({ reason }) => reason)].map(([reason, all]) => {
@@ -101,32 +94,15 @@ async function loadReviewRules(
   let text = '';
   for (const file of rules.files.filter((each) => !known.some(({ text }) => text === each.text))) {
     const whole = clean(file.text);
-    const selected = isReviewFile(file.origin) ? { text: whole, note: '' } : selectForReviewer(whole, changed);
-    const excerpt = excerptInstructions(selected, MAX_AGENT_CHARS);
-    const longer = `${text}\n\n=== ${clean(file.name)}\n${excerpt.text}`.trim();
+    const longer = `${text}\n\n=== ${clean(file.name)}\n${excerptGuideline(whole, MAX_AGENT_CHARS)}`.trim();
     if (longer.length > MAX_REVIEW_RULE_CHARS) {
       unread.push({ name: file.name, reason: `the limit is ${MAX_REVIEW_RULE_CHARS} characters` });
       continue;
     }
     text = longer;
-    if (excerpt.isTruncated) caveats.push(`Only ${MAX_AGENT_CHARS} characters of ${file.name} were read.`);
+    if (whole.length > MAX_AGENT_CHARS) caveats.push(`Only ${MAX_AGENT_CHARS} characters of ${file.name} were read.`);
   }
   return { documents: text === '' ? [] : [{ heading: REVIEW_HEADING, label: 'RULES', text }], caveats, unread };
-}
-
-function selectForReviewer(whole: string, changed: readonly string[]): ReturnType<typeof omitProcess> {
-  const { text, note } = omitProcess(whole);
-  return { text: selectRelevant(text, changed), note };
-}
-
-function excerptInstructions(
-  { text, note }: ReturnType<typeof omitProcess>,
-  maxChars: number,
-): ReturnType<typeof excerptGuide> {
-  return {
-    text: [truncateAtLine(text, maxChars), note].filter(Boolean).join('\n'),
-    isTruncated: text.length > maxChars,
-  };
 }
 
 /** Files for agents come before guides for people; within each, those that cover most of the change come first. */

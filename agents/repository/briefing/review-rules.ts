@@ -82,11 +82,6 @@ export function withoutFrontMatter(read: RuleSource['read']): RuleSource['read']
   };
 }
 
-/** Whether all of a file is about reviews, so that none of it may be omitted as process. */
-export function isReviewFile(path: string): boolean {
-  return REVIEW_FILE.test(path);
-}
-
 /** Whether a file holds rules for other reviewers. */
 export function isReviewRulePath(path: string): boolean {
   return FORMATS.some(({ form }) => form.test(path));
@@ -144,5 +139,5 @@ async function examine(
   if (!changed.some(applies)) return undefined;
   const isGeneral = patterns.every((each) => each === ALL_FILES || each === '**/*');
   const scope = `${isGeneral ? 'all files' : patterns.join(', ')}${directory && ` in ${directory}`}`;
-  return { name, body, scope, rank: [isReviewFile(name), !isGeneral || directory !== '', true].indexOf(true) };
+  return { name, body, scope, rank: [REVIEW_FILE.test(name), !isGeneral || directory !== '', true].indexOf(true) };
 }

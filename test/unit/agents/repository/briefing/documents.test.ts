@@ -198,42 +198,23 @@ test('briefing / linked issues / a denied issue is reported with the fix, and a 
   assert.match(caveats.join('\n'), /^Cannot read the linked issue 3: .*`issues: read`.*$/);
 });
 
-test('briefing / guide for contributors / only sections and list items about code are kept', async () => {
-  const tests = '### Running tests\n```sh\n# Install\nmake test\n```';
-  const item = '2. Follow the coding conventions\n  * two spaces';
-  const guide = [
-    '# Contributing to Community Shop\nWelcome.',
-    `## Code of conduct\n${lines('Be kind', 1_000)}`,
-    '## Getting started\n### Fork the code\nFork it.',
-    tests,
-    'Sign the CLA\n---\nSign it.',
-    `## History\n${lines('year', 1_000)}`,
-    `## Steps\n1. Clone the code\n${item}\n3. Push\n\nOur style:\n\n- no tabs\n\nThanks!`,
-  ].join('\n');
-  const omitted =
-    '[Omitted sections: Contributing to Community Shop, Code of conduct, Getting started, Fork the code, Running tests, Sign the CLA, History.]';
+test('briefing / guidelines / one that fits is read whole', async () => {
+  const guide = '## Setup\nRun `make`.\n## Fehlerbehandlung\nNie ignorieren.';
   assert.deepEqual(await loadRules({ files: { 'CONTRIBUTING.md': guide } }, [], 'reviewer'), {
-    texts: [['=== CONTRIBUTING.md', '## Steps', item, 'Our style:\n- no tabs', omitted].join('\n')],
+    texts: [`=== CONTRIBUTING.md\n${guide}`],
     caveats: [],
   });
 });
 
-test('briefing / guide for contributors / an author also gets the other sections that fit', async () => {
-  const [style, locales] = ['## Style\nUse tabs.', '## Localization\nCompile the catalogs first.'];
-  const guide = [`## History\n${lines('year', 1_000)}`, locales, style].join('\n');
-  assert.deepEqual(await loadRules({ files: { 'CONTRIBUTING.md': guide } }), {
-    texts: [['=== CONTRIBUTING.md', locales, style, '[Omitted sections: History.]'].join('\n')],
-    caveats: [],
-  });
+test('briefing / guidelines / of a long one, rules about code come first, and then whole sections', async () => {
+  const [setup, style] = ['## Setup\nRun `make`.', `## Style\n### Tabs\n${lines('rule', 350)}`];
+  const guide = [`## Code of conduct\n${lines('kind', 400)}`, `## History\n${lines('year', 400)}`, setup, style];
+  const [text = ''] = (await loadRules({ files: { 'CONTRIBUTING.md': guide.join('\n') } })).texts;
+  assert.match(text, /^=== CONTRIBUTING\.md\n## Code of conduct\nkind 0\n/);
+  assert.ok(text.endsWith(['[The rest is truncated.]', setup, style, '[Omitted sections: History.]'].join('\n')));
 });
 
-test('briefing / guide for contributors / a guide without a known heading is kept', async () => {
-  const guide = '## Fehlerbehandlung\nNie ignorieren.';
-  const { texts } = await loadRules({ files: { 'CONTRIBUTING.md': guide } });
-  assert.deepEqual(texts, [`=== CONTRIBUTING.md\n${guide}`]);
-});
-
-test('briefing / guide for contributors / truncated rules about code are reported', async () => {
+test('briefing / guidelines / truncated rules about code are reported', async () => {
   const guide = `## Roadmap\nMore.\n## Style\n${lines('rule', 1_000)}`;
   const { texts, caveats } = await loadRules({ files: { 'CONTRIBUTING.md': guide } });
   assert.match(texts.join(), /rule \d+\n\[The rest is truncated\.\]\n\[Omitted sections: Roadmap\.\]$/);
