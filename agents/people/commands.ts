@@ -1,6 +1,6 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { Adviser } from '../../roles/orchestrator/adviser.ts';
+import type { Adviser, RecordBuilder } from '../../roles/orchestrator/adviser.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
 import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '../../roles/policy/commands.ts';
 import { buildOrderRecords } from '../../roles/policy/session-order.ts';
@@ -27,19 +27,15 @@ export class PeopleCommands implements Adviser {
     this.#parts = parts;
   }
 
-  /** Returns the commands in an event; only those that its author may use. */
-  #parseCommands(event: MeshEvent): readonly CommentCommand[] {
-    return listEventCommands(event).filter(({ name }) => canActorUse(name, event, this.#parts.tables, this.#options));
-  }
-
-  needsRecords(event: MeshEvent): boolean {
-    return listOverrideCommands(event).length > 0 || this.#parseCommands(event).length > 0;
-  }
-
-  async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
-    const records: MeshRecord[] = [];
-    for (const command of this.#parseCommands(event)) records.push(...(await this.#execute(event, command, at)));
-    return [...records, ...(await buildOverrideRecords(event, { at, approvers: this.#options }, this.#parts))];
+  planRecords(event: MeshEvent): RecordBuilder | undefined {
+    const { tables } = this.#parts;
+    const commands = listEventCommands(event).filter(({ name }) => canActorUse(name, event, tables, this.#options));
+    if (commands.length === 0 && listOverrideCommands(event).length === 0) return undefined;
+    return async (at) => {
+      const records: MeshRecord[] = [];
+      for (const command of commands) records.push(...(await this.#execute(event, command, at)));
+      return [...records, ...(await buildOverrideRecords(event, { at, approvers: this.#options }, this.#parts))];
+    };
   }
 
   async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly MeshRecord[]> {

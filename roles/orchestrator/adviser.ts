@@ -30,6 +30,9 @@ export interface DecisionDraft {
 /** Fields of the decision's record, and the routing if it changes. */
 export type Advice = Partial<DistributionRecord> & { readonly routing?: RoutingResult };
 
+/** `at` is when the event arrived, so that a repeat builds the same records. */
+export type RecordBuilder = (at: number) => Promise<readonly MeshRecord[]>;
+
 export type SupersededSlot = readonly [slot: SlotId, by: EventId];
 
 /**
@@ -40,12 +43,10 @@ export interface Adviser<Loaded = unknown> {
   start?(): Promise<void>;
   /** Monotonic time until which the decision waits. */
   awaitsUntil?(event: MeshEvent): number | undefined;
-  needsRecords?(event: MeshEvent): boolean;
-  /** Returns records to be written first. `at` is when the event arrived, so that a repeat writes the same ones. */
-  buildRecords?(event: MeshEvent, at: number): Promise<readonly MeshRecord[]>;
-  needsLoad?(event: MeshEvent): boolean;
-  /** Reads what the later steps need from the logs. */
-  load?(event: MeshEvent): Promise<Loaded | undefined>;
+  /** Returns how to build the records to be written first; undefined if the event has none. */
+  planRecords?(event: MeshEvent): RecordBuilder | undefined;
+  /** Returns how to read what the later steps need from the logs; undefined if they need nothing. */
+  planLoad?(event: MeshEvent): (() => Promise<Loaded | undefined>) | undefined;
   /** Like the next step and `place`, this also runs for `routes test`, so it must not change state. */
   describe?(event: MeshEvent, loaded?: Loaded): Partial<Standing>;
   adjustRouting?(routing: RoutingResult, event: MeshEvent, view: MeshView): RoutingResult;

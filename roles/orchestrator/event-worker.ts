@@ -77,7 +77,8 @@ export class EventWorker {
   async #continue(event: OpenEvent, initial: EventHistory, canAct: () => boolean): Promise<boolean> {
     const loaded = new Map<Adviser, unknown>();
     for (const adviser of this.#parts.advisers) {
-      const facts = initial.event && adviser.load && (await adviser.load(initial.event));
+      const load = initial.event && adviser.planLoad?.(initial.event);
+      const facts = load && (await load());
       if (facts !== undefined) loaded.set(adviser, facts);
     }
     // Records about this event may have arrived while those of other events were read.
@@ -104,7 +105,7 @@ export class EventWorker {
    */
   decideAhead(event: MeshEvent, receivedAt: number): MeshRecord[] {
     if (this.#awaitsUntil(event) !== undefined) return [];
-    if (this.#parts.advisers.some((each) => each.needsRecords?.(event) || each.needsLoad?.(event))) return [];
+    if (this.#parts.advisers.some((each) => each.planRecords?.(event) ?? each.planLoad?.(event))) return [];
     try {
       const decision = this.#parts.planner.decideFirst(event, receivedAt);
       const hasWork = decision.slots.length > 0 || decision.waiting.length > 0;
@@ -156,10 +157,10 @@ export class EventWorker {
   async #executeCommands({ event, distribution, receivedAt }: EventHistory, canAct: () => boolean): Promise<void> {
     const { advisers, journal, runtime } = this.#parts;
     if (event === undefined || distribution !== undefined) return;
-    const writers = advisers.filter((adviser) => adviser.needsRecords?.(event));
-    if (writers.length === 0) return;
+    const builders = advisers.flatMap((adviser) => adviser.planRecords?.(event) ?? []);
+    if (builders.length === 0) return;
     const at = receivedAt ?? timestamp(runtime);
-    const records = (await Promise.all(writers.map((adviser) => adviser.buildRecords?.(event, at) ?? []))).flat();
+    const records = (await Promise.all(builders.map((build) => build(at)))).flat();
     if (!canAct()) return;
     await Promise.all(records.map((record) => journal.append(record)));
     runtime.log.info({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');

@@ -11,11 +11,12 @@ export class PeopleAdvisers extends Developments {
     this.#commands = new PeopleCommands(...args);
   }
 
-  override needsRecords(event: MeshEvent) {
-    return super.needsRecords(event) || this.#commands.needsRecords(event);
+  hasRecords(event: MeshEvent): boolean {
+    return (this.planRecords(event) ?? this.#commands.planRecords(event)) !== undefined;
   }
 
-  override async buildRecords(event: MeshEvent, at: number) {
-    return [...(await super.buildRecords(event, at)), ...(await this.#commands.buildRecords(event, at))];
+  async buildRecords(event: MeshEvent, at: number) {
+    const builders = [this, this.#commands].flatMap((adviser) => adviser.planRecords(event) ?? []);
+    return (await Promise.all(builders.map((build) => build(at)))).flat();
   }
 }

@@ -4,7 +4,7 @@ import type { EventId } from '../../../protocols/ids.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
 import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
-import type { Advice, Adviser, DecisionDraft, Standing } from '../../../roles/orchestrator/adviser.ts';
+import type { Advice, Adviser, DecisionDraft, RecordBuilder, Standing } from '../../../roles/orchestrator/adviser.ts';
 import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
 import type { PeopleOptions } from '../../../roles/policy/approvers.ts';
@@ -40,17 +40,16 @@ export class Developments implements Adviser {
     this.#parts = parts;
   }
 
-  needsRecords(event: MeshEvent): boolean {
-    if (isIssueClosing(event) || findRelays(event, this.#parts.tables).length > 0) return true;
-    return this.#findLapsedApproval(event) !== undefined;
-  }
-
-  async buildRecords(event: MeshEvent, at: number): Promise<readonly MeshRecord[]> {
-    const records = this.#buildLapseRecords(event, at);
-    if (isIssueClosing(event)) records.push(...(await buildStopRecords(event, { at }, this.#parts)));
-    for (const relay of findRelays(event, this.#parts.tables))
-      records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
-    return records;
+  planRecords(event: MeshEvent): RecordBuilder | undefined {
+    const lapsed = this.#findLapsedApproval(event);
+    const relays = findRelays(event, this.#parts.tables);
+    if (lapsed === undefined && relays.length === 0 && !isIssueClosing(event)) return undefined;
+    return async (at) => {
+      const records = lapsed === undefined ? [] : [buildLapseRecord(event, lapsed, at)];
+      if (isIssueClosing(event)) records.push(...(await buildStopRecords(event, { at }, this.#parts)));
+      for (const relay of relays) records.push(...(await buildRelayRecords(relay, { cause: event, at }, this.#parts)));
+      return records;
+    };
   }
 
   describe(event: MeshEvent): Partial<Standing> {
@@ -152,15 +151,12 @@ export class Developments implements Adviser {
       ? undefined
       : textHash;
   }
+}
 
-  #buildLapseRecords(event: MeshEvent, at: number): MeshRecord[] {
-    const textHash = this.#findLapsedApproval(event);
-    if (textHash === undefined) return [];
-    const { subject, id: eventId } = event;
-    const reason = 'a user who may not approve added to the issue before it was ready';
-    const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
-    return [{ v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision }];
-  }
+function buildLapseRecord({ subject, id: eventId }: MeshEvent, textHash: string, at: number): MeshRecord {
+  const reason = 'a user who may not approve added to the issue before it was ready';
+  const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
+  return { v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision };
 }
 
 /** Whether a built-in general analyses or labels every new issue. */

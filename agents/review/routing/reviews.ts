@@ -19,6 +19,7 @@ import {
   isReviewOfClosedPull,
   parseReviewCommand,
   parseReviewRetry,
+  type ReviewedHead,
 } from '../../../roles/policy/review.ts';
 import { getReviewHeadState } from '../../../roles/policy/supersede.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -90,24 +91,21 @@ export class Reviews implements Adviser<ReviewSnapshot> {
     return command.name === 'review' ? 'asked' : 'why';
   }
 
-  /** True if the event cannot be decided without `load`. */
-  needsLoad(event: MeshEvent): boolean {
-    const wanted = getHeadToReview(event);
-    if (wanted === undefined) return this.classify(event) === 'asked';
-    return Object.entries(this.#readRequests(event.subject)).some(
-      ([id, request]) => id !== event.id && isSameHead(request, wanted),
-    );
+  /** Other requests matter if one may cover this event's review or, after the decision, supersede it. */
+  planLoad(event: MeshEvent): (() => Promise<ReviewSnapshot | undefined>) | undefined {
+    const head = getHeadToReview(event);
+    if (head === undefined) return this.classify(event) === 'asked' ? () => this.#load(event) : undefined;
+    const { [event.id]: own, ...others } = this.#readRequests(event.subject);
+    const hasRival = Object.values(others).some((request) => own !== undefined || isSameHead(request, head));
+    return hasRival ? () => this.#load(event, head) : undefined;
   }
 
-  /** Returns the progress of reviews that may cover what this event asks for. */
-  async load(event: MeshEvent): Promise<ReviewSnapshot | undefined> {
-    const own = getHeadToReview(event);
-    const isAsked = own === undefined && this.classify(event) === 'asked';
-    if (own === undefined && !isAsked) return undefined;
+  /** @param own the head that the event brings. A person's request brings none, and means the newest. */
+  async #load(event: MeshEvent, own?: ReviewedHead): Promise<ReviewSnapshot | undefined> {
     const newest = pickNewestHead(getRow(this.#parts.tables, 'pull_heads', event.subject));
     const wanted = own ?? newest;
     if (wanted === undefined) return undefined;
-    const pull = isAsked && newest !== undefined ? await this.#loadPullRequest(newest.eventId) : undefined;
+    const pull = own === undefined && newest !== undefined ? await this.#loadPullRequest(newest.eventId) : undefined;
     const ids = Object.entries(this.#readRequests(event.subject)).flatMap(([id, request]) => {
       const isRelevant = isSameHead(request, wanted) || newest === undefined || isSameHead(request, newest);
       return id !== event.id && isRelevant ? [id as EventId] : [];
@@ -130,8 +128,8 @@ export class Reviews implements Adviser<ReviewSnapshot> {
   }
 
   /**
-   * Adds the decisions about other events of the pull request that were made after `load`. Nobody has taken their tasks
-   * yet.
+   * Adds the decisions about other events of the pull request that were made after `#load`. Nobody has taken their
+   * tasks yet.
    */
   #refresh({ id, subject }: MeshEvent, asks: readonly ReviewRequest[]): ReviewRequest[] {
     const seen = new Set<string>([id, ...asks.map(({ eventId }) => eventId)]);

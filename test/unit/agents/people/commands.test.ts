@@ -144,10 +144,10 @@ test('orchestrator / people / an early approval lapses once someone who may not 
   await node.replica.append(word);
   const says = (fields: Partial<MeshEvent>) => comment('And delete the rest.', { id: eventId(6), ...fields });
   for (const fields of [{ authorassociation: 'MEMBER' }, { actortype: 'bot' }, { hops: 1 }] as const) {
-    assert.equal(all.needsRecords(says(fields)), false, JSON.stringify(fields));
+    assert.equal(all.hasRecords(says(fields)), false, JSON.stringify(fields));
   }
   const stranger = says({ actor: 'eve', authorassociation: 'NONE' });
-  assert.equal(all.needsRecords(stranger), true);
+  assert.equal(all.hasRecords(stranger), true);
   const [lapsed] = await all.buildRecords(stranger, AT + 1);
   assert.ok(lapsed?.type === 'approval' && lapsed.verdict === 'denied' && lapsed.lapsed === true);
   await node.replica.append(lapsed);
@@ -155,7 +155,7 @@ test('orchestrator / people / an early approval lapses once someone who may not 
   assert.equal(all.findDevelopment(ready), undefined);
   // An approval recorded by an older build holds for its text, whoever adds something.
   await node.replica.append({ ...word, at: AT + 2, early: undefined });
-  assert.equal(all.needsRecords(says({ actor: 'eve', authorassociation: 'NONE' })), false);
+  assert.equal(all.hasRecords(says({ actor: 'eve', authorassociation: 'NONE' })), false);
   assert.equal(all.findDevelopment(ready), HASH);
 });
 

@@ -39,8 +39,8 @@ for (const [name, answer, approvers, expected] of CASES) {
     const lookup = { login: EVENT.actor, repository: EVENT.repository, ...answer };
     if (answer) await journal.append(buildPermissionRecord(EVENT, 'override', lookup, AT));
     const people = new PeopleCommands(approvers, { journal, tables });
-    assert.ok(people.needsRecords(EVENT));
-    const records = await people.buildRecords(EVENT, AT);
+    const records = await people.planRecords(EVENT)?.(AT);
+    assert.ok(records);
     for (const record of [...records, ...records]) await journal.append(record);
     const refusals = listOverrideRefusals(EVENT.id, tables).map(({ code }) => code);
     assert.deepEqual([...listOverrides(EVENT.subject, tables).map(() => 'overridden'), ...refusals], [expected]);
@@ -80,7 +80,7 @@ for (const [name, at, rewrites, expected] of CHECKS) {
     const lookup = { login, repository, permission: 'write', facts: { ...facts, ...rewrites } } as const;
     await journal.append(buildPermissionRecord(WITHOUT_HASH, 'override', lookup, AT));
     const people = new PeopleCommands({}, { journal, tables });
-    for (const record of await people.buildRecords(WITHOUT_HASH, AT)) await journal.append(record);
+    for (const record of (await people.planRecords(WITHOUT_HASH)?.(AT)) ?? []) await journal.append(record);
     const refusals = listOverrideRefusals(id, tables).map(({ code }) => code);
     assert.deepEqual([...listOverrides(subject, tables).map(() => 'overridden'), ...refusals], [expected]);
   });

@@ -30,7 +30,7 @@ async function reading() {
   const view = { owners: { all: [peer], ofQuestions: [] }, refresh: () => {}, openings: () => new Map() };
   const clusterView: ClusterView = Object(view);
   const read = Promise.withResolvers<undefined>();
-  const advisers = [{ load: () => read.promise }];
+  const advisers = [{ planLoad: () => () => read.promise }];
   const planner: Planner = Object({ needsOf: () => undefined });
   const events = new OpenEvents(stored);
   const parts = { ...stored, runtime, meter, events, scheduler, clusterView, planner, advisers };

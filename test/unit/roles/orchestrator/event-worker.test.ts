@@ -28,12 +28,7 @@ async function written(read: Read, isLostMeanwhile: boolean) {
       runStep: async (_story: unknown, step: (isDuplicate: boolean) => Promise<boolean>) =>
         step(await reading('the events of its act', read === 'the events of its act')),
     },
-    advisers: [
-      {
-        needsRecords: () => true,
-        buildRecords: () => reading('what its commands are about', [retriedRecord(2)]),
-      },
-    ],
+    advisers: [{ planRecords: () => () => reading('what its commands are about', [retriedRecord(2)]) }],
     planner: { decideFirst: () => distributionRecord(1, []), decideDuplicate: () => distributionRecord(1, []) },
   });
   const event = events.open(eventId(1), false);

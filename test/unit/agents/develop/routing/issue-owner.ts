@@ -83,7 +83,7 @@ export class IssueOwner {
     const event = { ...given, id: id ?? eventId(number) };
     await replica.append({ ...eventRecord(number), event });
     const people = new PeopleAdvisers(this.#options, { journal: replica, tables });
-    const records = people.needsRecords(event) ? await people.buildRecords(event, AT + number) : [];
+    const records = await people.buildRecords(event, AT + number);
     for (const record of records) await replica.append(record);
     const textHash = people.findDevelopment(event);
     const development = textHash === undefined ? undefined : people.markBegun(event, textHash);

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PeopleCommands } from '../../../../../agents/people/commands.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, until } from '../../../../fakes/general-node.ts';
 import { IssueWorld } from '../../../../fakes/issue-world.ts';
+import { PeopleAdvisers } from '../../../../fakes/people-advisers.ts';
 import { AT, eventRecord } from '../../../../fakes/records.ts';
 import { startedNode } from '../../../../fakes/replica-node.ts';
 import { ScriptedModel } from '../../../../fakes/scripted-model.ts';
@@ -51,7 +51,7 @@ test('orchestrator / people / a code counts at once if it covers the comments wh
       await journal.append(announcement);
       for (const [i, event] of open.entries()) await journal.append({ ...eventRecord(i), event });
       const approval = world.says('ada', `/mindmesh ok ${announcement.code?.slice(0, 12)}`);
-      return (await new PeopleCommands({}, { journal, tables }).buildRecords(approval, AT)).length > 0;
+      return (await new PeopleAdvisers({}, { journal, tables }).buildRecords(approval, AT)).length > 0;
     };
     const verdicts = [await isApproved(read), await isApproved([...read, edit]), await isApproved([...read, later])];
     assert.deepEqual(verdicts, [true, false, false], announcement.status);
@@ -69,7 +69,7 @@ test('orchestrator / people / an approval does not wait for the approver’s own
     const event: MeshEvent = { ...world.says(login, 'All pages.', 'NONE'), authorassociation: 'NONE' };
     await journal.append({ ...eventRecord(0), event });
     const approval = world.says('ada', '/mindmesh ok');
-    return (await new PeopleCommands({}, { journal, tables }).buildRecords(approval, AT)).length > 0;
+    return (await new PeopleAdvisers({}, { journal, tables }).buildRecords(approval, AT)).length > 0;
   };
   assert.deepEqual([await isApprovedAfterCommentOf('ada'), await isApprovedAfterCommentOf('eve')], [true, false]);
 });
