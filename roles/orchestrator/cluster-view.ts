@@ -1,30 +1,18 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind, GENERALS, hasTrait } from '../../protocols/generals.ts';
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
-import { borrowedName, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
-import { hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
-import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
+import { borrowedName } from '../../protocols/orgs/lent-work.ts';
+import { type Feature, hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import {
-  deriveGeneralFacts,
-  type GeneralFacts,
-  hasClusterTools,
-  meetsNeed,
-} from '../../protocols/work/capabilities.ts';
-import { isQuestionSubject } from '../../protocols/work/question.ts';
+import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
-import { canAnswerQuestions } from '../policy/question.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
-import { isBackgroundWork } from '../replica/queries/background-work.ts';
-import { isForgotten, readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
+import { isForgotten } from '../replica/queries/nodes/capable-nodes.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
-import { deriveNeeds, markUnfit, type NeedsContext, type TaskNeeds } from './routing/needs.ts';
+import { listAssets, readAssets } from './routing/assets.ts';
 import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './routing/offering.ts';
-import { deriveProposalNeeds, markNonBuilders } from './routing/proposal-builders.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -41,20 +29,10 @@ const RESTART_GRACE_MS = 120_000;
 /** The roster is read again once the last read is older than this. */
 const ROSTER_CACHE_TTL_MS = 1_000;
 
-const BUILT_IN_REVIEWERS = GENERALS.map(({ name }) => name).filter((name) => hasTrait(name, 'reviews-commits'));
-
 /** A node that offers a general, with the load that it last reported. */
 interface ReportedOffering extends Offering {
   readonly heardAt: number;
   readonly usesTools?: true;
-}
-
-interface EligibilityTerms {
-  /** The event is a question on a pull request. */
-  readonly isQuestion?: boolean;
-  readonly needs?: TaskNeeds;
-  /** The task has a slot, so it must end somewhere. */
-  readonly isPlaced?: boolean;
 }
 
 /** What an orchestrator knows about the mesh: who offers what, in which state and how loaded. */
@@ -125,84 +103,31 @@ export class ClusterView {
     }));
   }
 
-  /** Returns what a node must have for a general's task. */
-  needsOf(event: MeshEvent, general: string, terms: Pick<NeedsContext, 'clusterLabel' | 'model'> = {}): TaskNeeds {
-    const needs = deriveNeeds(event, general, { ...terms, ...this.describeGeneral(general) });
-    const { tables } = this.#parts;
-    const proposal = deriveProposalNeeds(event, general, tables);
-    return { ...needs, proposal, isBackground: isBackgroundWork(event, tables) };
+  /** Returns the absent nodes whose cards are too old for `offerings`. */
+  expiredOfferings(general: string): readonly Offering[] {
+    return this.#listAbsent(general, (age) => age >= CARD_TTL_MS);
   }
 
   describeGeneral(general: string): GeneralFacts {
     return deriveGeneralFacts(general, this.#listOfferings(general));
   }
 
-  /**
-   * Returns the nodes that can read an event. Those that are missing one of the `needs` are marked.
-   * compat: 1b75ea3 sees no text in events of other orgs.
-   * compat: b05bbc6 mistakes a question on a pull request for a change to review, and cannot read other questions.
-   */
-  eligibleOfferings(
-    { id: eventId, subject }: Pick<MeshEvent, 'id' | 'subject'>,
-    general: string,
-    { isQuestion = false, isPlaced = false, needs }: EligibilityTerms = {},
-  ): readonly Offering[] {
-    const known = [...this.offerings(general), ...this.#listAbsentReviewers(general, needs)];
-    if (needs !== undefined && !isPlaced && this.#isUnableToReview(general, known, needs)) return [];
-    const host = parseForgeHost(subject);
-    // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
-    const isConnected = host !== undefined && this.#forgeHosts.has(host);
-    const all = isConnected ? known.filter((each) => hasForgeAccess(each, subject)) : known;
-    const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, this.org));
-    if (isQuestionSubject(eventId)) return this.#preferTools(mark(all.filter(({ knowsAsking }) => knowsAsking)));
-    if (isQuestion && canAnswerQuestions(general)) return mark(all.filter(({ answersQuestions }) => answersQuestions));
-    if (needs?.proposal !== undefined) {
-      const marked = markNonBuilders(all, needs.proposal, this.#parts.tables);
-      // A placed task falls back to marked nodes.
-      return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
-    }
-    // compat: 17d5b54b cannot prove findings.
-    if (needs?.isProof) return mark(all.filter(({ proves }) => proves));
-    return mark(parseRequestingOrg(eventId) === undefined ? all : all.filter(({ opensTexts }) => opensTexts));
+  /** Returns the general's entries on all known cards, however old. */
+  listOffers(general: string): readonly OfferedGeneral[] {
+    const known = [...[...this.#members.values()].map(({ presence }) => presence), ...this.#cards.values()];
+    return known.flatMap(({ card }) => card.generals.filter(({ name }) => name === general));
   }
 
-  /**
-   * The check does not accept fixed rules while a model is on record, however long its node has been absent. So if no
-   * other node has a model, a review waits for that node even after its card has expired.
-   */
-  #listAbsentReviewers(general: string, needs: TaskNeeds | undefined): readonly Offering[] {
-    if (!needs?.isOnPull || this.#listOfferings(general).some(({ hasModel }) => hasModel)) return [];
-    const expired = this.#listAbsent(general, (age) => age >= CARD_TTL_MS).filter(({ hasModel }) => hasModel);
-    return expired.length > 0 && this.isReviewer(general) ? expired : [];
+  /** True if a node has ever announced a credential for this host. */
+  isForgeHost(host: string): boolean {
+    return this.#forgeHosts.has(host);
   }
 
-  /**
-   * True if no node of this reviewer can read the diff, but a node of another reviewer can. Its review would fail every
-   * check, so it counts as not offered.
-   */
-  #isUnableToReview(general: string, offerings: readonly Offering[], task: TaskNeeds): boolean {
-    const { needs, forge, isOnPull, namedClusters } = task;
-    const isReview = isOnPull && needs.includes('forge') && needs.includes('model') && namedClusters.length === 0;
-    if (!isReview || offerings.some((each) => meetsNeed(each, 'forge', forge) !== false)) return false;
-    const canRead = (reviewer: string) => this.#listOfferings(reviewer).some((each) => meetsNeed(each, 'forge', forge));
-    return BUILT_IN_REVIEWERS.some(canRead) && this.isReviewer(general);
-  }
-
-  /** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
-  #preferTools(able: readonly Offering[]): readonly Offering[] {
-    const seeing = able.filter((each) => hasClusterTools(each) && this.canTake(each));
-    return able.filter((each) => hasClusterTools(each) || seeing.every(({ cluster }) => cluster !== each.cluster));
-  }
-
-  /**
-   * True if specialists may leave a change to this general: a node offers it, and every node that may route the review,
-   * take part in it or write its check waits for a requested specialist. compat: 78c75dc7 does not.
-   */
-  canReadFirst(event: MeshEvent, general: string): boolean {
-    const offerings = this.eligibleOfferings(event, general, { needs: this.needsOf(event, general) });
+  /** True if every node of the org that routes or runs tasks has the feature. */
+  supports(feature: Feature): boolean {
     const isOlder = ({ presence: { card } }: Member) =>
-      card.org === this.org && card.roles.some((role) => role !== 'aggregator') && !hasFeature(card, 'specialists');
-    return offerings.some(({ status }) => status !== 'inactive') && !this.#parts.roster.members().some(isOlder);
+      card.org === this.org && card.roles.some((role) => role !== 'aggregator') && !hasFeature(card, feature);
+    return !this.#parts.roster.members().some(isOlder);
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */
@@ -211,18 +136,6 @@ export class ClusterView {
     return cards.some(
       ({ generals, writes }) => writes?.includes('comment') && generals.some(({ name }) => name === general),
     );
-  }
-
-  /**
-   * True if the general reviews commits, so that each head of a pull request needs its own review. After a start with
-   * an empty disk no node may be known yet, so a general that no card mentions counts as a reviewer.
-   */
-  isReviewer(general: string): boolean {
-    if (findGeneralKind(general) !== undefined) return hasTrait(general, 'reviews-commits');
-    const cards = [...this.#members.values()].map(({ presence }) => presence.card);
-    const all = [...cards, ...[...this.#cards.values()].map(({ card }) => card)];
-    const offers = all.flatMap(({ generals }) => generals.filter(({ name }) => name === general));
-    return offers.length === 0 || offers.some(({ reviews }) => reviews === true);
   }
 
   /** @param model the model that the task needs */
@@ -243,18 +156,18 @@ export class ClusterView {
   }
 
   /**
-   * Maps each general to the targets that can take its work: clusters of this org, and other orgs behind them. A change
-   * means that waiting events should be decided again.
+   * Maps each general to the targets that can take its work: clusters of this org with what their nodes have, and other
+   * orgs behind them. A change means that waiting events should be decided again.
    */
   openings(generals: Iterable<string>): Map<string, string> {
+    const describe = (each: Offering) => `${listAssets(each).join('+')} in ${each.cluster}`;
     const listTargets = (general: string) =>
       this.#listAliases(general).flatMap((name) => {
         const available = this.offerings(name).filter((each) => this.canTake(each));
         if (name !== general) return available.map((each) => `${name} in ${each.cluster}`);
         // Tasks may wait for such a node, which can return without its equipment.
         const away = this.offerings(name).filter(({ state }) => state === 'away');
-        const awaited = away.flatMap(listEquipment).map((each) => `away: ${each}`);
-        return [...available.flatMap((each) => [formatTarget(each), ...listEquipment(each)]), ...awaited];
+        return [...available.map(describe), ...away.map((each) => `away: ${describe(each)}`)];
       });
     return new Map([...generals].map((general) => [general, [...new Set(listTargets(general))].sort().join(' ')]));
   }
@@ -317,7 +230,7 @@ export class ClusterView {
     if (known !== undefined) return known;
     const present = [...this.#members.values()]
       .filter(({ peer, live }) => live || !isForgotten(peer, this.#parts.tables))
-      .flatMap((member) => this.#fromMember(member, general))
+      .flatMap((member) => this.#toOffering(member.presence.card, general, member))
       // A node whose names form no valid slot id cannot get work. The configuration refuses such names.
       .filter(({ cluster }) => isSlot(general, cluster));
     const all = [...present, ...this.#listAbsent(general, (age) => age < CARD_TTL_MS)];
@@ -330,100 +243,49 @@ export class ClusterView {
     const { runtime, tables } = this.#parts;
     return [...this.#cards.values()]
       .filter(({ card, at }) => !this.#members.has(card.peer) && hasAge(runtime.wall() - at))
-      .flatMap(({ card }) => this.#fromCard(card, general))
+      .flatMap(({ card }) => this.#toOffering(card, general))
       .filter(({ peer, cluster }) => isSlot(general, cluster) && !isForgotten(peer, tables));
   }
 
-  #fromMember(member: Member, general: string): ReportedOffering[] {
-    const { card, load } = member.presence;
+  /** @param member absent if the node is known only by its card */
+  #toOffering(card: NodeCard, general: string, member?: Member): ReportedOffering[] {
     const offered = card.generals.find(({ name }) => name === general);
     if (offered === undefined) return [];
-    const reported = load.find(({ name }) => name === general);
+    const { tables } = this.#parts;
+    const { peer, name: node, cluster, region, org } = card;
+    const { specialisations, own, usesTools } = offered;
+    const reported = member?.presence.load.find(({ name }) => name === general);
     return [
       {
-        ...this.#staticFields(card, offered),
+        peer,
+        node,
+        cluster,
+        region,
+        org,
+        specialisations,
+        own,
+        usesTools,
+        ...readAssets(card, tables),
+        status: getRow(tables, 'generals', tableKey(cluster, general))?.status ?? 'active',
         state: deriveState(member),
         load: (reported?.running ?? 0) + (reported?.queued ?? 0),
         assigned: 0,
         capacity: reported?.rest?.trial === true ? 1 : (reported?.capacity ?? offered.capacity),
         latencyMs: reported?.latencyMs,
         failureRate: reported?.failureRate ?? 0,
-        ...(reported?.rest !== undefined && reported.rest.trial !== true && { isCircuitOpen: true }),
-        heardAt: member.heardAt,
+        isCircuitOpen: reported?.rest !== undefined && reported.rest.trial !== true,
+        heardAt: member?.heardAt ?? 0,
       },
     ];
   }
-
-  #fromCard(card: NodeCard, general: string): ReportedOffering[] {
-    const offered = card.generals.find(({ name }) => name === general);
-    if (offered === undefined) return [];
-    const staticFields = this.#staticFields(card, offered);
-    return [
-      { ...staticFields, state: 'away', load: 0, assigned: 0, capacity: offered.capacity, failureRate: 0, heardAt: 0 },
-    ];
-  }
-
-  #staticFields(card: NodeCard, { name: general, specialisations, own, usesTools }: OfferedGeneral) {
-    const { peer, name, cluster, region, org, asksGitHub, forges } = card;
-    const { opensTexts, knowsAsking, answersQuestions } = card;
-    const status = getRow(this.#parts.tables, 'generals', tableKey(cluster, general))?.status ?? 'active';
-    return {
-      peer,
-      node: name,
-      cluster,
-      region,
-      org,
-      specialisations,
-      status,
-      opensTexts,
-      answersQuestions,
-      ...(card.writesIssues && { writesIssues: true as const }),
-      ...(hasFeature(card, 'proofs') && { proves: true as const }),
-      ...(hasFeature(card, 'automations') && { buildsProposals: true as const, waives: card.waives }),
-      knowsAsking,
-      asksGitHub,
-      forges,
-      own,
-      usesTools,
-      ...readCapabilities(card, this.#parts.tables),
-    };
-  }
-}
-
-/**
- * compat: b05bbc6. Includes the node's capabilities, so that a cluster's first node that can read what other orgs send,
- * or can answer questions, counts as a change for such events.
- */
-function formatTarget({ cluster, opensTexts, knowsAsking, answersQuestions }: Offering): string {
-  if (opensTexts !== true) return `older nodes in ${cluster}`;
-  const build = knowsAsking === true ? `${cluster} with asking` : cluster;
-  return answersQuestions === true ? `${build} with answers` : build;
-}
-
-/** A cluster's first node with some combination of equipment counts as a change for the tasks that wait for one. */
-function listEquipment({ cluster, models = [], forgeAccess = [], tools = [], ...offering }: Offering): string[] {
-  const flags = (
-    [
-      'proves',
-      'buildsProposals',
-      'waives',
-      'hasModel',
-      'hasSandbox',
-      'hasProofSandbox',
-      'writesChecks',
-      'writesIssues',
-    ] as const
-  ).filter((flag) => offering[flag]);
-  const equipment = [...models, ...forgeAccess.map(({ forge, access }) => `${forge}:${access}`), ...tools, ...flags];
-  return equipment.length === 0 ? [] : [`${equipment.join('+')} in ${cluster}`];
 }
 
 function isSlot(general: string, cluster: string): boolean {
   return SlotIdSchema.safeParse(`${general}@${cluster}`).success;
 }
 
-function deriveState({ live, presence }: Member): Offering['state'] {
-  if (!live) return 'away';
-  if (presence.draining) return 'draining';
-  return presence.ready ? 'live' : 'starting';
+function deriveState(member: Member | undefined): Offering['state'] {
+  if (!member?.live) return 'away';
+  if (member.presence.draining) return 'draining';
+  return member.presence.ready ? 'live' : 'starting';
 }

@@ -133,7 +133,7 @@ export class Orchestrator {
     );
     const planner = new Planner(
       { routes, unrouted, nearFirst, clusterLabel, ...times },
-      { clusterView, numbers, learner, runtime, advisers, isShared: parts.isShared },
+      { clusterView, numbers, learner, tables, runtime, advisers, isShared: parts.isShared },
     );
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });

@@ -19,7 +19,8 @@ import { readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
 import { hasLeft } from '../replica/queries/nodes/current-members.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
-import type { TaskNeeds } from './routing/needs.ts';
+import { matchNodes } from './routing/match.ts';
+import { deriveNeeds, type TaskNeeds } from './routing/needs.ts';
 import { findUnavailableReason, formatFull, hasCapacity, type Offering } from './routing/offering.ts';
 
 /** An event that stands for the usual work on a repository. */
@@ -91,7 +92,8 @@ export class PlacementReport {
   /** @param clusterLabel the label of an alert that names its cluster */
   annotateExplanation(view: ExplainView, event: MeshEvent, clusterLabel?: string): ExplainView {
     const tasks = view.tasks.map((task) => {
-      const needs = this.#view.needsOf(event, task.general, { clusterLabel });
+      const context = { ...this.#view.describeGeneral(task.general), clusterLabel };
+      const needs = deriveNeeds(event, task.general, context, this.#parts.tables);
       const otherNodes = this.#listOtherNodes(task, view.tasks, event, needs);
       return { ...task, needs: [...needs.needs], ...(otherNodes.length > 0 && { otherNodes }) };
     });
@@ -129,7 +131,7 @@ export class PlacementReport {
       const task = { needs, forge, namedClusters: [], isAlert, isOnPull: work === 'review', isProof: false };
       const event = { id: SAMPLE_ID, subject: forge === GITHUB ? SAMPLE_SUBJECT : `${forge}/${SAMPLE_SUBJECT}` };
       const eligible = new Map(
-        this.#view.eligibleOfferings(event, general, { needs: task }).map((each) => [each.peer, each]),
+        matchNodes(event, general, { needs: task }, this.#view).map((each) => [each.peer, each]),
       );
       return this.#view.offerings(general).map((each) => ({
         general,

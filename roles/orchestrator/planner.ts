@@ -11,6 +11,7 @@ import { isEventPaused } from '../policy/definitions/pause.ts';
 import { parseReviewRetry } from '../policy/review.ts';
 import { getTrustLevel } from '../policy/trust.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Tables } from '../ports/store/tables.ts';
 import type { Advice, Adviser, DecisionDraft, LoadedFacts, Standing } from './adviser.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { RouteSource } from './routing/definitions/route-source.ts';
@@ -25,8 +26,9 @@ import {
   reviseDistribution,
 } from './routing/distribution.ts';
 import type { RouteLearner } from './routing/learning/route-learner.ts';
+import { markUnfit, matchNodes, reviewsCommits } from './routing/match.ts';
 import type { MeshView } from './routing/mesh-view.ts';
-import { markUnfit, type TaskNeeds } from './routing/needs.ts';
+import { deriveNeeds, type TaskNeeds } from './routing/needs.ts';
 import { createSharingCheck } from './routing/partners.ts';
 import { type RoutingResult, routeEvent } from './routing/routes.ts';
 import { createSameActRouting } from './same-act.ts';
@@ -49,6 +51,7 @@ export interface PlannerParts {
   readonly clusterView: ClusterView;
   readonly numbers: SubjectNumbers;
   readonly learner: Pick<RouteLearner, 'route'>;
+  readonly tables: Tables;
   readonly runtime: Runtime;
   readonly advisers: readonly Adviser[];
   /** Whether the policy shares an event with a general of another org. Absent: it shares nothing. */
@@ -148,10 +151,10 @@ export class Planner {
 
   /** @param model the model of a route's variant */
   needsOf(event: MeshEvent, general: string, model?: string): TaskNeeds {
-    const needs = this.#parts.clusterView.needsOf(event, general, { clusterLabel: this.#options.clusterLabel, model });
-    return isProposalOutput(this.#table.generals.get(general)?.manifest.output)
-      ? { ...needs, writesIssue: true }
-      : needs;
+    const { clusterView, tables } = this.#parts;
+    const writesIssue = isProposalOutput(this.#table.generals.get(general)?.manifest.output);
+    const terms = { clusterLabel: this.#options.clusterLabel, model, writesIssue };
+    return deriveNeeds(event, general, { ...clusterView.describeGeneral(general), ...terms }, tables);
   }
 
   /** Dry run: returns what `decideFirst` would decide now, without changing any state. */
@@ -182,7 +185,7 @@ export class Planner {
   /** The file of a Markdown general says what it is, even before a node offers it. */
   #isReviewer(general: string): boolean {
     const defined = this.#table.generals.get(general);
-    return defined === undefined ? this.#parts.clusterView.isReviewer(general) : isReviewing(defined);
+    return defined === undefined ? reviewsCommits(general, this.#parts.clusterView) : isReviewing(defined);
   }
 
   #route(event: MeshEvent, standing: Standing, routes: readonly RouteRule[] = this.#table.routes): RoutingResult {
@@ -191,8 +194,10 @@ export class Planner {
     if (this.#isPaused(event))
       return { trust: standing.trust, rules: [REPOSITORY_PAUSED], demands: [], repeated: [], priority: 'low' };
     const isReviewer = (general: string) => this.#isReviewer(general);
-    const canReadFirst = (general: string) => clusterView.canReadFirst(event, general);
     const view = this.buildOutlook(event);
+    // Specialists may leave a change to such a general. compat: 0.2.0 may not wait for a requested specialist.
+    const canReadFirst = (general: string) =>
+      view.offerings(general).some(({ status }) => status !== 'inactive') && clusterView.supports('specialists');
     const isShared = createSharingCheck(view);
     const routing = learner.route(event, routes, (rules) =>
       routeEvent(event, rules, unrouted, standing, { isReviewer, pull: standing.pull, isShared, canReadFirst }),
@@ -200,8 +205,7 @@ export class Planner {
     // Most replies are not for the mesh, so none waits for a general that no node offers.
     const demands = routing.demands.filter(
       (demand) =>
-        !this.#isQuestion(demand) ||
-        clusterView.eligibleOfferings(event, demand.general, { isQuestion: true }).length > 0,
+        !this.#isQuestion(demand) || matchNodes(event, demand.general, { isQuestion: true }, clusterView).length > 0,
     );
     const resolved = { ...routing, demands: this.#resolveOneOf(demands, event) };
     return advisers.reduce((result, adviser) => adviser.adjustRouting?.(result, event, view) ?? result, resolved);
@@ -255,7 +259,7 @@ export class Planner {
     const { clusterView, isShared } = this.#parts;
     const listOfferings = (general: string) => {
       const needs = this.needsOf(event, general, demands.find((each) => each.general === general)?.model);
-      return clusterView.eligibleOfferings(event, general, { isQuestion, needs });
+      return matchNodes(event, general, { isQuestion, needs }, clusterView);
     };
     return {
       isShared: isShared && ((org, general) => isShared(org, general, event)),

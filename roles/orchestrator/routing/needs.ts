@@ -1,22 +1,28 @@
-import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import {
   type GeneralFacts,
-  meetsNeed,
   type Need,
   parseForge,
   REPOSITORY_NEEDS,
   WORK_NEEDS,
   type WorkKind,
 } from '../../../protocols/work/capabilities.ts';
+import { isQuestionSubject } from '../../../protocols/work/question.ts';
+import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
 import { asksForProofs } from '../../policy/proof.ts';
+import { canAnswerQuestions } from '../../policy/question.ts';
 import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
-import type { IssueText } from '../../replica/queries/proposals.ts';
-import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
+import type { Tables } from '../../ports/store/tables.ts';
+import { isBackgroundWork } from '../../replica/queries/background-work.ts';
+import { getVerdict, isAboutProposal, matchesWaiver } from '../../replica/queries/proposals.ts';
+import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
+import type { Ability, Assets } from './assets.ts';
 
 /** What a node must have for a task (W13). */
 export interface TaskNeeds {
@@ -30,8 +36,8 @@ export interface TaskNeeds {
   /** The event is about an open pull request. */
   readonly isOnPull: boolean;
   readonly isProof: boolean;
-  /** Set for the development of an issue that a general proposed. `text` may depend on a waiver. */
-  readonly proposal?: { readonly text?: IssueText };
+  /** Set for the development of an issue that a general proposed. */
+  readonly proposal?: ProposalNeeds;
   /** See `isBackgroundWork`. */
   readonly isBackground?: boolean;
   /** The general's output is a proposal. */
@@ -40,27 +46,33 @@ export interface TaskNeeds {
   readonly model?: string;
 }
 
-export interface NeedsContext extends GeneralFacts {
-  readonly clusterLabel?: string;
-  readonly model?: string;
+interface ProposalNeeds {
+  /** True if the text has no verdict yet, and the node may build it without one. */
+  readonly isWaivedBy: (node: Assets) => boolean;
 }
 
-/** Continues "is missing". */
-const UNANNOUNCED_SANDBOX = 'a version that announces its sandbox';
+interface NeedsContext extends GeneralFacts, Pick<TaskNeeds, 'model' | 'writesIssue'> {
+  readonly clusterLabel?: string;
+}
 
-export function deriveNeeds(event: MeshEvent, general: string, context: NeedsContext): TaskNeeds {
-  const { clusterLabel, model } = context;
+export function deriveNeeds(event: MeshEvent, general: string, context: NeedsContext, tables: Tables): TaskNeeds {
+  const { clusterLabel, model, writesIssue } = context;
   const isAlert = isMonitoringAlert(event);
   // A retry names the cluster of the failed review, which may be the very reason that it failed.
   const chosen = parseReviewRetry(event) === undefined ? (event.data.asked?.clusters ?? []) : [];
   const namedClusters = [...chosen, ...(isAlert ? listAlertClusters(event, clusterLabel) : [])];
+  const develops = hasTrait(general, 'develops');
+  const isProof = develops && asksForProofs(event);
   return {
     needs: listNeeds(event, general, context),
     forge: parseForge(event.repository),
     namedClusters,
     isAlert,
     isOnPull: isOnOpenPull(event),
-    isProof: hasTrait(general, 'develops') && asksForProofs(event),
+    isProof,
+    proposal: develops && !isProof && isAboutProposal(event, tables) ? deriveProposalNeeds(event, tables) : undefined,
+    isBackground: isBackgroundWork(event, tables),
+    writesIssue,
     model,
   };
 }
@@ -90,46 +102,27 @@ function isOnOpenPull({ data: { pullRequest, issue } }: MeshEvent): boolean {
   return pullRequest === undefined ? issue?.isPullRequest === true : pullRequest.state !== 'closed';
 }
 
-/**
- * Marks the nodes that are missing something that another node has, even one that is down. A need that no node meets
- * excludes nobody (W9).
- */
-export function markUnfit<T extends Offering>(offerings: readonly T[], needs: TaskNeeds, org: string): readonly T[] {
-  const isNamed = ({ cluster }: Offering) => needs.namedClusters.includes(cluster);
-  const marks = new Map<Offering, string>();
-  const markAmong = (pool: readonly Offering[], isJudged: (offering: Offering) => boolean) => {
-    for (const [offering, label] of findUnfit(pool, needs, org)) if (isJudged(offering)) marks.set(offering, label);
+function deriveProposalNeeds(event: MeshEvent, tables: Tables): ProposalNeeds {
+  const started = { subject: event.subject, textHash: String(event.data.facts?.textHash) };
+  const text = isWaiverEvent(event.id) ? started : lookupEventPull(event, tables);
+  return {
+    isWaivedBy: (node) => text !== undefined && !getVerdict(text, tables) && matchesWaiver(node, text, tables),
   };
-  markAmong(offerings, (each) => !isNamed(each));
-  for (const group of Map.groupBy(offerings.filter(isNamed), ({ cluster }) => cluster).values())
-    markAmong(group, () => true);
-  return offerings.map((each) => (marks.has(each) ? { ...each, missing: marks.get(each) } : each));
 }
 
-function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): ReadonlyMap<Offering, string> {
-  const unfit = new Map<Offering, string>();
-  // Only its state may keep such a node from the task, so waiting for it helps.
-  const canReturn = (each: Offering) => isLive({ ...requireModel(each, task.model), state: 'live' }, org);
-  const isLocalAlert = task.isAlert && task.namedClusters.length > 0;
-  let fit = pool.filter(canReturn);
-  for (const need of task.needs) {
-    const isMet = (each: Offering) =>
-      (need === 'sandbox' && task.isProof && each.hasProofSandbox) || meetsNeed(each, need, task.forge);
-    // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
-    const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
-    const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
-    // compat: 78c75dc7 may have a sandbox without announcing it. No task waits for that chance.
-    const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];
-    if (!isAvailable && !unsure.some((each) => isLive(each, org))) continue;
-    for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);
-    if (isAvailable) for (const each of unsure) unfit.set(each, UNANNOUNCED_SANDBOX);
-    fit = fit.filter((each) => !unfit.has(each));
-  }
-  if (task.writesIssue && fit.some(({ writesIssues }) => writesIssues))
-    for (const each of fit) if (!each.writesIssues) unfit.set(each, 'effects.issues');
-  return unfit;
-}
-
-function isLive(offering: Offering, org: string): boolean {
-  return findUnavailableReason(offering, org) === undefined;
+/**
+ * Returns the ability without which a node cannot read a task. This works before the event has arrived.
+ * @param isQuestion the event is a question on a pull request
+ */
+export function findNeededAbility(
+  id: EventId,
+  general: string,
+  isQuestion = false,
+  needs?: TaskNeeds,
+): Ability | undefined {
+  if (isQuestionSubject(id)) return 'asking';
+  if (isQuestion && canAnswerQuestions(general)) return 'answers';
+  if (needs?.proposal !== undefined) return 'proposals';
+  if (needs?.isProof) return 'proofs';
+  return parseRequestingOrg(id) === undefined ? undefined : 'lentWork';
 }

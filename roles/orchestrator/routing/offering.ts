@@ -1,10 +1,8 @@
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { Capabilities } from '../../../protocols/work/capabilities.ts';
-import type { Waiver } from '../../../protocols/work/waiver.ts';
-import type { ForgeAccess } from '../../policy/forge-access.ts';
+import type { Assets } from './assets.ts';
 
 /** One node that offers a general, as this node currently sees it. */
-export interface Offering extends Capabilities, ForgeAccess {
+export interface Offering extends Assets {
   readonly peer: PeerId;
   /** Display name. */
   readonly node: string;
@@ -28,18 +26,6 @@ export interface Offering extends Capabilities, ForgeAccess {
   readonly capacity: number;
   /** Its circuit breaker is open, because a service is unavailable or its tasks keep failing. */
   readonly isCircuitOpen?: boolean;
-  /** The node can read what other orgs send. */
-  readonly opensTexts?: boolean;
-  /** The node can answer questions on pull requests. */
-  readonly answersQuestions?: boolean;
-  readonly writesIssues?: true;
-  /** The node can prove findings. */
-  readonly proves?: true;
-  /** The node knows the restrictions on issues that a general proposed (T13). */
-  readonly buildsProposals?: true;
-  readonly waives?: Waiver[];
-  /** The node can read the questions of operators and generals. */
-  readonly knowsAsking?: boolean;
   /** The general belongs to this org, although its name looks like a partner's. */
   readonly own?: true;
   /** The model that the task needs, if the node does not have it. */

@@ -3,6 +3,7 @@ import type { Note } from '../../../protocols/work/dispatch.ts';
 import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { matchNodes } from '../routing/match.ts';
 import { hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { FullMarks } from './full-marks.ts';
@@ -250,9 +251,10 @@ export class TaskScheduler {
   #listFit({ state, cluster, needs, assignment }: TaskEntry): readonly Offering[] {
     const { clusterView } = this.#parts;
     const { eventId: id, subject, isQuestion } = assignment;
-    const offerings = clusterView
-      .eligibleOfferings({ id, subject }, state.general, { isQuestion, needs, isPlaced: true })
-      .filter((each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster));
+    const terms = { isQuestion, needs, isPlaced: true };
+    const offerings = matchNodes({ id, subject }, state.general, terms, clusterView).filter(
+      (each) => each.org === clusterView.org && (cluster === undefined || each.cluster === cluster),
+    );
     const fit = offerings.filter(({ missing }) => missing === undefined);
     return fit.length > 0 ? fit : offerings.map((each) => ({ ...each, missing: undefined }));
   }

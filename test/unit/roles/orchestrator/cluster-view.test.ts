@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import { ClusterView } from '../../../../roles/orchestrator/cluster-view.ts';
+import { matchNodes, reviewsCommits } from '../../../../roles/orchestrator/routing/match.ts';
+import { deriveNeeds } from '../../../../roles/orchestrator/routing/needs.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, epochNumber, idleLoad, presenceOf } from '../../../fakes/cards.ts';
 import { meshEvent } from '../../../fakes/events.ts';
@@ -36,7 +38,7 @@ async function see({ members = [], cards = [], statuses = {} }: World) {
   const roster = { members: () => members, onChange: () => {} };
   const clusterView = new ClusterView(SELF, { tables, roster, runtime });
   await clusterView.start();
-  return { clusterView, runtime, offering: () => clusterView.offerings('triage-general')[0] };
+  return { clusterView, tables, runtime, offering: () => clusterView.offerings('triage-general')[0] };
 }
 
 function member(
@@ -108,14 +110,14 @@ test('orchestrator / cluster view / a cluster name that is invalid in a slot id 
   assert.equal(offering(), undefined);
 });
 
-test('orchestrator / cluster view / openings are the clusters that can be asked now', async () => {
+test('orchestrator / cluster view / openings name what each cluster has, and set absent nodes apart', async () => {
   const other = cardOf('other', { offers: ['triage-general'], cluster: 'lab' });
   const away = cardOf('away', { offers: ['triage-general'], cluster: 'gone' });
   const { clusterView } = await see({ members: [member(GEN), member(other), member(away, { live: false })] });
   assert.deepEqual(
     [...clusterView.openings(['triage-general', 'x-general'])],
     [
-      ['triage-general', 'dev lab'],
+      ['triage-general', 'away: lentWork in gone lentWork in dev lentWork in lab'],
       ['x-general', ''],
     ],
   );
@@ -126,7 +128,7 @@ test('orchestrator / cluster view / another org that can take the work is an ope
   const { clusterView } = await see({ members: [member(GEN), member(lending)] });
   assert.deepEqual(
     [...clusterView.openings(['triage-general'])],
-    [['triage-general', 'dev triage-general-at-globex in dev']],
+    [['triage-general', 'lentWork in dev triage-general-at-globex in dev']],
   );
 });
 
@@ -144,9 +146,9 @@ test('orchestrator / cluster view / events of other orgs go only to nodes that c
   const old = cardOf('old', { offers: ['triage-general'], opensTexts: undefined });
   const { clusterView } = await see({ members: [member(GEN), member(old)] });
   const nodesFor = (source: string) =>
-    clusterView
-      .eligibleOfferings({ id: buildEventId(source, '1'), subject: 'acme/app#1' }, 'triage-general')
-      .map(({ node }) => node);
+    matchNodes({ id: buildEventId(source, '1'), subject: 'acme/app#1' }, 'triage-general', {}, clusterView).map(
+      ({ node }) => node,
+    );
   assert.deepEqual([nodesFor('github'), nodesFor('org-acme')], [['gen', 'old'], ['gen']]);
 });
 
@@ -157,10 +159,10 @@ test('orchestrator / cluster view / work goes to nodes with its forge, and waits
     cardOf('github', { offers, asksGitHub: true }),
   ];
   const nodesFor = async (subject: string, live: NodeCard[]) => {
-    const { clusterView } = await see({ members: live.map((card) => member(card)), cards: [[gitea, 1]] });
+    const { clusterView, tables } = await see({ members: live.map((card) => member(card)), cards: [[gitea, 1]] });
     const event = meshEvent({ subject, repository: subject.includes('#') ? subject.replace(/#.*/, '') : '' });
-    const needs = clusterView.needsOf(event, 'triage-general');
-    const eligible = clusterView.eligibleOfferings(event, 'triage-general', { needs });
+    const needs = deriveNeeds(event, 'triage-general', clusterView.describeGeneral('triage-general'), tables);
+    const eligible = matchNodes(event, 'triage-general', { needs }, clusterView);
     return eligible.filter((each) => clusterView.canTake(each)).map(({ node }) => node);
   };
   assert.deepEqual(await nodesFor('git.example/acme/app#1', [gitea, github, GEN]), ['gitea']);
@@ -174,9 +176,12 @@ test('orchestrator / cluster view / questions go only to nodes that answer them'
   const answering = cardOf('new', { offers: ['triage-general'], answersQuestions: true });
   const { clusterView } = await see({ members: [member(GEN), member(answering)] });
   const nodesFor = (isQuestion: boolean) =>
-    clusterView
-      .eligibleOfferings({ id: buildEventId('github', '1'), subject: 'acme/app#1' }, 'triage-general', { isQuestion })
-      .map(({ node }) => node);
+    matchNodes(
+      { id: buildEventId('github', '1'), subject: 'acme/app#1' },
+      'triage-general',
+      { isQuestion },
+      clusterView,
+    ).map(({ node }) => node);
   assert.deepEqual([nodesFor(false), nodesFor(true)], [['gen', 'new'], ['new']]);
 });
 
@@ -190,7 +195,7 @@ test('orchestrator / cluster view / a general reviews if its nodes say so, or if
   };
   const { clusterView } = await see({ members: [member(own('style', true)), member(own('greeting', false))] });
   const reviews = ['style', 'greeting', 'unheard-of', 'security', 'triage'].filter((name) =>
-    clusterView.isReviewer(`${name}-general`),
+    reviewsCommits(`${name}-general`, clusterView),
   );
   assert.deepEqual(reviews, ['style', 'unheard-of', 'security']);
 });

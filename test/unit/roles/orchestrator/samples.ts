@@ -65,6 +65,7 @@ export function offeringOf(node: string, fields: Partial<Offering> = {}): Offeri
     region: 'us-east',
     org: 'acme',
     specialisations: [],
+    abilities: [],
     state: 'live',
     status: 'active',
     load: 0,

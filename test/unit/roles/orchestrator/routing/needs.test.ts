@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatCapabilities } from '../../../../../protocols/display/capability-text.ts';
 import { deriveCapabilities } from '../../../../../protocols/work/capabilities.ts';
-import { deriveNeeds, markUnfit } from '../../../../../roles/orchestrator/routing/needs.ts';
+import { markUnfit } from '../../../../../roles/orchestrator/routing/match.ts';
+import { deriveNeeds } from '../../../../../roles/orchestrator/routing/needs.ts';
+import { MemoryTables } from '../../../../fakes/journal.ts';
 import { replyEvent } from '../../../../fakes/replies.ts';
 import { offeringOf } from '../samples.ts';
 
@@ -14,7 +16,12 @@ test('orchestrator / needs / a sandbox for proofs counts for proofs, but not for
   } as const;
   const offerings = Object.entries(cards).map(([name, card]) => offeringOf(name, deriveCapabilities(card)));
   const listFit = (command: string, pool = offerings) => {
-    const needs = deriveNeeds(replyEvent(command), 'developer-general', { usesTools: false, isBorrowed: false });
+    const needs = deriveNeeds(
+      replyEvent(command),
+      'developer-general',
+      { usesTools: false, isBorrowed: false },
+      new MemoryTables(),
+    );
     return markUnfit(pool, needs, pool[0]?.org ?? '').flatMap(({ node, missing }) => (missing ? [] : node));
   };
   assert.deepEqual(listFit('/mindmesh prove'), ['developer', 'prover']);

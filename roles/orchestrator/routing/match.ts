@@ -1,0 +1,130 @@
+import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { findGeneralKind, GENERALS, hasTrait } from '../../../protocols/generals.ts';
+import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { hasClusterTools, meetsNeed } from '../../../protocols/work/capabilities.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { findNeededAbility, type TaskNeeds } from './needs.ts';
+import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
+
+interface MatchTerms {
+  /** The event is a question on a pull request. */
+  readonly isQuestion?: boolean;
+  readonly needs?: TaskNeeds;
+  /** The task has a slot, so it must end somewhere. */
+  readonly isPlaced?: boolean;
+}
+
+const BUILT_IN_REVIEWERS = GENERALS.map(({ name }) => name).filter((name) => hasTrait(name, 'reviews-commits'));
+
+/** Continues "is missing". */
+const UNANNOUNCED_SANDBOX = 'a version that announces its sandbox';
+
+/**
+ * Compares what a task needs with what each node has (W13). Omits the nodes that cannot read the task, and marks those
+ * that would do it worse than another.
+ */
+export function matchNodes(
+  { id, subject }: Pick<MeshEvent, 'id' | 'subject'>,
+  general: string,
+  { isQuestion, needs, isPlaced = false }: MatchTerms,
+  view: ClusterView,
+): readonly Offering[] {
+  const known = needs?.isOnPull ? listOfferingsForPull(general, needs, isPlaced, view) : view.offerings(general);
+  const host = parseForgeHost(subject);
+  // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
+  const all = host && view.isForgeHost(host) ? known.filter((each) => meetsNeed(each, 'forge', host)) : known;
+  const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, view.org));
+  const ability = findNeededAbility(id, general, isQuestion, needs);
+  if (ability === 'proposals') {
+    const marked = markNonBuilders(all, needs);
+    // A placed task falls back to marked nodes.
+    return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
+  }
+  const able = mark(all.filter(({ abilities }) => ability === undefined || abilities.includes(ability)));
+  return ability === 'asking' ? preferTools(able, view.org) : able;
+}
+
+/**
+ * True if the general reviews commits, so that each head of a pull request needs its own review. After a start with
+ * an empty disk no node may be known yet, so a general that no card mentions counts as a reviewer.
+ */
+export function reviewsCommits(general: string, view: ClusterView): boolean {
+  if (findGeneralKind(general) !== undefined) return hasTrait(general, 'reviews-commits');
+  const offers = view.listOffers(general);
+  return offers.length === 0 || offers.some(({ reviews }) => reviews === true);
+}
+
+function listOfferingsForPull(general: string, task: TaskNeeds, isPlaced: boolean, view: ClusterView): Offering[] {
+  const { needs, forge, namedClusters } = task;
+  const known = [...view.offerings(general)];
+  // The check does not accept fixed rules while a model is on record, however long its node has been absent. So if no
+  // other node has a model, a review waits for that node even after its card has expired.
+  if (!known.some(({ hasModel }) => hasModel) && reviewsCommits(general, view))
+    known.push(...view.expiredOfferings(general).filter(({ hasModel }) => hasModel));
+  const isNewReview = !isPlaced && needs.includes('forge') && needs.includes('model') && namedClusters.length === 0;
+  if (!isNewReview || known.some((each) => meetsNeed(each, 'forge', forge) !== false)) return known;
+  // A review without the diff would fail every check. If another reviewer can read it, this one counts as not offered.
+  const canRead = (reviewer: string) => view.offerings(reviewer).some((each) => meetsNeed(each, 'forge', forge));
+  return BUILT_IN_REVIEWERS.some(canRead) && reviewsCommits(general, view) ? [] : known;
+}
+
+/** Marks the nodes that would not build a proposal. If no node has the waiver any more, any of them reports that. */
+function markNonBuilders(offerings: readonly Offering[], needs: TaskNeeds | undefined): readonly Offering[] {
+  const builders = offerings.filter(({ abilities }) => abilities.includes('proposals'));
+  const waiving = builders.filter((each) => needs?.proposal?.isWaivedBy(each));
+  return offerings.map((each) => {
+    if (!builders.includes(each)) return { ...each, missing: 'a version that implements briefs' };
+    return waiving.length === 0 || waiving.includes(each) ? each : { ...each, missing: 'an entry in approvals.waive' };
+  });
+}
+
+/** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
+function preferTools(able: readonly Offering[], org: string): readonly Offering[] {
+  const seeing = able.filter((each) => hasClusterTools(each) && isLive(each, org));
+  return able.filter((each) => hasClusterTools(each) || seeing.every(({ cluster }) => cluster !== each.cluster));
+}
+
+/**
+ * Marks the nodes that are missing something that another node has, even one that is down. A need that no node meets
+ * excludes nobody (W9).
+ */
+export function markUnfit<T extends Offering>(offerings: readonly T[], needs: TaskNeeds, org: string): readonly T[] {
+  const isNamed = ({ cluster }: Offering) => needs.namedClusters.includes(cluster);
+  const marks = new Map<Offering, string>();
+  const markAmong = (pool: readonly Offering[], isJudged: (offering: Offering) => boolean) => {
+    for (const [offering, label] of findUnfit(pool, needs, org)) if (isJudged(offering)) marks.set(offering, label);
+  };
+  markAmong(offerings, (each) => !isNamed(each));
+  for (const group of Map.groupBy(offerings.filter(isNamed), ({ cluster }) => cluster).values())
+    markAmong(group, () => true);
+  return offerings.map((each) => (marks.has(each) ? { ...each, missing: marks.get(each) } : each));
+}
+
+function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): ReadonlyMap<Offering, string> {
+  const unfit = new Map<Offering, string>();
+  // Only its state may keep such a node from the task, so waiting for it helps.
+  const canReturn = (each: Offering) => isLive({ ...requireModel(each, task.model), state: 'live' }, org);
+  const isLocalAlert = task.isAlert && task.namedClusters.length > 0;
+  let fit = pool.filter(canReturn);
+  for (const need of task.needs) {
+    const isMet = (each: Offering) =>
+      (need === 'sandbox' && task.isProof && each.hasProofSandbox) || meetsNeed(each, need, task.forge);
+    // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
+    const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
+    const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
+    // compat: 78c75dc7 may have a sandbox without announcing it. No task waits for that chance.
+    const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];
+    if (!isAvailable && !unsure.some((each) => isLive(each, org))) continue;
+    for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);
+    if (isAvailable) for (const each of unsure) unfit.set(each, UNANNOUNCED_SANDBOX);
+    fit = fit.filter((each) => !unfit.has(each));
+  }
+  if (task.writesIssue && fit.some(({ abilities }) => abilities.includes('issues')))
+    for (const each of fit) if (!each.abilities.includes('issues')) unfit.set(each, 'effects.issues');
+  return unfit;
+}
+
+function isLive(offering: Offering, org: string): boolean {
+  return findUnavailableReason(offering, org) === undefined;
+}
