@@ -1,3 +1,14 @@
+// An effect, such as a comment, must exist once, although a node may crash after the request, or two nodes may run the
+// same task. Every attempt derives the same key for it. If the logs record that key as done, it is not repeated, unless
+// it is a standing effect with a new text. An `exact` effect is simply retried, because the service refuses or ignores
+// a duplicate. A `converging` effect carries its key in a marker, and takes these steps (E1, E2):
+// 1. Write `intended` to disk, so that a later attempt knows that a request may have been sent.
+// 2. If a copy may exist, list the items with that key. If there is one, use it instead of steps 3 and 4.
+// 3. Write the item.
+// 4. List again, keep the lowest id and remove the others. All nodes choose the same item, so one always remains.
+// 5. Write `effect` to disk.
+// A concurrent request may arrive after step 4, so convergence.ts repeats that step later if another attempt is known.
+
 import { sleep } from '../../lib/sleep.ts';
 import { CheckBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import { type EffectRef, effectKey, targetKey } from '../../protocols/effects/effects.ts';
@@ -49,11 +60,7 @@ interface WriteResult {
   readonly removed: number;
 }
 
-/**
- * Performs effects (E1, E2). The order of steps makes a crash between any two of them harmless: write `intended` to
- * disk → list, if anyone may have written before → write → list, keep the lowest id, remove the others → write `effect`
- * to disk.
- */
+/** Performs effects. A crash between any two steps is harmless. */
 export class Effects implements EffectService {
   readonly #options: EffectsOptions;
   readonly #parts: EffectsParts;

@@ -1,3 +1,14 @@
+// One orchestrator should decide about the events of a subject, in order, and another must continue if it fails. There
+// is no election and no handover (W1, W2, W5):
+// 1. Each node computes the owner of a subject by hashing it over the live orchestrators (ownership.ts).
+// 2. All orchestrators follow all open events. The owner repeats one step for each: read the event's records, and write
+//    the next one that is missing (event-worker.ts). So any node can continue from the records alone.
+// 3. When the orchestrators change, a node drops the tasks of the subjects that it lost. A step checks again after each
+//    read that the node is still the owner.
+// 4. A new owner waits a grace period for the last records of the former one. It offers no task of a subject until it
+//    has read all the subject's open events, because any of them may go first or already be running.
+// In a partition, each side has an owner and a task may run twice. roles/effects/ reduces its writes to one.
+
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';

@@ -1,3 +1,14 @@
+// One outage fires many alerts, and every investigation costs tokens. An incident gets six investigations an hour,
+// which should start early and still see every alert. After a notification has joined an incident (membership.ts),
+// the first rule that applies decides. An hourly limit across all incidents can still cancel the result.
+// 1. Recent investigations include all its alerts: skip it.
+// 2. Nothing in the incident was investigated yet, or only less severe alerts: investigate now.
+// 3. It is critical: investigate now. Critical alerts within 20 s of that start share one further investigation.
+// 4. An investigation is scheduled and will see it: leave it to that one.
+// 5. Otherwise schedule one, with a delay that grows each time, so that it also sees the alerts that follow.
+// Three of the six are reserved (`countSpare`). When the others are spent, rules 2 and 3 serve only the first critical
+// alert, and rule 5, unless this is its first use, waits until the incident accepts no more alerts.
+
 import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { AlertDecision, AlertPlan, AlertReason } from '../../../protocols/records/alert-decision.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';

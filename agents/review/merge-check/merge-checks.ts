@@ -1,3 +1,13 @@
+// The check `mindmesh` may allow a merge, so it must be right although reviews end on different nodes, webhooks get
+// lost, and people resolve threads without an event (W12). So no task writes it: it is derived again from the state.
+// 1. A relevant record, a change of nodes or settings, or a sweep every five minutes schedules an update.
+// 2. All nodes rank the possible writers of a repository alike. Only the first writes, and only when it has caught up.
+// 3. It loads the reviews of all open pull requests with that head, because a check belongs to a commit. If their
+//    digest is that of the last write, it stops, unless a comparison with the forge is due (commit-check.ts).
+// 4. It judges each pull request (verdict.ts). An override passes. Otherwise an unfinished review or an open serious
+//    finding blocks, and passing needs evidence that the change was read or excluded.
+// 5. It writes the worst of these verdicts, with the new digest.
+
 import { BoundedMap } from '../../../lib/bounded-map.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';

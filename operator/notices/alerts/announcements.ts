@@ -1,3 +1,14 @@
+// A chat thread must announce every notification of its incident once, without flooding the channel, even if the
+// posting node crashes or another one takes over. So the next message is derived from records, not from memory:
+// 1. The record of each posted message lists the notifications that it announced. The others are pending, unless they
+//    are too old.
+// 2. The first message of a thread announces one notification, at once.
+// 3. A pending notification is due 55 s after the last message that announced one at least as severe. So a more severe
+//    one is due at once.
+// 4. When the first one is due, a reply announces all that were known at that time. A retry thus has the same content.
+// 5. A message is named after its first notification, the lead. After an interrupted post the lead stays the same, so
+//    that the retry can find that message instead of posting another.
+
 import type { EventId } from '../../../protocols/ids.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { rankSeverity } from '../../../roles/policy/alerts.ts';

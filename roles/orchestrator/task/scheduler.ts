@@ -1,3 +1,14 @@
+// Each task must reach a node that can run it, in the order of its subject, although nodes fill up, fail or vanish and
+// their reported loads are out of date (W2–W4). A task is a pure state machine (state.ts). This file feeds it records,
+// replies and timers, and sends the offers that it returns.
+// 1. A task waits for its turn in its subject. While a node holds an earlier one, only that node may get it.
+// 2. It is offered to one node at a time, in the order that the decision ranked them, skipping those without room.
+//    Nodes that have failed it go last. If only an unranked node could take it, the event is decided again.
+// 3. A node that accepts holds a lease, which its heartbeats renew. After a failure or an expired lease, offers resume.
+// 4. If no node accepts, the task waits until one has room, or for a growing delay. After the delay, nodes that only
+//    seem to be full are asked too.
+// 5. It becomes a dead letter after a permanent failure, too many attempts, the refusal of all nodes, or its deadline.
+
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import type { Note } from '../../../protocols/work/dispatch.ts';
 import { limitBackground } from '../../policy/priority.ts';

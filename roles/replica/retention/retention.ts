@@ -1,3 +1,13 @@
+// Old records must be dropped, but a log is a hash chain and can only lose its start, up to a position called its
+// floor. One old record that is still needed, such as an open event, would keep everything after it (L5, L10). A sweep:
+// 1. Reads each log from its floor, and raises the floor while the records are old, no longer needed (verdicts.ts), and
+//    stored by every peer that was seen within a day.
+// 2. Repeats that for the logs that stopped. The record that ends an event must outlast the event's own record, which
+//    may be in another log. Otherwise a node that joins would see the event as open, and run it again.
+// 3. Copies this node's needed records to the end of its log (copy-needed.ts). Every node's floor passes the originals
+//    when those peers have the copies, usually in the next sweep.
+// 4. Deletes the rows and blobs of events that have no records left, and forgets logs that have ended and are empty.
+
 import { sumBy } from '../../../lib/sum.ts';
 import { type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
 import { LIMITS } from '../../../protocols/names.ts';
@@ -112,11 +122,7 @@ interface ListedLog extends LogId {
 const MANY_SEGMENTS: Parameters<Disk['read']>[2] = { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes };
 const NEXT_SEGMENT = { records: 1, bytes: 1 };
 
-/**
- * Raises the floor of every log past records that have ended and are old (L5, L10), but never past a record that a peer
- * seen within a day is missing. Records that must stay are copied to the end of this node's log first. Then expires the
- * ids and rows of events that have no records left.
- */
+/** Drops old records, and what was derived from them, in regular sweeps. */
 export class Retention {
   readonly #options: RetentionOptions;
   readonly #parts: RetentionParts;

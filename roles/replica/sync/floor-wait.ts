@@ -1,3 +1,13 @@
+// A node that was offline may ask for records that a peer has dropped. The peer then sends its floor, the position at
+// which its copy of the log starts. Jumping there loses the records in between, so one peer with a wrong clock or bad
+// intent must not cause a jump while others still have them (L5).
+// 1. The first such floor opens a gap. That peer stops sending the log, and the other links and the writer are asked.
+// 2. If the records arrive, the gap closes without a jump.
+// 3. If only one peer has sent a floor, and others are unreachable or contradict it, wait five minutes. Unless that
+//    peer is the writer, also wait until the records are old enough to have expired.
+// 4. Otherwise wait until every link has responded, among them the writer or a second peer with a floor; at most 45 s.
+// 5. Jump to the lowest floor, which loses the least, and ask the peers that sent floors for the rest of the log.
+
 import { errorMessage } from '../../../protocols/errors.ts';
 import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
@@ -64,10 +74,7 @@ const POLL_MS = 1_000;
 /** Many logs continue at about the same time, and one request covers them all. */
 const RESUME_DEBOUNCE_MS = 20;
 
-/**
- * Continues a log after a floor only once no link offers the records before it (L5). Otherwise one peer whose clock is
- * ahead, or that is malicious, could make this node skip records that all others have.
- */
+/** Continues a log after a floor only when no link offers the records before it. */
 export class FloorWait {
   readonly #parts: FloorWaitParts;
   readonly #gaps = new Map<string, Gap>();

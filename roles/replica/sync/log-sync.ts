@@ -1,3 +1,14 @@
+// Every node needs a copy of every log of its org, without a leader, and although links break and messages get lost.
+// A log has one writer, only grows, and is a signed hash chain. So any peer can pass it on, and its length and last
+// hash say all that a node has of it.
+// 1. A node reads from up to six peers. On each link it sends `have`, the ends of its logs, or digests if it has many.
+// 2. The peer sends the missing records in batches, then `caught-up`, and from then on pushes each commit (sender.ts).
+// 3. The reader verifies and stores a batch before it acknowledges it. After a gap it sends `have` again (receiver.ts).
+// 4. To avoid duplicates, the reader mutes a writer's logs on the other links once one link delivers them first.
+// Two paths repair lost pushes. A writer gossips the length of its log unless all nodes have acknowledged it, and a
+// node that has less asks for the rest. Each node also sends `have` to a random peer from time to time.
+// If a peer has already dropped the missing records, floor-wait.ts decides whether to continue without them.
+
 import { compareText, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
