@@ -18,7 +18,7 @@ import type { Runtime } from '../roles/ports/runtime.ts';
 import type { Journal } from '../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../roles/ports/store/tables.ts';
 import { loadEventHistory } from '../roles/replica/queries/event-histories.ts';
-import { isForgotten, readCapabilities } from '../roles/replica/queries/nodes/capable-nodes.ts';
+import { isForgotten, readEquipment } from '../roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '../roles/replica/queries/nodes/current-members.ts';
 import { withOfflineNodes } from '../roles/replica/queries/nodes/offline-nodes.ts';
 import { type EventHistory, isEnded, type Task } from '../roles/replica/tables/event-history.ts';
@@ -248,13 +248,13 @@ export class Queries {
   ): boolean {
     const { roster, tables } = this.#parts;
     const cards = peers.flatMap((peer) => getRow(tables, 'cards', peer)?.card ?? []);
-    const awaited = cards.map((card) => readCapabilities(card, tables));
+    const awaited = cards.map((card) => readEquipment(card, tables));
     const isPinned = data.alert !== undefined || Boolean(data.asked?.clusters?.length);
     return roster.members().some(({ live, presence: { card } }) => {
       if (!live || card.cluster !== (cluster ?? card.cluster)) return false;
       if (isPinned && !plan.candidates.some((each) => each.cluster === card.cluster)) return false;
       if (!card.generals.some(({ name }) => name === general)) return false;
-      return canReplaceAwaited(readCapabilities(card, tables), awaited, plan.candidates, parseForge(repository));
+      return canReplaceAwaited(readEquipment(card, tables), awaited, plan.candidates, parseForge(repository));
     });
   }
 

@@ -1,11 +1,11 @@
 import type { PeerId } from '../../protocols/ids.ts';
-import type { Proof } from '../../protocols/orgs/proof.ts';
+import type { Attestation } from '../../protocols/orgs/proof.ts';
 import { findCredentialProblem, mergeRevocations, type RevokedSet } from '../../roles/policy/credential.ts';
 import type { Identity } from '../../roles/ports/runtime.ts';
 import { readJws } from './jws.ts';
 import { type RootKeyLookup, verifyCertificate, verifyCredential } from './signatures.ts';
 
-export interface StoredProofParts {
+export interface StoredAttestationParts {
   readonly keysOf: RootKeyLookup;
   /** Returns the `mesh.network` of an org. */
   readonly networkOf: (org: string) => string;
@@ -27,10 +27,10 @@ const NOTHING_REVOKED: RevokedSet = mergeRevocations([]);
  * Verifies what a node of another org signed in the past. Returns the claims or the reason for rejection. The org's
  * current root keys must chain to a credential that the node held and that was valid at the time.
  */
-export async function verifyStoredProof(
-  { signed, credential }: Proof,
+export async function verifyStoredAttestation(
+  { signed, credential }: Attestation,
   { type, org, peer, at }: ExpectedSigner,
-  { keysOf, networkOf, verify }: StoredProofParts,
+  { keysOf, networkOf, verify }: StoredAttestationParts,
 ): Promise<{ readonly claims: unknown } | string> {
   const certified = await verifyCertificate(credential.issuer, keysOf);
   if (typeof certified === 'string') return certified;

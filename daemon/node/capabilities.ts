@@ -1,4 +1,4 @@
-import { describeGap, formatCapabilities, NEED_FIXES } from '../../protocols/display/capability-text.ts';
+import { describeGap, formatEquipment, NEED_FIXES } from '../../protocols/display/capability-text.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
@@ -11,7 +11,7 @@ import { listToolNames } from '../config/node-tools.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
-export type Equipment = Pick<
+export type EquipmentFields = Pick<
   NodeCard,
   | 'generals'
   | 'asksGitHub'
@@ -31,7 +31,7 @@ export type Equipment = Pick<
 export async function inspectEquipment(
   config: Config,
   log: Pick<Logger, 'warn'>,
-): Promise<{ readonly equipment: Equipment; readonly sandbox: ComposedSandbox }> {
+): Promise<{ readonly equipment: EquipmentFields; readonly sandbox: ComposedSandbox }> {
   const { node, github, gitea } = config;
   const isGeneral = node.roles.includes('general');
   const asksGitHub = github.token !== undefined || github.app !== undefined;
@@ -103,10 +103,10 @@ export async function assessConfig(config: Config): Promise<NodeAssessment> {
  * Logs what the generals of this node have. A node that has peers may lose work to them, so it also logs what it is
  * missing. That is no warning: it is often intended.
  */
-export function logCapabilities({ mesh }: Config, card: NodeCard, log: Logger): void {
+export function logEquipment({ mesh }: Config, card: NodeCard, log: Logger): void {
   if (!card.roles.includes('general')) return;
   const { capabilities, gaps } = assessNode(card);
-  log.info(formatCapabilities(capabilities, true), 'capabilities');
+  log.info(formatEquipment(capabilities, true), 'capabilities');
   if (mesh.secret === undefined && mesh.peers.length === 0) return;
   for (const gap of gaps) log.info({ fix: NEED_FIXES[gap.need] }, describeGap(gap));
 }

@@ -49,7 +49,7 @@ import { Ballast } from '../store/ballast.ts';
 import { createDiskGauge } from '../store/disk-gauge.ts';
 import { openStore, type Store } from '../store/level.ts';
 import { PROJECTIONS } from './agents.ts';
-import { type Equipment, inspectEquipment } from './capabilities.ts';
+import { type EquipmentFields, inspectEquipment } from './capabilities.ts';
 import { composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
@@ -386,7 +386,7 @@ async function replicateLastRecords({ logSync, mesh, runtime }: Core): Promise<v
 function buildCard(
   config: Config,
   { peer }: Identity,
-  equipment: Equipment,
+  equipment: EquipmentFields,
   version: string,
   commit?: string,
 ): NodeCard {

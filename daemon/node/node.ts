@@ -6,7 +6,7 @@ import type { LoadedConfig } from '../config/load.ts';
 import { findUnclearValues } from '../config/unclear-values.ts';
 import { isPrettyFormat } from '../log.ts';
 import { applyNetwork } from '../network/process-wide.ts';
-import { logCapabilities } from './capabilities.ts';
+import { logEquipment } from './capabilities.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
 import { createGoodbyeStep, createSightingsStep } from './departures.ts';
 import { createDiskProbe } from './disk-probe.ts';
@@ -40,7 +40,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   const { problems } = applyNetwork();
   const { core, steps: tracing } = await composeTracing(await composeCore(loaded, version, commit));
   core.runtime.log.info({ version, commit, roles: config.node.roles }, 'starting');
-  logCapabilities(config, core.card, core.runtime.log);
+  logEquipment(config, core.card, core.runtime.log);
   for (const { problem, fix } of problems) core.runtime.log.warn({ problem, fix }, 'invalid network setting');
   for (const { problem, fix } of findUnclearValues(loaded)) core.runtime.log.warn({ problem, fix }, 'unclear setting');
   exitOnDiskFailure(core);

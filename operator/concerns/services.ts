@@ -2,7 +2,7 @@ import type { Concern } from '../../protocols/api/operator.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
-import { deriveCapabilities, GITHUB as GITHUB_FORGE, meetsNeed } from '../../protocols/work/capabilities.ts';
+import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '../../protocols/work/capabilities.ts';
 import { GITEA } from '../../roles/policy/forges/gitea.ts';
 import { GITHUB } from '../../roles/policy/forges/github.ts';
 import { formatNames } from '../../roles/policy/format-names.ts';
@@ -15,7 +15,7 @@ export function checkMissingModel(facts: ConcernFacts): Concern[] {
   const { self, model } = facts;
   if (!self.roles.includes('general') || model.configured) return [];
   const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
-  const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveCapabilities(card).hasModel);
+  const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveEquipment(card).hasModel);
   if (others.length === 0)
     return [warning('model', 'no model is configured: generals use only their fixed rules', fix)];
   const covered = new Set(others.flatMap(({ generals }) => generals.map(({ name }) => name)));
@@ -29,7 +29,7 @@ export function checkMissingModel(facts: ConcernFacts): Concern[] {
 export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
   const nodes = listGeneralNodes(facts)
     .filter(({ generals }) => generals.some(({ name, reviews }) => reviews || hasTrait(name, 'reviews-commits')))
-    .map((card) => ({ name: card.name, ...deriveCapabilities(card) }));
+    .map((card) => ({ name: card.name, ...deriveEquipment(card) }));
   const nameNodes = (some: typeof nodes) => formatNames([...new Set(some.map(({ name }) => name))].sort());
   const withModel = nameNodes(nodes.filter(({ hasModel }) => hasModel));
   const forges = new Set(nodes.flatMap(({ forgeAccess = [] }) => forgeAccess.map(({ forge }) => forge)));

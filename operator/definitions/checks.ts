@@ -10,7 +10,7 @@ import { hasTrait } from '../../protocols/generals.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { hasFeature, isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
 import { parseMatchers } from '../../protocols/settings/matchers.ts';
-import { deriveCapabilities } from '../../protocols/work/capabilities.ts';
+import { deriveEquipment } from '../../protocols/work/capabilities.ts';
 import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import { reachesChat } from '../../roles/policy/definitions/chat.ts';
 import {
@@ -136,7 +136,7 @@ function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], t
     const problem = `all nodes that would run ${name} are down, so its tasks will wait`;
     return [{ level: 'warning', problem, fix: `Start ${offering.map(({ card }) => card.name).join(' or ')}.` }];
   }
-  if (offering.some(({ card }) => deriveCapabilities(card).hasModel)) return [];
+  if (offering.some(({ card }) => deriveEquipment(card).hasModel)) return [];
   const problem = `no node that would run ${name} has a model, so it cannot answer`;
   return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
 }

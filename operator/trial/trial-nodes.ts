@@ -2,7 +2,7 @@ import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { type Feature, hasFeature, type NodeCard } from '../../protocols/presence.ts';
-import { deriveCapabilities, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
+import { deriveEquipment, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../roles/policy/alerts.ts';
 import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
@@ -59,5 +59,5 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
 }
 
 function has(card: NodeCard, need: Need, { event, repository = '' }: TrialPlacement): boolean {
-  return meetsNeed(deriveCapabilities(card), need, parseForge(event?.repository ?? repository)) === true;
+  return meetsNeed(deriveEquipment(card), need, parseForge(event?.repository ?? repository)) === true;
 }

@@ -10,7 +10,7 @@ import {
   OfferClaimsSchema,
   RESULT_TYPE,
 } from '../../protocols/orgs/border.ts';
-import type { Proof } from '../../protocols/orgs/proof.ts';
+import type { Attestation } from '../../protocols/orgs/proof.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { cleanJson } from '../../roles/text/markdown/untrusted.ts';
 
@@ -24,9 +24,12 @@ interface ExpectedSigner {
 }
 
 /** Returns what a node of another org signed earlier, or why the signature proves nothing. */
-export type ProofOpener = (proof: Proof, expected: ExpectedSigner) => Promise<{ readonly claims: unknown } | string>;
+export type AttestationOpener = (
+  proof: Attestation,
+  expected: ExpectedSigner,
+) => Promise<{ readonly claims: unknown } | string>;
 
-export interface LentProof {
+export interface LentCheck {
   readonly what: 'answer' | 'request';
   readonly org: string;
   readonly peer: PeerId;
@@ -40,7 +43,11 @@ type DoneRecord = Extract<MeshRecord, { readonly type: 'done' }>;
 const ALTERATION = /\[[^[\]\n]{3,80}\]|…$/;
 
 /** Checks the signed answer of another org in a record; undefined if this org did the work. */
-export async function proveAnswer(record: DoneRecord, self: string, open: ProofOpener): Promise<LentProof | undefined> {
+export async function proveAnswer(
+  record: DoneRecord,
+  self: string,
+  open: AttestationOpener,
+): Promise<LentCheck | undefined> {
   const { lentBy, answer } = record.result;
   if (lentBy === undefined) return undefined;
   const { org, peer, task, proof, usage } = lentBy;
@@ -66,8 +73,8 @@ export async function proveRequest(
   { data: { lentTo } }: MeshEvent,
   at: number,
   self: string,
-  open: ProofOpener,
-): Promise<LentProof | undefined> {
+  open: AttestationOpener,
+): Promise<LentCheck | undefined> {
   if (lentTo?.peer === undefined || lentTo.proof === undefined) return undefined;
   const { org, peer, proof, task, general, event } = lentTo;
   const claims = await openClaims(OfferClaimsSchema, proof, { type: OFFER_TYPE, org, peer, at }, open);
@@ -78,9 +85,9 @@ export async function proveRequest(
 
 async function openClaims<T extends z.ZodType>(
   schema: T,
-  proof: Proof,
+  proof: Attestation,
   expected: ExpectedSigner,
-  open: ProofOpener,
+  open: AttestationOpener,
 ): Promise<z.output<T> | string> {
   const signed = await open(proof, expected);
   if (typeof signed === 'string') return signed;

@@ -5,7 +5,7 @@ import type { SignedHead } from '../../protocols/records/log-chain.ts';
 import type { Batch, Disk } from '../../roles/ports/store/disk.ts';
 import { emptyTip, extendTip, isSameHash } from '../../roles/replica/log/chain.ts';
 
-export type RecordProof =
+export type RecordCheck =
   | { readonly state: 'verified'; readonly bytes: Uint8Array }
   /** Retention has removed the record. */
   | { readonly state: 'dropped' }
@@ -33,7 +33,7 @@ export async function* proveRecords(
   log: LogId,
   seqs: readonly number[],
   parts: ProveRecordsParts,
-): AsyncGenerator<readonly [place: number, proof: RecordProof]> {
+): AsyncGenerator<readonly [place: number, proof: RecordCheck]> {
   const floor = parts.floors.get(logKey(log))?.length ?? 0;
   for (let i = 0; i < seqs.length; ) {
     const seq = seqs[i] ?? 0;

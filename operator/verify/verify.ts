@@ -10,8 +10,8 @@ import { getKeptCopies } from '../../roles/replica/tables/kept.ts';
 import { listRecordRefs, type RecordRef } from '../../roles/replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { findEvent } from '../queries.ts';
-import { type LentProof, type ProofOpener, proveAnswer, proveRequest } from './lent-proofs.ts';
-import { type ProveRecordsParts, proveRecords, type RecordProof } from './prove-records.ts';
+import { type AttestationOpener, type LentCheck, proveAnswer, proveRequest } from './lent-proofs.ts';
+import { type ProveRecordsParts, proveRecords, type RecordCheck } from './prove-records.ts';
 
 export interface VerifyParts {
   /** This org. */
@@ -20,7 +20,7 @@ export interface VerifyParts {
   readonly tables: Tables;
   /** Whether the head is signed by the node that writes the log. */
   readonly isSigned: (head: SignedHead) => boolean;
-  readonly openProof: ProofOpener;
+  readonly openAttestation: AttestationOpener;
 }
 
 /** Kinds that are counted separately. */
@@ -37,11 +37,11 @@ const PAGE_SIZE = 100;
  */
 export async function verifyStored({ event, since, now }: VerifyQuery & { now: number }, parts: VerifyParts) {
   const floors = new Map((await parts.disk.floors()).map((floor) => [logKey(floor), floor]));
-  const proofParts = { ...parts, floors };
+  const checkParts = { ...parts, floors };
   if (event !== undefined) {
     const id = await findEvent(event, parts.tables);
     if (id === undefined) throw new MeshError('not-found', { what: 'event', id: event });
-    const checked = await verifyEvents([id], proofParts);
+    const checked = await verifyEvents([id], checkParts);
     return buildVerifyView(1, checked.sort(byTime), parts);
   }
   const from = Math.max(0, since ?? now - DAY_MS);
@@ -53,7 +53,7 @@ export async function verifyStored({ event, since, now }: VerifyQuery & { now: n
     events += recent.length;
     for (const part of await verifyEvents(
       recent.map(([, line]) => line.eventId),
-      proofParts,
+      checkParts,
     ))
       summary.add(part);
     const last = lines.at(-1);
@@ -81,10 +81,10 @@ async function buildVerifyView(
   return { holds: parts.every(({ state }) => state === 'verified'), events, parts: named };
 }
 
-type ProofParts = VerifyParts & ProveRecordsParts;
+type CheckParts = VerifyParts & ProveRecordsParts;
 type LocatedRecord = RecordRef & { readonly eventId: EventId };
 
-async function verifyEvents(ids: readonly EventId[], parts: ProofParts): Promise<VerifiedPart[]> {
+async function verifyEvents(ids: readonly EventId[], parts: CheckParts): Promise<VerifiedPart[]> {
   const logs = new Map<string, Map<number, LocatedRecord>>();
   for (const eventId of ids) {
     for (const original of listRecordRefs(eventId, parts.tables)) {
@@ -103,7 +103,7 @@ async function verifyEvents(ids: readonly EventId[], parts: ProofParts): Promise
 }
 
 /** @param records of one log, by sequence number */
-async function verifyLog(records: ReadonlyMap<number, LocatedRecord>, parts: ProofParts): Promise<VerifiedPart[]> {
+async function verifyLog(records: ReadonlyMap<number, LocatedRecord>, parts: CheckParts): Promise<VerifiedPart[]> {
   const [first] = records.values();
   if (first === undefined) return [];
   const log: LogId = first.position;
@@ -121,12 +121,12 @@ async function verifyLog(records: ReadonlyMap<number, LocatedRecord>, parts: Pro
 }
 
 /** A forked log, of which its node signed two versions, proves nothing. */
-function checkFork({ origin, epoch }: LogId, tables: Tables): RecordProof | undefined {
+function checkFork({ origin, epoch }: LogId, tables: Tables): RecordCheck | undefined {
   if (getRow(tables, 'quarantine', tableKey(origin, epoch)) === undefined) return undefined;
   return { state: 'failed', reason: 'the node signed two different versions of this log' };
 }
 
-async function toVerifiedParts(located: LocatedRecord, proof: RecordProof, parts: ProofParts): Promise<VerifiedPart[]> {
+async function toVerifiedParts(located: LocatedRecord, proof: RecordCheck, parts: CheckParts): Promise<VerifiedPart[]> {
   const { type, slot, eventId, position } = located;
   const base = { what: type, eventId, ...(slot !== undefined && { slot: SlotIdSchema.parse(slot) }) };
   const own = { ...base, signer: { org: parts.org, peer: position.origin } };
@@ -144,9 +144,12 @@ async function toVerifiedParts(located: LocatedRecord, proof: RecordProof, parts
 
 type StoredRecord = Extract<ReturnType<typeof decodeRecord>, { readonly ok: true }>['record'];
 
-async function proveLentRecord(record: StoredRecord, { org, openProof }: VerifyParts): Promise<LentProof | undefined> {
-  if (record.type === 'done') return proveAnswer(record, org, openProof);
-  return record.type === 'event' ? proveRequest(record.event, record.at, org, openProof) : undefined;
+async function proveLentRecord(
+  record: StoredRecord,
+  { org, openAttestation }: VerifyParts,
+): Promise<LentCheck | undefined> {
+  if (record.type === 'done') return proveAnswer(record, org, openAttestation);
+  return record.type === 'event' ? proveRequest(record.event, record.at, org, openAttestation) : undefined;
 }
 
 function toLentPart({
@@ -154,7 +157,7 @@ function toLentPart({
   org,
   peer,
   problem,
-}: LentProof): Pick<VerifiedPart, 'what' | 'signer' | 'state' | 'reason'> {
+}: LentCheck): Pick<VerifiedPart, 'what' | 'signer' | 'state' | 'reason'> {
   const signer: { org: string; peer: PeerId } = { org, peer };
   return { what, signer, ...(problem === undefined ? { state: 'verified' } : { state: 'failed', reason: problem }) };
 }

@@ -10,7 +10,7 @@ import { AlertOutcomeSchema } from '../records/alert-decision.ts';
 import { VariantSchema, WeighingSchema } from '../records/experiment-records.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { AuthorPermissionSchema } from '../repositories/permission.ts';
-import { CapabilitiesSchema, ExclusionSchema, NeedSchema } from '../work/capabilities.ts';
+import { EquipmentSchema, ExclusionSchema, NeedSchema } from '../work/capabilities.ts';
 import { AssumedContextSchema, ContextFullSchema } from '../work/context-window.ts';
 import { IncompleteSchema, ResultSchema } from '../work/result.ts';
 import { WithheldSchema } from '../work/triggers.ts';
@@ -235,7 +235,7 @@ export const PeerViewSchema = z.object({
     })
     .optional(),
   /** Absent for refused peers. */
-  capabilities: CapabilitiesSchema.optional(),
+  capabilities: EquipmentSchema.optional(),
   /** Absent when there are none. */
   exclusions: z.array(ExclusionSchema).optional(),
   heardAgoMs: z.number(),
@@ -275,7 +275,7 @@ export const GeneralViewSchema = z.object({
       source: z.enum(['local', 'applied']).optional(),
       /** That set. */
       definitions: SetStampSchema.optional(),
-      capabilities: CapabilitiesSchema.optional(),
+      capabilities: EquipmentSchema.optional(),
       /** Why the node takes no task of this general now, for example because it is offline or full. */
       unavailable: z.string().optional(),
       /** Absent when there are none. */
@@ -514,7 +514,7 @@ export const ExplainViewSchema = z.object({
   waiting: z.array(WaitingGeneralSchema),
   tasks: z.array(TaskViewSchema),
   /** Peer id → what that candidate has now. */
-  capabilities: z.record(z.string(), CapabilitiesSchema).optional(),
+  capabilities: z.record(z.string(), EquipmentSchema).optional(),
   /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */
   effects: z.array(EffectViewSchema).optional(),
   /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */

@@ -1,6 +1,6 @@
 import { plural } from '../../lib/plural.ts';
 import type { GeneralView, TaskView } from '../api/operator.ts';
-import type { Capabilities, Exclusion, Gap, Need, UsualWork } from '../work/capabilities.ts';
+import type { Equipment, Exclusion, Gap, Need, UsualWork } from '../work/capabilities.ts';
 
 const UNKNOWN = 'unknown';
 /** Longer lists of nodes or generals end with their number. */
@@ -38,8 +38,8 @@ export const NEED_FIXES: Readonly<Record<Need, string>> = {
 export const CAPABILITY_NAMES = ['model', 'forges', 'sandbox', 'tools'] as const;
 
 /** @param isDetailed name the models */
-export function formatCapabilities(
-  { hasModel, models, forgeAccess, hasSandbox, hasProofSandbox, tools }: Capabilities,
+export function formatEquipment(
+  { hasModel, models, forgeAccess, hasSandbox, hasProofSandbox, tools }: Equipment,
   isDetailed = false,
 ): Record<(typeof CAPABILITY_NAMES)[number], string> {
   return {

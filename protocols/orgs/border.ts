@@ -5,7 +5,7 @@ import { compareText, computeDigest, PeerIdSchema } from '../ids.ts';
 import { PrioritySchema } from '../work/dispatch.ts';
 import { AnswerSchema, IncompleteSchema, UsageSchema } from '../work/result.ts';
 import { CredentialSchema } from './credential.ts';
-import { ProofSchema } from './proof.ts';
+import { AttestationSchema } from './proof.ts';
 
 /**
  * Messages between two orgs (T1, W7). The dialling node presents its credential first and learns nothing before that.
@@ -92,7 +92,7 @@ export const BorderRequestSchema = z.discriminatedUnion('type', [
     /**
      * A JWS of type `mesh-offer+jwt` with the claims below. Absent: the node is authenticated by its connection alone.
      */
-    proof: ProofSchema.extend({ signed: z.string().max(4_096) }).optional(),
+    proof: AttestationSchema.extend({ signed: z.string().max(4_096) }).optional(),
   }),
   /** Answered as soon as the task has ended, or after `BORDER_LIMITS.waitMs`. */
   z.object({ type: z.literal('result'), task }),

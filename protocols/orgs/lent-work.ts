@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { buildEventId, computeDigest, type EventId, EventIdSchema, PeerIdSchema, type SlotId } from '../ids.ts';
-import { ProofSchema } from './proof.ts';
+import { AttestationSchema } from './proof.ts';
 
 /** Work that a general of this org does for another org (W7). */
 export const LentToSchema = z.object({
@@ -20,7 +20,7 @@ export const LentToSchema = z.object({
   /** The node of that org that sent the request. */
   peer: PeerIdSchema.optional(),
   /** Its signed request. */
-  proof: ProofSchema.optional(),
+  proof: AttestationSchema.optional(),
   /** What the other org sent, encrypted, and the blob with its key. All other fields of the event's data are in it. */
   sealed: z.object({ key: BlobNameSchema, text: z.string() }).optional(),
 });

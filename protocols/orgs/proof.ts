@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { type Credential, CredentialSchema } from './credential.ts';
 
 /** A text that a node of another org signed, and the credential of that node. Anyone can check it later. */
-export const ProofSchema = z.object({ signed: z.string(), credential: CredentialSchema });
-export type Proof = z.infer<typeof ProofSchema>;
+export const AttestationSchema = z.object({ signed: z.string(), credential: CredentialSchema });
+export type Attestation = z.infer<typeof AttestationSchema>;
 
-export function createProof(signed: string, { node, issuer }: Credential): Proof {
+export function createAttestation(signed: string, { node, issuer }: Credential): Attestation {
   return { signed, credential: { node, issuer } };
 }

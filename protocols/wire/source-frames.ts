@@ -6,14 +6,14 @@ import { CodeReadSchema } from '../work/code-read.ts';
 export const SOURCE_TIMEOUT_MS = 75_000;
 
 /** Says whose request a relay delivers. The caller signs it with its node key. */
-const CallerProofSchema = z.object({
+const CallerAttestationSchema = z.object({
   caller: PeerIdSchema,
   server: PeerIdSchema,
   /** The caller's wall clock, in milliseconds. */
   at: z.number(),
   signature: z.string().max(200),
 });
-export type CallerProof = z.infer<typeof CallerProofSchema>;
+export type CallerAttestation = z.infer<typeof CallerAttestationSchema>;
 
 /**
  * Frames on `/mindmesh/source/1`, from the node of an investigation to a node of its org that has a forge credential. A
@@ -26,12 +26,12 @@ export const SourceRequestSchema = z.object({
   /** The call of a code tool. The receiver validates it, and refuses one that its version does not know. */
   query: z.unknown(),
   /** Absent if the caller sends the request itself. */
-  proof: CallerProofSchema.optional(),
+  proof: CallerAttestationSchema.optional(),
 });
 export type SourceRequest = z.infer<typeof SourceRequestSchema>;
 
 /** On `/mindmesh/source-relay/1`, to an orchestrator, which passes the request and its reply on unchanged. */
-export const RelayedRequestSchema = SourceRequestSchema.extend({ proof: CallerProofSchema });
+export const RelayedRequestSchema = SourceRequestSchema.extend({ proof: CallerAttestationSchema });
 
 /** `text` is masked and fenced. */
 export const SourceReplySchema = z.union([

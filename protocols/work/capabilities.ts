@@ -10,7 +10,7 @@ import { parseForgeHost } from '../repositories/repository-name.ts';
 export const GITHUB = 'github';
 
 /** A missing field means that the node is too old to announce it. */
-export const CapabilitiesSchema = z.object({
+export const EquipmentSchema = z.object({
   hasModel: z.boolean().optional(),
   /** As `PROVIDER/MODEL`. */
   models: z.array(z.string()).readonly().optional(),
@@ -27,15 +27,15 @@ export const CapabilitiesSchema = z.object({
   /** Tools that see its cluster: `kubernetes`, `prometheus`, `mcp:NAME`. */
   tools: z.array(z.string()).readonly().optional(),
 });
-export type Capabilities = z.infer<typeof CapabilitiesSchema>;
+export type Equipment = z.infer<typeof EquipmentSchema>;
 
-type CapabilityCard = Pick<
+type EquipmentCard = Pick<
   NodeCard,
   'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'proofSandbox' | 'tools' | 'knowsCodes'
 >;
 
 /** @param hasUsedModel compat: b05bbc6 does not announce its models, but its log shows that one has answered */
-export function deriveCapabilities(card: CapabilityCard, hasUsedModel = false): Capabilities {
+export function deriveEquipment(card: EquipmentCard, hasUsedModel = false): Equipment {
   const { models, asksGitHub, forges = [], writes = [], sandbox, tools = [], knowsCodes } = card;
   const access = writes.includes('comment') ? 'write' : 'read';
   // compat: 1b75ea3 announces neither a credential nor what it writes.
@@ -54,7 +54,7 @@ export function deriveCapabilities(card: CapabilityCard, hasUsedModel = false): 
   };
 }
 
-export function hasClusterTools({ tools = [] }: Capabilities): boolean {
+export function hasClusterTools({ tools = [] }: Equipment): boolean {
   return tools.length > 0;
 }
 
@@ -95,20 +95,20 @@ export type WorkKind = keyof typeof WORK_NEEDS;
 export const REPOSITORY_NEEDS: readonly Need[] = ['forge', 'comments', 'checks', 'sandbox'];
 
 /** Undefined if the node is too old to announce it. */
-export function meetsNeed(capabilities: Capabilities, need: Need, forge: string): boolean | undefined {
+export function meetsNeed(equipment: Equipment, need: Need, forge: string): boolean | undefined {
   switch (need) {
     case 'forge':
-      return capabilities.forgeAccess?.some((each) => each.forge === forge);
+      return equipment.forgeAccess?.some((each) => each.forge === forge);
     case 'comments':
-      return capabilities.forgeAccess?.some((each) => each.forge === forge && each.access === 'write');
+      return equipment.forgeAccess?.some((each) => each.forge === forge && each.access === 'write');
     case 'checks':
-      return capabilities.writesChecks && meetsNeed(capabilities, 'forge', forge);
+      return equipment.writesChecks && meetsNeed(equipment, 'forge', forge);
     case 'model':
-      return capabilities.hasModel;
+      return equipment.hasModel;
     case 'sandbox':
-      return capabilities.hasSandbox;
+      return equipment.hasSandbox;
     case 'tools':
-      return hasClusterTools(capabilities);
+      return hasClusterTools(equipment);
   }
 }
 
@@ -163,15 +163,15 @@ export interface Gap {
 }
 
 export interface NodeAssessment {
-  readonly capabilities: Capabilities;
+  readonly capabilities: Equipment;
   /** The work of its generals for which it has everything. */
   readonly work: readonly UsualWork[];
   readonly gaps: readonly Gap[];
 }
 
 /** Compares what a node has with what its generals need, without regard to other nodes. */
-export function assessNode(card: CapabilityCard & Pick<NodeCard, 'generals'>): NodeAssessment {
-  const capabilities = deriveCapabilities(card);
+export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals'>): NodeAssessment {
+  const capabilities = deriveEquipment(card);
   const offered = card.generals.flatMap((offer) => listUsualWork(offer.name, deriveGeneralFacts(offer.name, [offer])));
   const all = UsualWorkSchema.options.filter((kind) => offered.includes(kind));
   // A node writes to all of its forges or to none.

@@ -3,7 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { SetStampSchema } from '../definitions/set-stamp.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { PeerIdSchema } from '../ids.ts';
-import { ProofSchema } from '../orgs/proof.ts';
+import { AttestationSchema } from '../orgs/proof.ts';
 import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
 import { ProposalNoteSchema } from './proposal.ts';
@@ -141,7 +141,7 @@ const LentBySchema = z.object({
   /** Id under which the patch of its coding agent is stored here, like that of a run. */
   run: RunIdSchema.optional(),
   /** The signed answer and the credential of its signer. Absent if they do not fit into the record. */
-  proof: ProofSchema.optional(),
+  proof: AttestationSchema.optional(),
 });
 export type LentBy = z.infer<typeof LentBySchema>;
 

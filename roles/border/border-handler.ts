@@ -151,7 +151,7 @@ export class BorderHandler {
     if (offer.deadline <= runtime.wall()) return refuse('the deadline of the task has passed');
     if (this.#parts.mayAccept?.() === false) return { type: 'busy', retryAfterMs: BUSY_RETRY_MS };
     return (
-      (await this.#verifyProof(from, peer, offer)) ??
+      (await this.#verifyAttestation(from, peer, offer)) ??
       this.#checkCapacity(from, offer) ??
       this.#checkQuota(from, offer) ??
       this.#accept(from, toLentEvent(offer, { ...decision, from, peer, org: this.#options.org }))
@@ -159,7 +159,7 @@ export class BorderHandler {
   }
 
   /** Rejects a request unless its signature proves that this node of the org sent exactly this offer. */
-  async #verifyProof(
+  async #verifyAttestation(
     from: string,
     peer: PeerId,
     { proof, task, general, event }: BorderOffer,

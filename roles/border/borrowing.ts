@@ -20,7 +20,7 @@ import {
   RESULT_TYPE,
 } from '../../protocols/orgs/border.ts';
 import { deriveLentTaskId } from '../../protocols/orgs/lent-work.ts';
-import { createProof } from '../../protocols/orgs/proof.ts';
+import { createAttestation } from '../../protocols/orgs/proof.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repositories/repository-settings.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import {
@@ -123,7 +123,7 @@ const MAX_BUSY_MS = 30_000;
 const PAUSED_RETRY_MS = 5_000;
 const ZERO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 } as const;
 /** A signed answer of this size still fits into a record beside the answer itself. */
-const MAX_PROOF_CHARS = 64 * 1024;
+const MAX_ATTESTATION_CHARS = 64 * 1024;
 
 /**
  * The workflow of a general that another org runs (W7): offers the task with what the policy shares at that moment,
@@ -188,7 +188,7 @@ async function signRequest(claims: Omit<OfferClaims, 'iat'>, { credentials, runt
   const credential = credentials.own();
   if (credential === undefined) return {};
   const signed = await credentials.sign(OFFER_TYPE, { ...claims, iat: Math.floor(runtime.wall() / 1_000) });
-  return { proof: createProof(signed, credential) };
+  return { proof: createAttestation(signed, credential) };
 }
 
 /** The task's priority and deadline also apply at the other org. */
@@ -298,7 +298,7 @@ async function verifyResult(
   const problem = findMismatch(result, offered, options);
   if (problem !== undefined) throw invalidResultError(org, problem);
   const { cluster, usage, engine, model, agent, answer } = result;
-  const proof = signed.length > MAX_PROOF_CHARS ? {} : { proof: createProof(signed, credential) };
+  const proof = signed.length > MAX_ATTESTATION_CHARS ? {} : { proof: createAttestation(signed, credential) };
   const run = await storePatch(reply.patch, result, context, parts);
   const lentBy: LentBy = {
     org,

@@ -4,8 +4,8 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import {
-  type Capabilities,
-  deriveCapabilities,
+  deriveEquipment,
+  type Equipment,
   type Exclusion,
   GITHUB,
   hasClusterTools,
@@ -15,7 +15,7 @@ import {
   WORK_NEEDS,
 } from '../../protocols/work/capabilities.ts';
 import { mayUseNodeTools } from '../policy/allowed-tools.ts';
-import { readCapabilities } from '../replica/queries/nodes/capable-nodes.ts';
+import { readEquipment } from '../replica/queries/nodes/capable-nodes.ts';
 import { hasLeft } from '../replica/queries/nodes/current-members.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
@@ -63,7 +63,7 @@ export class PlacementReport {
     const members = parts.roster.members();
     this.#left = new Set(members.filter((member) => hasLeft(member, parts.tables)).map(({ peer }) => peer));
     this.#cards = new Map(members.map(({ peer, presence }) => [peer, presence.card]));
-    const access = [...this.#cards.values()].flatMap((card) => deriveCapabilities(card).forgeAccess ?? []);
+    const access = [...this.#cards.values()].flatMap((card) => deriveEquipment(card).forgeAccess ?? []);
     this.#forges = [...new Set(access.map(({ forge }) => forge))].sort(compareText);
   }
 
@@ -72,7 +72,7 @@ export class PlacementReport {
     return peers.map((view) => {
       if (view.refused) return view;
       const exclusions = listExclusions(outlooks.get(view.peer) ?? []);
-      return { ...view, capabilities: this.#readCapabilities(view.peer), ...(exclusions.length > 0 && { exclusions }) };
+      return { ...view, capabilities: this.#readEquipment(view.peer), ...(exclusions.length > 0 && { exclusions }) };
     });
   }
 
@@ -83,7 +83,7 @@ export class PlacementReport {
       needs: [...new Set(this.#listUsualWork(view.name).flatMap((work) => WORK_NEEDS[work]))],
       replicas: view.replicas.map((replica) => ({
         ...replica,
-        capabilities: this.#readCapabilities(replica.peer),
+        capabilities: this.#readEquipment(replica.peer),
         ...this.#describeReplica(view.name, outlooks.get(replica.peer) ?? []),
       })),
     }));
@@ -101,14 +101,14 @@ export class PlacementReport {
     const candidates = tasks.flatMap((task) => task.candidates.map(({ peer }) => peer));
     const names = Object.fromEntries(others.map((peer) => [peer, this.#cards.get(peer)?.name ?? peer]));
     // A node whose card has not arrived has announced nothing.
-    const capabilities = Object.fromEntries(candidates.map((peer) => [peer, this.#readCapabilities(peer) ?? {}]));
+    const capabilities = Object.fromEntries(candidates.map((peer) => [peer, this.#readEquipment(peer) ?? {}]));
     return { ...view, tasks, names: { ...names, ...view.names }, capabilities };
   }
 
-  #readCapabilities(peer: PeerId): Capabilities | undefined {
+  #readEquipment(peer: PeerId): Equipment | undefined {
     const { tables } = this.#parts;
     const card = this.#cards.get(peer) ?? getRow(tables, 'cards', peer)?.card;
-    return card && readCapabilities(card, tables);
+    return card && readEquipment(card, tables);
   }
 
   #listUsualWork(general: string): readonly UsualWork[] {

@@ -1,6 +1,6 @@
 import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
 import type { Candidate } from '../../protocols/records/record.ts';
-import { type Capabilities, meetsNeed, NeedSchema, WORK_NEEDS } from '../../protocols/work/capabilities.ts';
+import { type Equipment, meetsNeed, NeedSchema, WORK_NEEDS } from '../../protocols/work/capabilities.ts';
 
 /**
  * Says that a task waits for the only nodes that can do it, and how to end that (W13). Undefined if no node was excluded
@@ -20,8 +20,8 @@ export function describeAwaitedNodes(names: readonly string[], candidates: reado
  * A candidate records only the first need that it does not meet.
  */
 export function canReplaceAwaited(
-  node: Capabilities,
-  awaited: readonly Capabilities[],
+  node: Equipment,
+  awaited: readonly Equipment[],
   candidates: readonly Candidate[],
   forge: string,
 ): boolean {

@@ -1,7 +1,7 @@
 import { MeshError, type MeshErrorOptions } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
-import { deriveCapabilities, meetsNeed, type Need, parseForge } from '../../../protocols/work/capabilities.ts';
+import { deriveEquipment, meetsNeed, type Need, parseForge } from '../../../protocols/work/capabilities.ts';
 import type { DeveloperParts } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
 
@@ -36,7 +36,7 @@ export function unequippedError(
     (card) =>
       card.peer !== self.peer &&
       card.generals.some(({ name }) => hasTrait(name, 'develops')) &&
-      needs.every((need) => meetsNeed(deriveCapabilities(card), need, parseForge(repository)) !== false),
+      needs.every((need) => meetsNeed(deriveEquipment(card), need, parseForge(repository)) !== false),
   );
   return new MeshError('developer-unequipped', { subject, missing, ...(!mayHelp && { reason: 'no node' }) }, { fix });
 }

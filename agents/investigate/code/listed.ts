@@ -1,7 +1,7 @@
 import type { NodeCard } from '../../../protocols/presence.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { isSingleRepository, readRepositoryName } from '../../../protocols/repositories/repository-pattern.ts';
-import { deriveCapabilities, meetsNeed, parseForge } from '../../../protocols/work/capabilities.ts';
+import { deriveEquipment, meetsNeed, parseForge } from '../../../protocols/work/capabilities.ts';
 import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { listForgeHosts, listOrgCards, type MeshView, toMeshName } from '../alert-repository.ts';
@@ -30,7 +30,7 @@ export function servesPattern(card: NodeCard, pattern: string): boolean {
 }
 
 function hasCredential(card: NodeCard, repository: string): boolean {
-  return meetsNeed(deriveCapabilities(card), 'forge', parseForge(repository)) === true;
+  return meetsNeed(deriveEquipment(card), 'forge', parseForge(repository)) === true;
 }
 
 /** Returns the listed repository that a name or URL stands for. The host of its forge may be missing, if only one fits. */

@@ -17,7 +17,7 @@ import { listOrgCards } from '../alert-repository.ts';
 import { findInvestigation, type Investigation } from './assignment.ts';
 import { servesPattern } from './listed.ts';
 import { PatternMatches, type PatternParts } from './pattern-matches.ts';
-import { isSignedByCaller, MAX_PROOF_AGE_MS } from './proof.ts';
+import { isSignedByCaller, MAX_ATTESTATION_AGE_MS } from './proof.ts';
 import { type CodeReaderParts, readCode } from './reader.ts';
 
 export interface CodeServerParts extends CodeReaderParts, PatternParts, EventHistoryParts {
@@ -67,9 +67,9 @@ export class CodeServer {
     const { eventId, slot, proof } = request;
     const { self, runtime } = this.#parts;
     const caller = this.#identifyCaller(request, peer);
-    if (proof !== undefined && Math.abs(runtime.wall() - proof.at) > MAX_PROOF_AGE_MS)
+    if (proof !== undefined && Math.abs(runtime.wall() - proof.at) > MAX_ATTESTATION_AGE_MS)
       return {
-        refusal: `the clocks of ${caller.name} and ${self.name} differ by more than ${MAX_PROOF_AGE_MS / 60_000} minutes. An operator must synchronise them.`,
+        refusal: `the clocks of ${caller.name} and ${self.name} differ by more than ${MAX_ATTESTATION_AGE_MS / 60_000} minutes. An operator must synchronise them.`,
       };
     const investigation = await findInvestigation(request, caller.peer, signal, this.#parts);
     if ('refusal' in investigation) {

@@ -2,7 +2,7 @@ import type { VerifyParts } from '../../../operator/verify/verify.ts';
 import { headBytes } from '../../../protocols/records/log-chain.ts';
 import type { KnownOrg } from '../../../roles/ports/orgs/org-policy.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
-import { verifyStoredProof } from '../../credentials/stored-proof.ts';
+import { verifyStoredAttestation } from '../../credentials/stored-proof.ts';
 import type { Store } from '../../store/level.ts';
 
 export interface VerifyingParts {
@@ -28,6 +28,6 @@ export function composeVerifyParts(
     disk,
     tables,
     isSigned: (head) => verify(head.origin, headBytes(head), head.signature),
-    openProof: (proof, expected) => verifyStoredProof(proof, expected, keys),
+    openAttestation: (proof, expected) => verifyStoredAttestation(proof, expected, keys),
   };
 }

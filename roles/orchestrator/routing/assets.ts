@@ -1,7 +1,7 @@
 import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
-import type { Capabilities } from '../../../protocols/work/capabilities.ts';
+import type { Equipment } from '../../../protocols/work/capabilities.ts';
 import type { Tables } from '../../ports/store/tables.ts';
-import { readCapabilities } from '../../replica/queries/nodes/capable-nodes.ts';
+import { readEquipment } from '../../replica/queries/nodes/capable-nodes.ts';
 
 /** Kinds of work that only some nodes can do, and how the cards of all versions announce them. */
 const ABILITIES = {
@@ -20,13 +20,13 @@ const ABILITIES = {
 export type Ability = keyof typeof ABILITIES;
 
 /** What a node has (W13). Placement reads this instead of the flags and the level of its card. */
-export interface Assets extends Capabilities, Pick<NodeCard, 'waives'> {
+export interface Assets extends Equipment, Pick<NodeCard, 'waives'> {
   readonly abilities: readonly Ability[];
 }
 
 export function readAssets(card: NodeCard, tables: Tables): Assets {
   const abilities = (Object.keys(ABILITIES) as Ability[]).filter((name) => ABILITIES[name](card));
-  return { ...readCapabilities(card, tables), abilities, waives: card.waives };
+  return { ...readEquipment(card, tables), abilities, waives: card.waives };
 }
 
 /** Names everything that a task may wait for. */

@@ -48,14 +48,14 @@ export function equipNode(node: GrowthNode, office: Office, history: () => Histo
       ...(node.tools && { nodeTools: { cluster: createCluster({ pods }).cluster } }),
     },
     ...(release !== 'current' && {
-      readCard: ignoreCapabilities,
+      readCard: ignoreEquipment,
       journal: rewriteResults((result) => toReleasedResult(result, node)),
     }),
   };
 }
 
 /** The releases place tasks and rank publishers without regard to a model, a credential or a sandbox. */
-function ignoreCapabilities(card: NodeCard): NodeCard {
+function ignoreEquipment(card: NodeCard): NodeCard {
   return { ...card, models: undefined, knowsCodes: undefined, sandbox: undefined };
 }
 

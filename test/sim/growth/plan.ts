@@ -93,7 +93,7 @@ function drawRoles(chance: Chance): readonly RoleName[] {
   ]);
 }
 
-/** @param share probability in percent of each capability */
+/** @param share probability in percent of each piece of equipment */
 function drawNode(
   chance: Chance,
   name: string,

@@ -7,7 +7,7 @@ import {
 import { formatGeneralSource, hasOwnGenerals } from '../../../../protocols/display/set-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
-import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
+import { appendEquipment, type EquipmentRow } from '../../views/capabilities.ts';
 
 const SOURCE_COLUMN: Column<GeneralView> = { head: 'SOURCE', cell: formatGeneralSource };
 
@@ -39,7 +39,7 @@ const COLUMNS: readonly Column<GeneralView>[] = [
 export const generalsRendering: Rendering<readonly GeneralView[]> = {
   names: (generals) => generals.map(({ cluster, name }) => `${cluster}/${name}`),
   table: (generals, display) =>
-    appendCapabilities(
+    appendEquipment(
       renderTable(
         generals,
         hasOwnGenerals(generals) ? COLUMNS : COLUMNS.filter((each) => each !== SOURCE_COLUMN),
@@ -51,7 +51,7 @@ export const generalsRendering: Rendering<readonly GeneralView[]> = {
     ),
 };
 
-function listNodes(generals: readonly GeneralView[]): CapabilityRow[] {
+function listNodes(generals: readonly GeneralView[]): EquipmentRow[] {
   const replicas = new Map(generals.flatMap(({ replicas }) => replicas.map((each) => [each.peer, each] as const)));
   return [...replicas.values()].flatMap(({ node, capabilities }) =>
     capabilities ? [{ name: node, capabilities }] : [],

@@ -6,7 +6,7 @@ import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';
-import { appendCapabilities, type CapabilityRow } from '../../views/capabilities.ts';
+import { appendEquipment, type EquipmentRow } from '../../views/capabilities.ts';
 
 /** Clock drift beyond this is highlighted (docs/rules.md, time). */
 const MAX_DRIFT_MS = 30_000;
@@ -57,16 +57,16 @@ const COLUMNS: readonly Column<PeerView>[] = [
 export const peersRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
   table: (peers, display) =>
-    appendCapabilities(
+    appendEquipment(
       renderTable(peers, COLUMNS, display),
-      peers.flatMap(toCapabilityRows),
+      peers.flatMap(toEquipmentRows),
       describeExclusions(peers.filter(({ live }) => live)),
       display,
     ),
 };
 
 /** Omits the nodes that do no work any more, and those with neither generals nor a credential. */
-function toCapabilityRows({ name, state, roles, capabilities }: PeerView): CapabilityRow[] {
+function toEquipmentRows({ name, state, roles, capabilities }: PeerView): EquipmentRow[] {
   if (capabilities === undefined || state === 'left' || state === 'banned') return [];
   const hasNoGenerals = !roles.includes('general');
   return hasNoGenerals && !capabilities.forgeAccess?.length ? [] : [{ name, capabilities, hasNoGenerals }];

@@ -1,9 +1,4 @@
-import {
-  describeGap,
-  formatCapabilities,
-  formatWork,
-  NEED_FIXES,
-} from '../../../../protocols/display/capability-text.ts';
+import { describeGap, formatEquipment, formatWork, NEED_FIXES } from '../../../../protocols/display/capability-text.ts';
 import type { Gap, NodeAssessment } from '../../../../protocols/work/capabilities.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Display } from '../../output/rendering.ts';
@@ -42,9 +37,7 @@ const SOURCE_FIX = 'Set ingest.github.secrets, the secrets of another source, or
 function renderGenerals({ capabilities, work }: NodeAssessment, display: Display): string {
   const heading =
     work.length === 0 ? 'This node cannot do any task fully:' : `This node can take ${formatWork(work, 'and')}:`;
-  return (
-    renderParagraph(heading, display) + renderFacts(Object.entries(formatCapabilities(capabilities, true)), display)
-  );
+  return renderParagraph(heading, display) + renderFacts(Object.entries(formatEquipment(capabilities, true)), display);
 }
 
 function renderGap(gap: Gap, display: Display): string {

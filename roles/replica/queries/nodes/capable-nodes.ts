@@ -1,8 +1,8 @@
 import { comparePositions, type PeerId, type Position } from '../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import {
-  type Capabilities,
-  deriveCapabilities,
+  deriveEquipment,
+  type Equipment,
   meetsNeed,
   parseForge,
   WORK_NEEDS,
@@ -25,8 +25,8 @@ export function hasNodeRecordedModel(peer: PeerId, tables: Pick<Tables, 'get'>):
 }
 
 /** Returns what a node has, according to its card and its log. */
-export function readCapabilities(card: NodeCard, tables: Pick<Tables, 'get'>): Capabilities {
-  return deriveCapabilities(card, card.models === undefined && hasNodeRecordedModel(card.peer, tables));
+export function readEquipment(card: NodeCard, tables: Pick<Tables, 'get'>): Equipment {
+  return deriveEquipment(card, card.models === undefined && hasNodeRecordedModel(card.peer, tables));
 }
 
 /** True if an operator has forgotten the node, and its log has no newer card or result of a model. */
@@ -49,12 +49,12 @@ export async function listEquippedNodes(subject: string, tables: Tables): Promis
   const rows = (await rangeRows(tables, 'cards')).map(([, row]) => row);
   return rows.filter(
     ({ card }) =>
-      mayReviewWithModel(readCapabilities(card, tables), parseForge(subject)) && !isForgotten(card.peer, tables),
+      mayReviewWithModel(readEquipment(card, tables), parseForge(subject)) && !isForgotten(card.peer, tables),
   );
 }
 
-export function mayReviewWithModel(capabilities: Capabilities, forge: string): boolean {
-  return WORK_NEEDS.review.every((need) => meetsNeed(capabilities, need, forge) !== false);
+export function mayReviewWithModel(equipment: Equipment, forge: string): boolean {
+  return WORK_NEEDS.review.every((need) => meetsNeed(equipment, need, forge) !== false);
 }
 
 function recordsModel({ model, forgotten }: Row<'nodes'>): boolean {

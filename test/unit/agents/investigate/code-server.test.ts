@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ASSIGNMENT_WAIT_MS } from '../../../../agents/investigate/code/assignment.ts';
-import { MAX_PROOF_AGE_MS, signRequest } from '../../../../agents/investigate/code/proof.ts';
+import { MAX_ATTESTATION_AGE_MS, signRequest } from '../../../../agents/investigate/code/proof.ts';
 import { CODE_READ_TIMEOUT_MS } from '../../../../agents/investigate/code/reader.ts';
 import { CodeServer, MAX_SERVED_CALLS } from '../../../../agents/investigate/code/server.ts';
 import { CodeSources } from '../../../../agents/investigate/code/sources.ts';
@@ -190,7 +190,7 @@ test('investigator / code relay / a proof holds for one request, relay, server a
   assert.equal(await deliver(signed, cardOf('us')), undefined);
   assert.equal(await deliver(signRequest(request, { ...route, server: HUB.peer }, fakeIdentity(EU.peer))), undefined);
   assert.equal(await deliver(signRequest(request, route, { ...fakeIdentity(HUB.peer), peer: EU.peer })), undefined);
-  await runtime.advance(MAX_PROOF_AGE_MS + 1);
+  await runtime.advance(MAX_ATTESTATION_AGE_MS + 1);
   assert.match((await deliver(signed)) ?? '', /clocks of eu and home differ .* must synchronise/);
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { signJwsWith } from '../../../../daemon/credentials/jws.ts';
-import { verifyStoredProof } from '../../../../daemon/credentials/stored-proof.ts';
+import { verifyStoredAttestation } from '../../../../daemon/credentials/stored-proof.ts';
 import { parsePeerId } from '../../../../protocols/ids.ts';
 import { fakeIdentity } from '../../../fakes/fake-identity.ts';
 import { testOrg } from '../../../fakes/orgs.ts';
@@ -21,40 +21,40 @@ const parts = { keysOf, networkOf: () => 'mindmesh', verify: fakeIdentity(PEER).
 const expected = { type: TYPE, org: 'globex', peer: PEER, at: NOW * 1_000 };
 
 test('credentials / earlier proof / holds long after the credential has expired', async () => {
-  const opened = await verifyStoredProof({ signed, credential }, expected, parts);
+  const opened = await verifyStoredAttestation({ signed, credential }, expected, parts);
   assert.deepEqual(Object(opened).claims, { answer: 42 });
 });
 
-const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<typeof verifyStoredProof>][] = [
+const REFUSED: readonly [id: string, problem: RegExp, given: () => ReturnType<typeof verifyStoredAttestation>][] = [
   [
     'a credential that had expired by then',
     /at that time.*expired/,
-    () => verifyStoredProof({ signed, credential }, { ...expected, at: (NOW + 2 * DAY) * 1_000 }, parts),
+    () => verifyStoredAttestation({ signed, credential }, { ...expected, at: (NOW + 2 * DAY) * 1_000 }, parts),
   ],
   [
     'a key that orgs.yaml does not have',
     /globex.*unknown/,
-    () => verifyStoredProof({ signed, credential }, expected, { ...parts, keysOf: () => [] }),
+    () => verifyStoredAttestation({ signed, credential }, expected, { ...parts, keysOf: () => [] }),
   ],
   [
     'the credential of another node',
     /issued to another node/,
-    () => verifyStoredProof({ signed, credential }, { ...expected, peer: OTHER }, parts),
+    () => verifyStoredAttestation({ signed, credential }, { ...expected, peer: OTHER }, parts),
   ],
   [
     'a changed text',
     /signed with another key/,
-    () => verifyStoredProof({ signed: signed.replace(/\.(.)/, '.f'), credential }, expected, parts),
+    () => verifyStoredAttestation({ signed: signed.replace(/\.(.)/, '.f'), credential }, expected, parts),
   ],
   [
     'a node of another org',
     /belongs to globex/,
-    () => verifyStoredProof({ signed, credential }, { ...expected, org: 'initech' }, parts),
+    () => verifyStoredAttestation({ signed, credential }, { ...expected, org: 'initech' }, parts),
   ],
   [
     'a text of another type',
     /its type is not/,
-    () => verifyStoredProof({ signed, credential }, { ...expected, type: 'mesh-offer+jwt' }, parts),
+    () => verifyStoredAttestation({ signed, credential }, { ...expected, type: 'mesh-offer+jwt' }, parts),
   ],
 ];
 for (const [id, problem, given] of REFUSED) {

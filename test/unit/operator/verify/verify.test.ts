@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { ProofOpener } from '../../../../operator/verify/lent-proofs.ts';
+import type { AttestationOpener } from '../../../../operator/verify/lent-proofs.ts';
 import { isSameAnswer } from '../../../../operator/verify/lent-proofs.ts';
 import { type VerifyParts, verifyStored } from '../../../../operator/verify/verify.ts';
 import type { VerifiedPart } from '../../../../protocols/api/audit.ts';
@@ -30,14 +30,14 @@ async function lent() {
   return { ...world, event };
 }
 
-const openProof: ProofOpener = async ({ signed }, { type, org, peer }) => ({
+const openAttestation: AttestationOpener = async ({ signed }, { type, org, peer }) => ({
   claims: await fakeCredentials(org, peer).open(signed, type, peer),
 });
 
 function partsOf(disk: MemoryDisk, org: string, fields: Partial<VerifyParts> = {}): VerifyParts {
   const { verify } = fakeIdentity(OWNER);
   const isSigned: VerifyParts['isSigned'] = (head) => verify(head.origin, headBytes(head), head.signature);
-  return { org, disk, tables: disk, isSigned, openProof, ...fields };
+  return { org, disk, tables: disk, isSigned, openAttestation, ...fields };
 }
 
 function told(parts: readonly VerifiedPart[]) {
@@ -132,11 +132,14 @@ suite('audit verify', () => {
   for (const { id, change, problem } of CHANGES) {
     test(`${id} does not pass as the one that was signed`, async () => {
       const { acme, event } = await lent();
-      const other: ProofOpener = async (...given) => {
-        const { claims } = Object(await openProof(...given));
+      const other: AttestationOpener = async (...given) => {
+        const { claims } = Object(await openAttestation(...given));
         return { claims: { ...claims, ...change(claims) } };
       };
-      const view = await verifyStored({ event: event.id, now: 10 }, partsOf(acme.disk, 'acme', { openProof: other }));
+      const view = await verifyStored(
+        { event: event.id, now: 10 },
+        partsOf(acme.disk, 'acme', { openAttestation: other }),
+      );
       const answer = view.parts.find(({ what }) => what === 'answer');
       assert.deepEqual([view.holds, answer?.state], [false, 'failed']);
       assert.match(answer?.reason ?? '', problem);

@@ -20,7 +20,7 @@ import { indent, narrowDisplay } from '../../../output/indent.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 import { nodeName } from '../../../views/candidates.ts';
-import { renderCapabilities } from '../../../views/capabilities.ts';
+import { renderEquipment } from '../../../views/capabilities.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { effectLine, renderTask } from '../../../views/task.ts';
 import { renderWaiting } from '../../../views/waiting.ts';
@@ -126,7 +126,7 @@ function renderCandidates({ capabilities = {}, names = {} }: ExplainView, displa
     capabilities: each,
   }));
   if (rows.length < (display.wide ? 1 : 2)) return '';
-  const table = renderCapabilities(rows, narrowDisplay(display));
+  const table = renderEquipment(rows, narrowDisplay(display));
   return `${display.paint.bold('Current capabilities of the candidates')}\n${indent(table)}`;
 }
 

@@ -1,6 +1,6 @@
 import type { PeerView, StatusView } from '../../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../../protocols/build.ts';
-import { describeExclusions, formatCapabilities } from '../../../../../protocols/display/capability-text.ts';
+import { describeExclusions, formatEquipment } from '../../../../../protocols/display/capability-text.ts';
 import { ConcernCard } from '../../parts/concern-card.tsx';
 import { Facts } from '../../parts/facts.tsx';
 import { sanitizeText } from '../../parts/format.ts';
@@ -37,7 +37,7 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
             ['State', <State key="state" is={getPeerState(node)} />],
             ['Roles', roles.join(', ')],
             ['Location', sanitizeText(cluster ? `${org}, cluster ${cluster}, region ${region}` : org)],
-            ...listCapabilityRows(node),
+            ...listEquipmentRows(node),
             ['Load', describeLoad([node])],
             ['Link', sanitizeText(describeLink(node))],
             ['Address', address],
@@ -74,9 +74,9 @@ function NodeDetails({ node }: { readonly node: PeerView }) {
 }
 
 /** A node without generals announces only its forges. */
-function listCapabilityRows({ roles, capabilities }: PeerView): (readonly [string, string])[] {
+function listEquipmentRows({ roles, capabilities }: PeerView): (readonly [string, string])[] {
   if (capabilities === undefined) return [];
-  const { model, forges, sandbox, tools } = formatCapabilities(capabilities, true);
+  const { model, forges, sandbox, tools } = formatEquipment(capabilities, true);
   const rows = roles.includes('general')
     ? { Model: model, Forges: forges, Sandbox: sandbox, Tools: tools }
     : { Forges: forges };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatCapabilities } from '../../../../../protocols/display/capability-text.ts';
-import { deriveCapabilities } from '../../../../../protocols/work/capabilities.ts';
+import { formatEquipment } from '../../../../../protocols/display/capability-text.ts';
+import { deriveEquipment } from '../../../../../protocols/work/capabilities.ts';
 import { markUnfit } from '../../../../../roles/orchestrator/routing/match.ts';
 import { deriveNeeds } from '../../../../../roles/orchestrator/routing/needs.ts';
 import { MemoryTables } from '../../../../fakes/journal.ts';
@@ -14,7 +14,7 @@ test('orchestrator / needs / a sandbox for proofs counts for proofs, but not for
     prover: { sandbox: false, proofSandbox: true },
     planner: { sandbox: false },
   } as const;
-  const offerings = Object.entries(cards).map(([name, card]) => offeringOf(name, deriveCapabilities(card)));
+  const offerings = Object.entries(cards).map(([name, card]) => offeringOf(name, deriveEquipment(card)));
   const listFit = (command: string, pool = offerings) => {
     const needs = deriveNeeds(
       replyEvent(command),
@@ -28,7 +28,7 @@ test('orchestrator / needs / a sandbox for proofs counts for proofs, but not for
   assert.deepEqual(listFit('/mindmesh prove', offerings.slice(1)), ['prover']);
   assert.deepEqual(listFit('/mindmesh fix'), ['developer']);
   assert.deepEqual(
-    offerings.map((each) => formatCapabilities(each).sandbox),
+    offerings.map((each) => formatEquipment(each).sandbox),
     ['yes', 'proofs', 'no'],
   );
 });
