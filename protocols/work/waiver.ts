@@ -2,7 +2,6 @@ import * as z from 'zod';
 
 /** An entry of `approvals.waive`, as a node announces it. */
 export const WaiverSchema = z.object({ digest: z.string(), repositories: z.array(z.string()) });
-export type Waiver = z.infer<typeof WaiverSchema>;
 
 /** Of entries, and of the patterns of each, because every presence carries them. */
 export const MAX_WAIVERS = 20;
