@@ -128,7 +128,7 @@ export async function processLentEvent(
 ): Promise<Analysis | Wait> {
   const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
   const opened = (await texts?.open(event)) ?? event;
-  // compat: 1b75ea3 would act on a lent event without the maximum hop count, which is otherwise meaningless.
+  // compat: 0.1.0 would act on a lent event without the maximum hop count, which is otherwise meaningless.
   const analysis = await work({ ...opened, hops: 0 });
   return texts === undefined || isWait(analysis)
     ? analysis

@@ -57,7 +57,7 @@ export const BackupHeaderSchema = z.object({
   records: z.int().nonnegative(),
   /** True if the backup includes the node's private key. */
   key: z.boolean(),
-  /** The other files that it includes, and those that it omits. compat: b05bbc6 wrote neither list. */
+  /** The other files that it includes, and those that it omits. compat: 0.1.0 wrote neither list. */
   files: z.array(BackupFileRefSchema).optional(),
   leftOut: z.array(OmittedFileSchema).optional(),
 });

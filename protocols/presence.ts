@@ -18,9 +18,9 @@ const OfferedGeneralSchema = z.object({
   reviews: z.literal(true).optional(),
   /** Set for a custom general whose name has the form of a partner's general, or is reserved (W7). */
   own: z.literal(true).optional(),
-  /** Set if a custom manifest grants tools that see a cluster (W13). compat: 78c75dc7 always omits this. */
+  /** Set if a custom manifest grants tools that see a cluster (W13). compat: 0.2.0 always omits this. */
   usesTools: z.literal(true).optional(),
-  /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 78c75dc7 always omits this. */
+  /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 0.2.0 always omits this. */
   source: z.enum(['local', 'applied']).optional(),
   /** The applied set no longer defines it. It is offered until the events of its earlier tasks have settled. */
   retired: z.literal(true).optional(),
@@ -34,35 +34,35 @@ export function isAppliedGeneral({ name, source }: OfferedGeneral): boolean {
 
 /** Features that depend only on the version of a node, each with the `level` that introduced it. */
 const FEATURE_LEVELS = {
-  /** Answers a mention of the mesh's account. compat: 17d5b54b would treat it as a request for a review. */
+  /** Answers a mention of the mesh's account. compat: 0.2.0 would treat it as a request for a review. */
   mentions: 1,
-  /** Proves findings. compat: 17d5b54b would answer `/mindmesh prove` with a plan. */
+  /** Proves findings. compat: 0.2.0 would answer `/mindmesh prove` with a plan. */
   proofs: 2,
-  /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 78c75dc7 does neither. */
+  /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 0.2.0 does neither. */
   overrides: 3,
-  /** Records its shutdown in its log. compat: 78c75dc7 announces it only in its presence. */
+  /** Records its shutdown in its log. compat: 0.2.0 announces it only in its presence. */
   goodbyes: 4,
-  /** As an orchestrator, lists and tests its routes for other nodes. compat: 78c75dc7 does not. */
+  /** As an orchestrator, lists and tests its routes for other nodes. compat: 0.2.0 does not. */
   routes: 5,
-  /** Knows `routing.reviewers: one`. compat: 78c75dc7 neither requests a specialist nor waits for one. */
+  /** Knows `routing.reviewers: one`. compat: 0.2.0 neither requests a specialist nor waits for one. */
   specialists: 6,
-  /** Groups alerts into incidents. compat: 78c75dc7 investigates and posts each group on its own. */
+  /** Groups alerts into incidents. compat: 0.2.0 investigates and posts each group on its own. */
   incidents: 7,
-  /** Knows the sets from `mindmesh apply`. compat: 78c75dc7 only stores and forwards them. */
+  /** Knows the sets from `mindmesh apply`. compat: 0.2.0 only stores and forwards them. */
   definitions: 8,
-  /** Tells an issuer what it knows about a node that returns. compat: 59284aba does not know the request. */
+  /** Tells an issuer what it knows about a node that returns. compat: 0.2.0 does not know the request. */
   returns: 9,
-  /** Posts lasting problems to its channels. compat: 59284aba does not. */
+  /** Posts lasting problems to its channels. compat: 0.2.0 does not. */
   healthNotices: 10,
-  /** Resumes a failed review. compat: 59284aba would answer that the commit is already reviewed. */
+  /** Resumes a failed review. compat: 0.2.0 would answer that the commit is already reviewed. */
   resumedReviews: 11,
-  /** Parses matchers for alerts, and the key `incidents`. compat: 59284aba keeps its previous set instead. */
+  /** Parses matchers for alerts, and the key `incidents`. compat: 0.2.0 keeps its previous set instead. */
   alertSelection: 12,
-  /** Reviews what was merged by override, and waits for applied reviewers. compat: 59284aba does neither. */
+  /** Reviews what was merged by override, and waits for applied reviewers. compat: 0.2.0 does neither. */
   lateReviews: 13,
-  /** Knows `narrowed` in the note of a review. compat: 59284aba would report that every line was read. */
+  /** Knows `narrowed` in the note of a review. compat: 0.2.0 would report that every line was read. */
   narrowedReviews: 14,
-  /** Knows campaigns, commands of generals, and proposals. compat: 59284aba cannot parse their files. */
+  /** Knows campaigns, commands of generals, and proposals. compat: 0.2.0 cannot parse their files. */
   automations: 15,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
@@ -90,7 +90,7 @@ export const NodeCardSchema = z.object({
   shadowedGenerals: z.array(z.string()).optional(),
   /** Applied generals that the node does not offer, because its credential does not name them (T2). */
   deniedGenerals: z.array(z.string()).optional(),
-  /** Sources whose webhooks this aggregator accepts. compat: 59284aba omits this. */
+  /** Sources whose webhooks this aggregator accepts. compat: 0.2.0 omits this. */
   webhooks: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
@@ -100,13 +100,13 @@ export const NodeCardSchema = z.object({
   polls: z.array(z.string()).optional(),
   /**
    * When the node first ran a version that reconciles pull requests and writes the check `mindmesh`, in wall-clock
-   * milliseconds (W12). compat: 17d5b54b does neither, and omits this.
+   * milliseconds (W12). compat: 0.2.0 does neither, and omits this.
    */
   reconcilesSince: z.int().optional(),
-  /** The node can query GitHub for other nodes, e.g. for a user's permission. compat: 1b75ea3 always omits this. */
+  /** The node can query GitHub for other nodes, e.g. for a user's permission. compat: 0.1.0 always omits this. */
   asksGitHub: z.literal(true).optional(),
   /**
-   * Hosts of the other forges for which the node has credentials. compat: b05bbc6 knows only GitHub, and omits this.
+   * Hosts of the other forges for which the node has credentials. compat: 0.1.0 knows only GitHub, and omits this.
    */
   forges: z.array(z.string()).optional(),
   /**
@@ -114,54 +114,54 @@ export const NodeCardSchema = z.object({
    * themselves.
    */
   writes: z.array(z.string()).optional(),
-  /** Its generals may open issues. Not in `writes`, whose length ranks publishers. compat: 59284aba omits this. */
+  /** Its generals may open issues. Not in `writes`, whose length ranks publishers. compat: 0.2.0 omits this. */
   writesIssues: z.literal(true).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
-  /** Globs over the generals whose output `chat` those channels get. compat: 78c75dc7 omits this. */
+  /** Globs over the generals whose output `chat` those channels get. compat: 0.2.0 omits this. */
   chat: z.array(z.string()).optional(),
-  /** The node understands approval codes. compat: 1b75ea3 only understands hashes of texts. */
+  /** The node understands approval codes. compat: 0.1.0 only understands hashes of texts. */
   knowsCodes: z.literal(true).optional(),
-  /** The node can decrypt texts from other orgs. compat: 1b75ea3 cannot. */
+  /** The node can decrypt texts from other orgs. compat: 0.1.0 cannot. */
   opensTexts: z.literal(true).optional(),
-  /** The node can read a diff from another org. compat: b05bbc6 would drop it. */
+  /** The node can read a diff from another org. compat: 0.1.0 would drop it. */
   readsSharedDiffs: z.literal(true).optional(),
-  /** The node can read the records that outlive the retention (L10). compat: b05bbc6 cannot. */
+  /** The node can read the records that outlive the retention (L10). compat: 0.1.0 cannot. */
   readsKept: z.literal(true).optional(),
   /**
-   * The node's generals can answer questions on pull requests, which requires writing comments. compat: b05bbc6 always
+   * The node's generals can answer questions on pull requests, which requires writing comments. compat: 0.1.0 always
    * omits this.
    */
   answersQuestions: z.literal(true).optional(),
   /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
-  /** The node can read and route the questions of operators and generals. compat: b05bbc6 cannot. */
+  /** The node can read and route the questions of operators and generals. compat: 0.1.0 cannot. */
   knowsAsking: z.literal(true).optional(),
-  /** The node is an orchestrator that exchanges sign-ins with the others. compat: b05bbc6 always omits this. */
+  /** The node is an orchestrator that exchanges sign-ins with the others. compat: 0.1.0 always omits this. */
   sharesSignIns: z.literal(true).optional(),
-  /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: b05bbc6 has no variants, and omits this. */
+  /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: 0.1.0 has no variants, and omits this. */
   models: z.array(z.string()).optional(),
-  /** Whether the node's generals can run builds and tests (W13). compat: 78c75dc7 omits this. */
+  /** Whether the node's generals can run builds and tests (W13). compat: 0.2.0 omits this. */
   sandbox: z.boolean().optional(),
   /**
    * The node has a sandbox only for proofs, because it may not push. `sandbox` is then false, so that no orchestrator
-   * sends it development. compat: 78c75dc7 always omits this.
+   * sends it development. compat: 0.2.0 always omits this.
    */
   proofSandbox: z.literal(true).optional(),
   /** With `effects.checks`, in any role: its GitHub App, or `token`. Only the same author can complete a check there. */
   checkAuthor: z.string().optional(),
   /**
    * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
-   * none. compat: 78c75dc7 always omits this.
+   * none. compat: 0.2.0 always omits this.
    */
   servesCode: z.array(z.string()).optional(),
-  /** Its `approvals.waive`, if it can build and push (T13). compat: 59284aba always omits this. */
+  /** Its `approvals.waive`, if it can build and push (T13). compat: 0.2.0 always omits this. */
   waives: z.array(WaiverSchema).optional(),
-  /** The newest feature level that the node supports (`hasFeature`). compat: 17d5b54b omits this, and has level 0. */
+  /** The newest feature level that the node supports (`hasFeature`). compat: 0.2.0 omits this, and has level 0. */
   level: z.int().nonnegative().optional(),
   /** Version of the build. */
   version: z.string(),
-  /** Commit of the build, if it was built from git. compat: b05bbc6 always omits this. */
+  /** Commit of the build, if it was built from git. compat: 0.1.0 always omits this. */
   commit: z.string().optional(),
 });
 export type NodeCard = z.infer<typeof NodeCardSchema>;
@@ -210,7 +210,7 @@ const HealthSchema = z.object({
   /** Most severe first. `level` is any string, so that a later version may add one. */
   concerns: z.array(
     z.object({
-      /** compat: 59284aba omits these two. */
+      /** compat: 0.2.0 omits these two. */
       id: z.string().optional(),
       explains: z.array(z.string()).optional(),
       level: z.string(),
@@ -225,7 +225,7 @@ const HealthSchema = z.object({
   omitted: z.int().positive().optional(),
   /** Models of the node's generals whose context window is assumed. No concern: the node works. */
   assumedContexts: z.array(AssumedContextSchema).optional(),
-  /** As many of the card's `polls` as fit, failing ones first. compat: 17d5b54b always omits this. */
+  /** As many of the card's `polls` as fit, failing ones first. compat: 0.2.0 always omits this. */
   polls: z.array(PollReportSchema).optional(),
   /** What this aggregator knows to have been posted, as much as fits, if another one may have to continue. */
   posted: z.array(PostedProblemSchema).optional(),
@@ -251,11 +251,11 @@ export const PresenceSchema = z.object({
   /** The node accepts no new work: it shuts down or, if it is not `ready`, may be unable to write (L11, L12). */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
-  /** Orgs that the node is connected to. Omitted without a border. compat: b05bbc6 always omits this. */
+  /** Orgs that the node is connected to. Omitted without a border. compat: 0.1.0 always omits this. */
   partners: z.array(z.string()).optional(),
-  /** Digest of the revoked nodes and credentials, if there are any (T2). compat: b05bbc6 always omits this. */
+  /** Digest of the revoked nodes and credentials, if there are any (T2). compat: 0.1.0 always omits this. */
   revoked: z.string().optional(),
-  /** The applied set that the node runs (T12). compat: 78c75dc7 omits this. */
+  /** The applied set that the node runs (T12). compat: 0.2.0 omits this. */
   definitions: SetReportSchema.optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */
   addresses: z.array(z.string()).optional(),
@@ -263,7 +263,7 @@ export const PresenceSchema = z.object({
   seeks: z.array(PeerIdSchema).optional(),
   /** Digest of the node and the peers to which it sends this directly. Absent: the presence is always forwarded. */
   reach: z.string().optional(),
-  /** Omitted while the node is starting. compat: b05bbc6 always omits this. */
+  /** Omitted while the node is starting. compat: 0.1.0 always omits this. */
   health: HealthSchema.optional(),
 });
 export type Presence = z.infer<typeof PresenceSchema>;

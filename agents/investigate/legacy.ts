@@ -1,6 +1,6 @@
 import type { Rollout } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 
-// compat: 59284aba. Its checkpoints have only the sentences of `kube_rollouts` and of the brief.
+// compat: 0.2.0. Its checkpoints have only the sentences of `kube_rollouts` and of the brief.
 
 /** A revision with its indented lines. */
 const REVISION = /^revision \d+ \(created ([^)]*)\).*(?:\n .*)*/gm;

@@ -13,7 +13,7 @@ import {
 } from '../review/overrides/overrides.ts';
 import { listOverrideRefusals } from './override-lookups.ts';
 
-/** compat: 78c75dc7 routes the comment without executing the command. */
+/** compat: 0.2.0 routes the comment without executing the command. */
 const NOT_EXECUTED =
   'Nothing was overridden: the orchestrator of this pull request has an older version. An operator must upgrade all nodes.';
 

@@ -54,7 +54,7 @@ interface Lookup {
 
 /**
  * A lookup takes less than a second.
- * compat: 17d5b54b skips its turn in trust lookups while a review waits, so those turns are short.
+ * compat: 0.2.0 skips its turn in trust lookups while a review waits, so those turns are short.
  */
 const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000, override: 5_000 };
 /** Longer than any owner waits for a lookup, except that of an override. */
@@ -232,7 +232,7 @@ export class Permissions {
       eligible.map(({ peer }) => peer),
     );
     if (lookup.purpose === 'approval') return order;
-    // compat: 59284aba puts them last, and all nodes must agree on who is.
+    // compat: 0.2.0 puts them last, and all nodes must agree on who is.
     const isGeneralOnly = (peer: PeerId) =>
       eligible.some((card) => card.peer === peer && card.roles.every((role) => role === 'general'));
     return order.toSorted((a, b) => Number(isGeneralOnly(a)) - Number(isGeneralOnly(b)));

@@ -52,7 +52,7 @@ export async function buildReviewResult(
     ...assignRemarkIds(answer, position),
     ...(await findRepeats(answer, position, createFileReader(toolContext))),
   };
-  // compat: b05bbc6 knows only this sentence of an incomplete review.
+  // compat: 0.1.0 knows only this sentence of an incomplete review.
   const unread = analysis.incomplete && formatIncompleteReason(analysis.incomplete, toolContext.redact);
   const carried = earlier
     .filter((each) => isOwnOpen(each) && isSeriousRemark(each) && !answer.settled?.includes(each.id))

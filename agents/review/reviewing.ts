@@ -162,7 +162,7 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskC
   const isInsufficient =
     last?.incomplete !== undefined || last?.degraded !== undefined || last?.note.paths !== target.paths;
   const isWanted = retry === undefined ? isExplicitlyRequested(event) || isResumedReview(event) : isInsufficient;
-  // compat: 78c75dc7 drops the team of a request for a specialist, but keeps its number, 0.
+  // compat: 0.2.0 drops the team of a request for a specialist, but keeps its number, 0.
   const isRequested = retry?.number === 0 || team?.requested?.some((each) => each.general === general.name) === true;
   if (!isKnown || isWanted || (isRequested && hasSkippedFiles(last, last.note))) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};
@@ -170,7 +170,7 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskC
   return { skip: 'This commit is already reviewed.', ...(isOutdated && { leftOut: OUTDATED_REQUEST }) };
 }
 
-/** compat: b05bbc6 does not record the base. It counts as unchanged, unless this event changed it. */
+/** compat: 0.1.0 does not record the base. It counts as unchanged, unless this event changed it. */
 function isReviewOf({ note }: Review, { head, base }: ReviewTarget, event: MeshEvent): boolean {
   return note.head === head && (note.base?.ref ?? event.data.facts?.oldBase ?? base?.ref) === base?.ref;
 }

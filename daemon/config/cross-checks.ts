@@ -182,7 +182,7 @@ function checkWebhookPaths({ ingest }: Settings): ConfigConflict[] {
   const taken = new Map<string, Source>();
   return SOURCES.flatMap((source) => {
     const { path, secrets } = ingest[source];
-    // compat: b05bbc6 allowed another source to use Gitea's default path.
+    // compat: 0.1.0 allowed another source to use Gitea's default path.
     if (source === 'gitea' && secrets.length === 0) return [];
     const other = taken.get(path);
     taken.set(path, source);

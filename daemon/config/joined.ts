@@ -14,7 +14,7 @@ const SECRET_FILE_KEY = ['mesh', 'secret', 'file'];
 
 /**
  * Points a joined file to the secret beside it, wherever their directory is now.
- * compat: 7207cd8c0 needs the absolute path that is written there.
+ * compat: 0.3.0 needs the absolute path that is written there.
  */
 export async function withAdjacentSecret(
   joined: SettingsDocument,

@@ -36,7 +36,7 @@ export type MergeLayersResult =
 export function mergeLayers(layers: Layers): MergeLayersResult {
   const overrides = [...layers.environment, ...layers.flags].map(normalizeSetting);
   const problems = [
-    // compat: 78c75dc7 accepts a restriction without a value, so risky-values.ts only warns of it.
+    // compat: 0.2.0 accepts a restriction without a value, so risky-values.ts only warns of it.
     ...layers.files.flatMap((file) => collectProblems({ ...file, blanks: [] }, SettingsSchema)),
     ...validateOverrides(overrides),
   ];

@@ -22,7 +22,7 @@ const RecordSchema = z.object({
   /** Newest time in seconds that an issuer of this node's org has signed. */
   newest: z.int().nonnegative(),
   lists: z.array(ListSchema).readonly(),
-  /** See `NodeHistory`. `restored`: the next start. compat: 59284aba omits it. */
+  /** See `NodeHistory`. `restored`: the next start. compat: 0.2.0 omits it. */
   since: z.union([z.number(), z.literal('restored')]).optional(),
 });
 

@@ -74,7 +74,7 @@ export interface MeshNodeParts {
   /** Discovery sources in addition to `join`. */
   readonly sources?: readonly AddressSource[];
   /**
-   * Returns the org on a peer's stored card. compat: b05bbc6 does not name its org when it connects, and this saves
+   * Returns the org on a peer's stored card. compat: 0.1.0 does not name its org when it connects, and this saves
    * waiting for its presence.
    */
   readonly orgOf?: (peer: PeerId) => string | undefined;

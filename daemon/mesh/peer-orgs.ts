@@ -73,7 +73,7 @@ export function formatAgentVersion(org: string): string {
   return `${AGENT_PREFIX}${encodeURIComponent(org)}`;
 }
 
-/** Returns the org in an `agentVersion`. compat: b05bbc6 sends none, and names its org only in its presence. */
+/** Returns the org in an `agentVersion`. compat: 0.1.0 sends none, and names its org only in its presence. */
 export function parseAgentOrg(agent: string | undefined): string | undefined {
   if (agent?.startsWith(AGENT_PREFIX) !== true) return undefined;
   try {

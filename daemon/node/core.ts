@@ -405,7 +405,7 @@ function buildCard(
       webhooks: SOURCES.filter((source) => config.ingest[source].secrets.length > 0),
     }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
-    // compat: 17d5b54b reads these flags, not `level`.
+    // compat: 0.2.0 reads these flags, not `level`.
     knowsAsking: true,
     knowsCodes: true,
     opensTexts: true,

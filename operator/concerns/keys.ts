@@ -54,7 +54,7 @@ export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts)
 export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernFacts): Concern[] {
   if (!servesGitHub) return [];
   const withoutCredential = members
-    // compat: b05bbc6. Nodes that announce no health may not announce their credential either.
+    // compat: 0.1.0. Nodes that announce no health may not announce their credential either.
     .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
     .map(({ presence }) => presence.card)
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsForge));
@@ -90,7 +90,7 @@ export function checkGiteaCredentials({ self, members }: ConcernFacts): Concern[
   return hosts.flatMap((host) => [...checkOlderOrchestrators(host, cards), ...checkServedGenerals(host, cards)]);
 }
 
-// compat: b05bbc6 knows only GitHub.
+// compat: 0.1.0 knows only GitHub.
 function checkOlderOrchestrators(host: string, cards: readonly NodeCard[]): Concern[] {
   const names = cards.filter(({ forges, roles }) => !forges && roles.includes('orchestrator')).map(({ name }) => name);
   const problem = `orchestrators of an older version cannot process events from ${host}: ${names.sort().join(', ')}`;

@@ -41,7 +41,7 @@ export function checkPartnerQuotas({ partners }: Pick<ConcernFacts, 'partners'>)
   });
 }
 
-/** A partner that dials in needs only one of our orchestrators. compat: b05bbc6 does not report its connections. */
+/** A partner that dials in needs only one of our orchestrators. compat: 0.1.0 does not report its connections. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,
   members: readonly Member[],

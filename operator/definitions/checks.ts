@@ -86,7 +86,7 @@ export function checkDownOrchestrators(nodes: readonly NodeFacts[], target: Roll
     .filter((node) => !node.isLive && node.card.roles.includes('orchestrator') && !willAccept(node, target))
     .map((node) => {
       const { name } = node.card;
-      // compat: 59284aba takes a proposal for an ordinary issue, which may need no approval (T13).
+      // compat: 0.2.0 takes a proposal for an ordinary issue, which may need no approval (T13).
       if (hasProposals && !hasFeature(node.card, 'automations'))
         return {
           level: 'error',

@@ -46,7 +46,7 @@ interface TriggerIssue extends Issue {
 /** Returns the triggers that cannot arrive; none if the cards do not tell. */
 export function checkTriggers({ file, routes }: Triggers, cards: readonly NodeCard[]): TriggerIssue[] {
   const aggregators = cards.filter(({ roles }) => roles.includes('aggregator'));
-  // compat: 59284aba does not announce its webhooks.
+  // compat: 0.2.0 does not announce its webhooks.
   if (aggregators.length === 0 || aggregators.some(({ webhooks }) => webhooks === undefined)) return [];
   const issues = routes
     .filter(({ enabled, generals }) => enabled !== false && generals?.length !== 0)

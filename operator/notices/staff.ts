@@ -7,7 +7,7 @@ import type { MessageScope } from './message.ts';
 export interface ChannelStaff extends Pick<MessageScope, 'sharesThreads' | 'expectsDecisions'> {
   /** The nodes that share the subjects of the channel between them. */
   readonly posters: readonly PeerId[];
-  /** compat: 59284aba posts no tables of campaigns. */
+  /** compat: 0.2.0 posts no tables of campaigns. */
   readonly campaignPosters?: readonly PeerId[];
 }
 
@@ -20,7 +20,7 @@ export function findStaff(channelId: string, members: readonly Member[]): Channe
   return {
     posters: posters.map(({ peer }) => peer).sort(),
     campaignPosters: posters.flatMap((card) => (hasFeature(card, 'automations') ? [card.peer] : [])).sort(),
-    // compat: 78c75dc7 opens a thread for each group of its subjects, and would overwrite the overview of an incident.
+    // compat: 0.2.0 opens a thread for each group of its subjects, and would overwrite the overview of an incident.
     sharesThreads: posters.every((card) => hasFeature(card, 'incidents')),
     expectsDecisions: cards.some((card) => card.roles.includes('orchestrator') && hasFeature(card, 'incidents')),
   };

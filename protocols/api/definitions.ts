@@ -85,7 +85,7 @@ const PlanSchema = z.object({
   /** The set cannot be applied while there are any. */
   errors: z.array(IssueSchema.extend({ peer: PeerIdSchema.optional() })),
   warnings: z.array(IssueSchema),
-  /** Possible problems that the mesh cannot verify. compat: 59284aba omits this and `automations`. */
+  /** Possible problems that the mesh cannot verify. compat: 0.2.0 omits this and `automations`. */
   notes: z.array(IssueSchema).optional(),
   automations: z.array(AutomationSchema).optional(),
   /** What the nodes would do with the set. */

@@ -140,7 +140,7 @@ export const StatusViewSchema = z.object({
   pid: z.int(),
   uptimeMs: z.number(),
   ready: z.boolean(),
-  /** compat: 78c75dc7 also reports such a node as `ready`. */
+  /** compat: 0.2.0 also reports such a node as `ready`. */
   isRevoked: z.literal(true).optional(),
   dataDir: z.string(),
   addresses: z.array(z.string()),
@@ -321,7 +321,7 @@ export const RouteViewSchema = z.object({
   priority: z.string(),
   /** `file`: any route that is not built in. */
   origin: z.enum(['default', 'file']),
-  /** `local`: the configuration or `node.generalsDir`. compat: 78c75dc7 omits this. */
+  /** `local`: the configuration or `node.generalsDir`. compat: 0.2.0 omits this. */
   source: z.enum(['built-in', 'local', 'applied']).optional(),
   /** The Markdown file or `routes.yaml` that defines it. */
   file: z.string().optional(),
@@ -333,10 +333,10 @@ export const RouteViewSchema = z.object({
   everyHead: z.literal(true).optional(),
   /** `on`: incidents and the hourly limit bound the runs of its generals for alerts. */
   incidents: z.enum(['on', 'off']).optional(),
-  /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 78c75dc7 omits both. */
+  /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 0.2.0 omits both. */
   matched: z.int().optional(),
   matchedSince: z.string().optional(),
-  /** Names of the orchestrators that are known to follow it. compat: 78c75dc7 omits this. */
+  /** Names of the orchestrators that are known to follow it. compat: 0.2.0 omits this. */
   orchestrators: z.array(z.string()).optional(),
 });
 export type RouteView = z.infer<typeof RouteViewSchema>;
@@ -357,7 +357,7 @@ export const RouteTestViewSchema = z.object({
   slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
   waiting: z.array(WaitingGeneralSchema),
   ...nameFields,
-  /** Name of the orchestrator that decided. compat: 78c75dc7 omits this and `concerns`. */
+  /** Name of the orchestrator that decided. compat: 0.2.0 omits this and `concerns`. */
   orchestrator: z.string().optional(),
   /** As in the list of routes. */
   concerns: z.array(ConcernSchema).optional(),

@@ -92,7 +92,7 @@ function chooseTools({ when, output }: FrontMatter): ToolName[] {
   if (isCampaign(when)) return [...REVIEW_TOOLS.filter((tool) => !isSubjectTool(tool)), ...ACTIVITY_TOOL_NAMES];
   if (isProposalOutput(output) || when.command !== undefined)
     return [...REVIEW_TOOLS, 'read_issue', ...ACTIVITY_TOOL_NAMES];
-  // compat: 59284aba accepts the remaining files too, and must give them the same tools.
+  // compat: 0.2.0 accepts the remaining files too, and must give them the same tools.
   const events = listEvents(when);
   const getTools = (event: EventName): readonly ToolName[] => {
     if (isAboutCluster(event)) return CLUSTER_TOOLS;

@@ -3,7 +3,7 @@ import { isCampaign } from './build-general.ts';
 import { type Definitions, type NeededFeature, ROUTES_FILE } from './definitions.ts';
 import type { FrontMatter } from './general-schema.ts';
 
-/** compat: 59284aba rejects these settings. */
+/** compat: 0.2.0 rejects these settings. */
 const AUTOMATION_SETTINGS: ReadonlySet<string> = new Set([
   'when.command',
   'the event manual',

@@ -9,7 +9,7 @@ const FOOTER = /(?<=\n)<sub>[^\n]*<\/sub>(?:\r?\n\r?\n[^\r\n]+){1,2}\s*$/;
 
 /**
  * Adds a note to an inline comment, or replaces its note. Every other character stays, so that its marker and its
- * suggestion remain valid. compat: 17d5b54b reads a remark back only if the footer is last.
+ * suggestion remain valid. compat: 0.2.0 reads a remark back only if the footer is last.
  * @param body ends with a marker
  */
 export function withNote(body: string, note: string): string {

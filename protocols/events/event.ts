@@ -145,7 +145,7 @@ export const EventDataSchema = z.object({
   alert: z
     .object({ name: text, status: text, summary: text, fingerprint: text.optional(), labels: z.record(text, text) })
     .optional(),
-  /** What has changed since the previous notification of the group. compat: 59284aba omits this. */
+  /** What has changed since the previous notification of the group. compat: 0.2.0 omits this. */
   alertChanges: z
     .object({
       started: z.array(AlertSchema),

@@ -124,7 +124,7 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
         readsDiffs: z.literal(true).optional(),
       }),
     ),
-    /** Absent: nothing is accepted. compat: b05bbc6 never sends it. */
+    /** Absent: nothing is accepted. compat: 0.1.0 never sends it. */
     quota: QuotaStateSchema.optional(),
   }),
   z.object({ type: z.literal('accepted') }),
@@ -194,7 +194,7 @@ export const BorderResultSchema = z.object({
   model: shortText.optional(),
   /** Name of the coding agent. */
   agent: shortText.optional(),
-  /** Absent: the result is complete. compat: b05bbc6 never sends it. */
+  /** Absent: the result is complete. compat: 0.1.0 never sends it. */
   incomplete: z
     .object({
       state: IncompleteSchema.shape.state,

@@ -75,7 +75,7 @@ export const NodeClaimsSchema = z.object({
   /** Generals whose results count; `*` for all. */
   generals: z.array(z.string().max(64)).max(64),
   iat: seconds,
-  /** When the rights were granted, if that was before `iat`. compat: 59284aba omits this. */
+  /** When the rights were granted, if that was before `iat`. compat: 0.2.0 omits this. */
   granted: seconds.optional(),
   /** A time floor that the node has reported, and that is ahead of the issuer's clock. */
   wrongFloor: seconds.optional(),
@@ -110,7 +110,7 @@ export const RevocationClaimsSchema = z.object({
   credentials: z.array(z.string().max(64)).max(4_096),
   /** Key ids of issuers. They count only in a list that the root signed. */
   issuers: z.array(KeyIdSchema).max(64),
-  /** compat: 78c75dc7 omits this, also when it signs the next list. */
+  /** compat: 0.2.0 omits this, also when it signs the next list. */
   sets: SetRulingsSchema.optional(),
 });
 export type RevocationClaims = z.infer<typeof RevocationClaimsSchema>;

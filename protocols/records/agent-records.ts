@@ -95,7 +95,7 @@ const ConversationRecordSchema = z.object({
   /** Hash of the analysed title and body. An approval applies to exactly this text. */
   textHash: z.string(),
   /**
-   * Code that approves the issue as it was last announced ready. compat: 1b75ea3 omits it, and uses a prefix of
+   * Code that approves the issue as it was last announced ready. compat: 0.1.0 omits it, and uses a prefix of
    * `textHash`.
    */
   code: z.string().optional(),
@@ -164,7 +164,7 @@ const ApprovalRecordSchema = z.object({
   reason: z.string().optional(),
   /**
    * Given before the issue was announced ready. The approval lapses when someone who may not approve adds content.
-   * compat: 1b75ea3 nodes never let it lapse.
+   * compat: 0.1.0 nodes never let it lapse.
    */
   early: z.literal(true).optional(),
   /** Denied by the mesh, because an early approval has lapsed. The text can be approved again. */

@@ -23,7 +23,7 @@ export const MESH_ROWS = {
     ...positionFields,
     at,
     eventId: EventIdSchema,
-    /** compat: 1b75ea3 records no state, and gives the same state the same event id. */
+    /** compat: 0.1.0 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
   /**
@@ -42,7 +42,7 @@ export const MESH_ROWS = {
     at,
     webhookAt: at,
     names: z.array(z.string()),
-    /** compat: 78c75dc7. Its key for this repository, the lowest if there are several. Only on Gitea. */
+    /** compat: 0.2.0. Its key for this repository, the lowest if there are several. Only on Gitea. */
     urlKey: z.string().optional(),
     /** When it was last archived or deleted, and last unarchived. */
     closedAt: at.optional(),
@@ -204,7 +204,7 @@ export const MESH_ROWS = {
     lapsed: z.literal(true).optional(),
     round: count.optional(),
     plan: z.string().optional(),
-    /** Events of all comments that gave a verdict on the text, sorted. compat: 1b75ea3 omits this. */
+    /** Events of all comments that gave a verdict on the text, sorted. compat: 0.1.0 omits this. */
     counted: z.array(EventIdSchema).optional(),
   }),
   /** (event id, slot, key) → a request for a person's approval, pending or answered. */

@@ -73,7 +73,7 @@ export const REVIEW_ROWS = {
         isSerious: z.literal(true).optional(),
         /** Ids of serious remarks from earlier commits that it left open. */
         carried: z.array(z.string()).optional(),
-        /** Who read the change, if the review is complete. compat: 78c75dc7 omits it in its rows. */
+        /** Who read the change, if the review is complete. compat: 0.2.0 omits it in its rows. */
         read: z.enum(['model', 'rules', 'nothing']).optional(),
         /** Why the change has no relevant files. */
         passed: z.string().optional(),

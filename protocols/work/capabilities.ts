@@ -34,11 +34,11 @@ type EquipmentCard = Pick<
   'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'proofSandbox' | 'tools' | 'knowsCodes'
 >;
 
-/** @param hasUsedModel compat: b05bbc6 does not announce its models, but its log shows that one has answered */
+/** @param hasUsedModel compat: 0.1.0 does not announce its models, but its log shows that one has answered */
 export function deriveEquipment(card: EquipmentCard, hasUsedModel = false): Equipment {
   const { models, asksGitHub, forges = [], writes = [], sandbox, tools = [], knowsCodes } = card;
   const access = writes.includes('comment') ? 'write' : 'read';
-  // compat: 1b75ea3 announces neither a credential nor what it writes.
+  // compat: 0.1.0 announces neither a credential nor what it writes.
   const hidesForges = knowsCodes === undefined && models === undefined;
   return {
     hasModel: models === undefined ? hasUsedModel || undefined : models.length > 0,
@@ -47,7 +47,7 @@ export function deriveEquipment(card: EquipmentCard, hasUsedModel = false): Equi
       ? undefined
       : [...(asksGitHub ? [GITHUB] : []), ...forges].map((forge) => ({ forge, access })),
     writesChecks: hidesForges ? undefined : writes.includes('check-run'),
-    // compat: 78c75dc7 does not announce it.
+    // compat: 0.2.0 does not announce it.
     hasSandbox: sandbox,
     ...(card.proofSandbox && { hasProofSandbox: true }),
     tools,

@@ -14,7 +14,7 @@ const SuspectReviewSchema = z.object({
       severity: z.enum(SEVERITIES),
       title: z.string(),
       line: z.int().optional(),
-      /** compat: 78c75dc7 does not record who resolved a thread, so `dismissal` may be absent. */
+      /** compat: 0.2.0 does not record who resolved a thread, so `dismissal` may be absent. */
       isDismissed: z.boolean(),
       dismissal: DismissalSchema.optional(),
     }),

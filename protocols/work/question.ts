@@ -26,7 +26,7 @@ export function buildQuestionId(unique: string): EventId {
   return buildEventId(SOURCE, unique);
 }
 
-/** compat: b05bbc6 cannot read the events of such a subject, so its nodes neither own it nor get its tasks. */
+/** compat: 0.1.0 cannot read the events of such a subject, so its nodes neither own it nor get its tasks. */
 export function isQuestionSubject(subject: string): boolean {
   return subject.startsWith(`${SOURCE}:`);
 }

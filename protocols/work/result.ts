@@ -117,7 +117,7 @@ const ReviewNoteSchema = z.object({
   oneReviewer: z.literal(true).optional(),
   /** The summary and the recommendations of the answer appear under the verdict. */
   advises: z.literal(true).optional(),
-  /** One sentence on what was not read. compat: b05bbc6 reads this instead of `incomplete`. */
+  /** One sentence on what was not read. compat: 0.1.0 reads this instead of `incomplete`. */
   unread: z.string().optional(),
   /** The review is about the results of other checks on that commit. Checks that it no longer lists have passed. */
   ofChecks: z.literal(true).optional(),
@@ -166,7 +166,7 @@ export const ResultSchema = z.object({
    * - rules: fixed rules
    * - nothing: nobody, for example because the node has no access to the forge
    *
-   * compat: 78c75dc7 omits this.
+   * compat: 0.2.0 omits this.
    */
   read: z.enum(['model', 'rules', 'nothing']).optional(),
   /** Changed files that a review skipped as generated, vendored or binary. */
@@ -192,7 +192,7 @@ export const ResultSchema = z.object({
   change: ChangeVerdictSchema.optional(),
   /** Of an investigation: the repositories whose code the model read, and so may quote. */
   codeFrom: z.array(z.string()).optional(),
-  /** Of an investigation: the notifications of its incident that the model was to explain. compat: 59284aba omits this. */
+  /** Of an investigation: the notifications of its incident that the model was to explain. compat: 0.2.0 omits this. */
   examined: z.array(z.string()).optional(),
   /** Set if the general's output is `chat`, with its display name. */
   chat: z.object({ title: z.string() }).optional(),
@@ -209,7 +209,7 @@ export const ResultSchema = z.object({
   durationMs: z.number().nonnegative(),
   /**
    * Set for a review that is not yet published on its pull request.
-   * compat: 1b75ea3 posts its own comments, and omits it.
+   * compat: 0.1.0 posts its own comments, and omits it.
    */
   review: ReviewNoteSchema.optional(),
   /** The answer to another org, encrypted with the key of its event. `answer` is then a placeholder. */

@@ -21,7 +21,7 @@ export type OpenRequest = z.infer<typeof OpenRequestSchema>;
 export const NarrowedSchema = z.object({
   /** A specialist read only the files of its field. That neither passes the check alone, nor meets a request. */
   toField: z.boolean().optional(),
-  /** compat: 7207cd8c0 reads translations of the same keys in one locale. */
+  /** compat: 0.3.0 reads translations of the same keys in one locale. */
   toLocale: z.boolean().optional(),
 });
 

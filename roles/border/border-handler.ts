@@ -200,7 +200,7 @@ export class BorderHandler {
     const { quotas, runtime } = this.#parts;
     const problem = quotas.findProblem(from, measureSentBytes(event));
     if (problem?.until === undefined) return problem && refuse(problem.reason);
-    // compat: b05bbc6. Older nodes wait for the whole delay, even if the quota is raised meanwhile.
+    // compat: 0.1.0. Older nodes wait for the whole delay, even if the quota is raised meanwhile.
     const retryAfterMs = Math.max(0, Math.min(MAX_QUOTA_PAUSE_MS, Math.ceil(problem.until - runtime.wall())));
     return { type: 'busy', retryAfterMs, reason: problem.reason, limits: quotas.stateOf(from).limits };
   }
@@ -301,7 +301,7 @@ export class BorderHandler {
     return { type: 'done', signed, peer, credential, ...(isSent && { patch: patchBytes.toString('base64') }) };
   }
 
-  /** compat: b05bbc6. An older node that joined after the offer answers without reading the diff. */
+  /** compat: 0.1.0. An older node that joined after the offer answers without reading the diff. */
   async #findUnreadDiff(event: MeshEvent, by: PeerId): Promise<Incomplete | undefined> {
     const { tables, texts } = this.#parts;
     const card = getRow(tables, 'cards', by)?.card;

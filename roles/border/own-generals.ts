@@ -16,7 +16,7 @@ export function summarizeOwnGenerals(
   { org, others }: { readonly org: string; readonly others: readonly Pick<KnownOrg, 'name'>[] },
 ): GeneralSummary[] {
   const isForwarded = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
-  // compat: b05bbc6. Older nodes cannot read shared diffs, and any orchestrator may get the offer, any general the
+  // compat: 0.1.0. Older nodes cannot read shared diffs, and any orchestrator may get the offer, any general the
   // task.
   const older = members.flatMap(({ live, presence: { card } }) =>
     live && card.readsSharedDiffs !== true ? [card] : [],
@@ -29,7 +29,7 @@ export function summarizeOwnGenerals(
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
     if (!live || draining || card.org !== org) continue;
-    // compat: 1b75ea3. Older nodes cannot read what other orgs send.
+    // compat: 0.1.0. Older nodes cannot read what other orgs send.
     if (card.opensTexts !== true) continue;
     for (const { name, capacity, own } of card.generals.filter((each) => !isAppliedGeneral(each))) {
       if (name === APPROVAL_GENERAL || (own !== true && isForwarded(name))) continue;

@@ -87,7 +87,7 @@ function decode<T>(text: string | undefined, request: TurnRequest<T>): CachedAns
   const cached = CachedAnswerSchema.safeParse(parseJson(text));
   if (!cached.success) return undefined;
   const { value, ...answer } = cached.data;
-  // compat: 17d5b54b cached such replies.
+  // compat: 0.2.0 cached such replies.
   if (hasForbiddenCalls(answer, request)) return undefined;
   const { form } = request;
   if (form === undefined || answer.calls.length > 0) return answer;

@@ -20,10 +20,10 @@ export function listOrchestrators(org: string, members: readonly Member[]): Peer
 /** The nodes that may own subjects. */
 export interface Owners {
   readonly all: readonly PeerId[];
-  /** The owners that can read questions. compat: b05bbc6 cannot. */
+  /** The owners that can read questions. compat: 0.1.0 cannot. */
   readonly ofQuestions: readonly PeerId[];
   /**
-   * The one owner of all alert groups, which thus sees every group of an incident. compat: 78c75dc7 chooses an
+   * The one owner of all alert groups, which thus sees every group of an incident. compat: 0.2.0 chooses an
    * owner for each group, so this is absent while such a node may own subjects.
    */
   readonly ofAlerts?: PeerId;

@@ -54,7 +54,7 @@ export function listStartedAlerts(event: AlertEvent & Pick<MeshEvent, 'kind' | '
   const { severity = UNKNOWN_SEVERITY } = event;
   const shared = Object.entries(alert.labels).filter(([name]) => !LINK_LABELS.includes(name));
   const rest = { labels: { alertname: alert.name, ...Object.fromEntries(shared) }, severity };
-  // compat: 59284aba says only whether anything has started.
+  // compat: 0.2.0 says only whether anything has started.
   if (alertChanges === undefined) return event.kind === 'needs_attention' || isQuiet(severity) ? [rest] : [];
   const listed = alertChanges.started.map((each) =>
     withSeverity({ ...each, labels: { ...rest.labels, ...each.labels } }),

@@ -125,7 +125,7 @@ function isForwarder(general: string, { roles }: WriterRights): boolean {
 }
 
 /**
- * Whether a node that may only forward work gives an answer itself. compat: 17d5b54b. Nodes with both roles answered
+ * Whether a node that may only forward work gives an answer itself. compat: 0.2.0. Nodes with both roles answered
  * under such names without having them in their credential, and their records still count.
  */
 function isOwnAnswer(record: MeshRecord, general: string, { roles }: WriterRights): boolean {

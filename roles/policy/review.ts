@@ -57,7 +57,7 @@ export function isReply({ kind, causationid, data }: Pick<MeshEvent, 'kind' | 'c
 
 /**
  * Whether a result is a review of that head: a review that started late saw a newer one, or another base.
- * compat: 1b75ea3 does not report the head.
+ * compat: 0.1.0 does not report the head.
  */
 export function coversHead(
   { head, base }: Partial<ReviewedHead>,

@@ -42,7 +42,7 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
 
   if (!['auto', 'kubernetes'].includes(orchestrator.settings.jobs.host)) return gaps;
   const job = checks.find(({ name }) => name === 'Jobs');
-  // compat: b05bbc6 has no such check.
+  // compat: 0.1.0 has no such check.
   if (job === undefined)
     return [...gaps, 'The Job test was skipped, because the image is older than this script: pass a newer --image.'];
   // A new org has no model yet. The summary reports that.

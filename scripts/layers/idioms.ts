@@ -1,5 +1,3 @@
-import { RELEASES } from '../surface/releases.ts';
-
 /** A construct that has one replacement, or a word that the glossary of CONTRIBUTING.md replaces. */
 export interface Idiom {
   /** Is matched against the text of each file. */
@@ -54,12 +52,12 @@ export const IDIOMS: readonly Idiom[] = [
     isLegacy: true,
   },
   {
-    pattern: new RegExp(`\\bcompat:(?! (?:${RELEASES.join('|')})\\b)`, 'g'),
-    fix: 'name the newest release that needs the code: `// compat: RELEASE`',
+    pattern: /\bcompat:(?! \d+\.\d+\.\d+\b)/g,
+    fix: 'name the newest version that needs the code: `// compat: VERSION`',
   },
   {
     pattern: new RegExp(`${COMMENT_START}(?!.*compat:).*\\b(?:older|earlier) builds?\\b`, 'gim'),
-    fix: 'mark code for older versions with `// compat: RELEASE`',
+    fix: 'mark code for older versions with `// compat: VERSION`',
   },
   {
     pattern:

@@ -213,7 +213,7 @@ export const ChartValuesSchema = z
   })
   .partial();
 
-/** compat: 78c75dc7 accepted every type for these, so values.schema.json must not check them. */
+/** compat: 0.2.0 accepted every type for these, so values.schema.json must not check them. */
 export const UNCHECKED_VALUES: readonly string[] = ['secret', 'settings', ...Object.keys(PLATFORM_VALUES)];
 
 /** The content of values.yaml. A value that upgrades keep must be empty here, or its default would replace the kept one. */

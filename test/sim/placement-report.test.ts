@@ -25,7 +25,7 @@ const MODEL = { models: ['local/coder'], sandbox: false };
 const FORGE = { asksGitHub: true, sandbox: false } as const;
 const BOTH = { ...MODEL, ...FORGE };
 const EVERYTHING = { ...BOTH, writes: ['comment'], sandbox: true, tools: ['kubernetes'] };
-/** compat: 1b75ea3 */
+/** compat: 0.1.0 */
 const ANNOUNCES_NOTHING = { models: undefined };
 
 type Nodes = Record<string, Partial<NodeCard> & { offers?: string[] }>;

@@ -22,9 +22,9 @@ const OFFERS = [REVIEWER, 'triage-general', 'developer-general'];
 const MODEL = { models: ['local/coder'] };
 const FORGE = { asksGitHub: true } as const;
 const BOTH = { ...MODEL, ...FORGE };
-/** compat: b05bbc6 */
+/** compat: 0.1.0 */
 const WITHOUT_MODELS_FIELD = { ...FORGE, knowsCodes: true, models: undefined } as const;
-/** compat: 1b75ea3 */
+/** compat: 0.1.0 */
 const ANNOUNCES_NOTHING = { models: undefined };
 
 async function start(nodes: Record<string, Partial<NodeCard>>): Promise<SimMesh> {

@@ -35,7 +35,7 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const by = { general: general.name, cluster: parts.self.cluster };
   const pull = context.failedRun?.pull;
   const place = { ...locateEvent(event), ...(pull !== undefined && { number: pull, isPullRequest: true }) };
-  // compat: 59284aba lets its generals read the default branch for a release.
+  // compat: 0.2.0 lets its generals read the default branch for a release.
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
   const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);

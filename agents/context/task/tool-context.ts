@@ -82,7 +82,7 @@ export function locateEvent(
   const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
   const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
   const commit = pullRequest?.head.sha ?? (push && nonZeroSha(push.after)) ?? check?.headSha ?? deployment?.sha;
-  // compat: 1b75ea3 reports an annotated tag as the commit. The commit itself was checked when its branch was
+  // compat: 0.1.0 reports an annotated tag as the commit. The commit itself was checked when its branch was
   // pushed.
   const sha = push?.ref.startsWith('refs/tags/') ? undefined : commit;
   const base = push && findPushBase(push, defaultBranch);

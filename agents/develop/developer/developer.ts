@@ -333,7 +333,7 @@ async function publishChanges(
   context: AssignedTask,
   parts: DeveloperParts,
 ): Promise<StepResult<State>> {
-  // compat: 1b75ea3 did not store the result of each command.
+  // compat: 0.1.0 did not store the result of each command.
   if (state.tests === undefined && !state.changes.every(isEmpty)) return { to: 'try', state, skipCheckpoint: true };
   const workspace = await openWorkspace(state, context, parts);
   const { changes, ruleFiles } = state;

@@ -4,7 +4,7 @@ import { StateSchema } from './state.ts';
 import { ConversationSchema } from './tools/conversation.ts';
 
 /**
- * compat: 17d5b54b stores the turns before each answer as `conversation`, without their prompt. It ignores `dialogue`,
+ * compat: 0.2.0 stores the turns before each answer as `conversation`, without their prompt. It ignores `dialogue`,
  * and repeats the current attempt.
  */
 const LegacyConversationSchema = ConversationSchema.omit({ prompt: true, attempt: true, isFull: true }).extend({

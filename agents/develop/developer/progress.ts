@@ -17,7 +17,7 @@ import { createSignature } from '../../runtime/outputs/output.ts';
 
 type TaskId = Pick<Effect, 'eventId' | 'slot'>;
 
-// compat: 59284aba posts the failure of a task under this name, and must find the same comment.
+// compat: 0.2.0 posts the failure of a task under this name, and must find the same comment.
 export const PROGRESS_EFFECT = 'unbuilt';
 
 export const WRITING = 'Writing the change';

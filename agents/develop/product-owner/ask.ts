@@ -106,7 +106,7 @@ async function buildMessages(
     draft: known?.draft ? fenceUntrusted('DRAFT', toSanitizedJson(known.draft, redact)) : '',
     status: known?.status ?? '',
     codeTools: tools.map(({ name }) => name).join(', '),
-    // compat: 17d5b54b passed the operator's messages here, and custom templates may use the name.
+    // compat: 0.2.0 passed the operator's messages here, and custom templates may use the name.
     words: '',
     maxParts: maySplit ? String(MAX_PARTS) : '',
     proposed: known?.plan === undefined ? '' : fenceUntrusted('PARTS', toSanitizedJson(known.plan.parts, redact)),

@@ -57,7 +57,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
       ? 'This issue is ready for development.'
       : 'Fixed rules found no missing details. No model has evaluated the content.',
     proposal.isOversized === true ? formatProposal(proposal, redact) : '',
-    // compat: 17d5b54b finds the description between this heading and the words "Development begins".
+    // compat: 0.2.0 finds the description between this heading and the words "Development begins".
     understood === '' ? '' : '**Understood as**',
     isForDeveloper ? markDescription(understood) : understood,
     proposal.plan === undefined ? '' : formatProposal(proposal, redact),

@@ -43,6 +43,6 @@ export function matchesApprovalCode(
   if (typed === textHash) return true;
   if (announcement?.textHash !== textHash) return false;
   if (announcement.code !== undefined) return announcement.code.startsWith(typed);
-  // compat: 1b75ea3 announces the hash itself.
+  // compat: 0.1.0 announces the hash itself.
   return announcement.status === 'ready_for_dev' && textHash.startsWith(typed);
 }

@@ -93,7 +93,7 @@ const NO_TESTS =
 export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
   if (result.unavailable !== undefined) {
     const unavailable = redact(result.unavailable);
-    // compat: 59284aba knows no other `end`, and shows `detail`.
+    // compat: 0.2.0 knows no other `end`, and shows `detail`.
     return { report: { end: 'broken', detail: unavailable, unavailable }, output: '' };
   }
   const go = parseGoOutput(result.output);

@@ -114,7 +114,7 @@ export function computeCheckDeadline({ judgements }: Pick<PullRecords, 'judgemen
   const last = judgements.findLast(({ verdicts }) => verdicts.every(({ outcome }) => outcome !== 'withdrawn'));
   if (last === undefined) return 0;
   const hasEnded = judgements.some(({ at, remarks }) => at >= last.at && remarks.length > 0);
-  // compat: 17d5b54b records no timeout, and always uses the minimum.
+  // compat: 0.2.0 records no timeout, and always uses the minimum.
   if (!hasEnded) return last.at + (last.timeoutMs ?? MIN_CHECK_TIMEOUT_MS) + turnMs;
   return judgements.some(({ remarks, verdicts }) => remarks.length + verdicts.length === 0) ? last.at + turnMs : 0;
 }

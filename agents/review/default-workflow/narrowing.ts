@@ -55,7 +55,7 @@ function isShipped({ manifest: { name }, parts: { customisations, templates } }:
   );
 }
 
-/** compat: 59284aba takes every complete review for one of all files. A node that is down may return. */
+/** compat: 0.2.0 takes every complete review for one of all files. A node that is down may return. */
 async function hasOlderNode({ parts: { tables } }: StepContext): Promise<boolean> {
   const cards = (await rangeRows(tables, 'cards')).map(([, { card }]) => card);
   return cards.some((card) => !hasFeature(card, 'narrowedReviews') && !isForgotten(card.peer, tables));

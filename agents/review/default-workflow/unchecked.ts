@@ -32,7 +32,7 @@ interface LastTurn {
 
 /**
  * Whether the task is an automation, which is done only if it checked everything.
- * compat: 59284aba leaves that to the model, and has none of these generals.
+ * compat: 0.2.0 leaves that to the model, and has none of these generals.
  */
 export function mustCheckAll({ manifest, task: { event }, parts }: StepContext): boolean {
   return (

@@ -250,12 +250,12 @@ export class MergeChecks {
     });
   }
 
-  /** One node writes all checks of a repository. compat: 78c75dc7 writes them if it ranks first, and is then corrected. */
+  /** One node writes all checks of a repository. compat: 0.2.0 writes them if it ranks first, and is then corrected. */
   #rankWriters(subject: string): readonly PeerId[] {
     const members = this.#parts.roster.members().filter(({ presence }) => hasFeature(presence.card, 'overrides'));
     const order = rankWriters(getSubjectRepository(subject), { kind: 'check-run', subject }, members);
     const writers = members.filter(({ peer }) => order.includes(peer));
-    // compat: 59284aba keeps this order, and all writers must agree on it.
+    // compat: 0.2.0 keeps this order, and all writers must agree on it.
     if (!writers.every(({ presence }) => hasFeature(presence.card, 'lateReviews'))) return order;
     // Only a node that runs the set knows which reviewers to wait for.
     const versions = new Map(writers.map(({ peer, presence }) => [peer, presence.definitions?.running?.version ?? 0]));

@@ -155,7 +155,7 @@ function listUnfixedAt(head: string, { reviews, verdicts }: PullRecords, current
 }
 
 /**
- * Whether a serious finding has no remark: its records expired, or the hop limit prevented publishing. compat: 1b75ea3
+ * Whether a serious finding has no remark: its records expired, or the hop limit prevented publishing. compat: 0.1.0
  * also publishes its findings itself.
  */
 function findUnlisted({ generals }: HeadReview, { reviews }: PullRecords, published: PublishedState): boolean {

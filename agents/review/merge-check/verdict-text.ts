@@ -73,7 +73,7 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
   ].join(' and ');
   const isByModel = readers.some(({ read }) => read === 'model');
-  // compat: 7207cd8c0 skips repeated translations.
+  // compat: 0.3.0 skips repeated translations.
   const isOneLocale = isByModel && readers.every(({ read, end }) => read !== 'model' || end?.narrowed?.toLocale);
   const who = isOneLocale
     ? 'A model read every line to review, except translations of the same keys into other locales.'

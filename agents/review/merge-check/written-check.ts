@@ -7,12 +7,12 @@ import type { Effect } from '../../../roles/ports/effects.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 
-/** compat: 17d5b54b accepts this slot from any general, and its publisher ignores it. */
+/** compat: 0.2.0 accepts this slot from any general, and its publisher ignores it. */
 export const CHECK_SLOT = buildSlotId('settings');
 
 /** What the effect record of a check remembers of it. */
 export interface WrittenCheck {
-  /** Digest of the review states. compat: 78c75dc7 computes the same, and leaves the check alone while it is equal. */
+  /** Digest of the review states. compat: 0.2.0 computes the same, and leaves the check alone while it is equal. */
   readonly inputs: string;
   /** `is` of the verdict. */
   readonly is: string;
@@ -20,7 +20,7 @@ export interface WrittenCheck {
   readonly body: string;
   /** Wall clock. It makes each write differ from whatever its event has recorded before. */
   readonly at: number;
-  /** Digest of the other inputs, such as overrides and settings. compat: 78c75dc7 omits it. */
+  /** Digest of the other inputs, such as overrides and settings. compat: 0.2.0 omits it. */
   readonly context?: string;
   /** Whether people can change the verdict on the forge without an event. */
   readonly isVolatile: boolean;
@@ -30,7 +30,7 @@ export interface WrittenCheck {
 
 const CONTEXT = 'context=';
 const VOLATILE = 'volatile';
-/** compat: 78c75dc7 updates the summary when it finds this last. */
+/** compat: 0.2.0 updates the summary when it finds this last. */
 const REFRESHED = 'refreshed';
 
 /** @param event under the current name of its repository */
@@ -65,7 +65,7 @@ function decodeWrittenCheck(says: string): WrittenCheck {
   return { inputs, is, body, at: Number(at), context, ...flags };
 }
 
-/** compat: 78c75dc7 passes a check without evidence, and knows no overrides. */
+/** compat: 0.2.0 passes a check without evidence, and knows no overrides. */
 export function isCheckOfOlderNode(record: MeshRecord): boolean {
   const written = decodeRecord(record);
   return written !== undefined && written.context === undefined;

@@ -14,7 +14,7 @@ export async function loadRemarkStates(
   parts: EventHistoryParts,
 ): Promise<ReadonlyMap<EventId, readonly SubjectFinding[]>> {
   const { reviews, verdicts, threadChanges, proofs } = await loadPullRecords(subject, parts);
-  // compat: 78c75dc7 records only that a thread was resolved, not by whom.
+  // compat: 0.2.0 records only that a thread was resolved, not by whom.
   const resolved = (await loadRemarkOutcomes(subject, parts.tables)).filter(
     ({ id, outcomes }) => outcomes.includes('resolved') && threadChanges.every(({ remark }) => remark !== id),
   );

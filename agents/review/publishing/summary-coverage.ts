@@ -35,7 +35,7 @@ export function isUpToDate(subject: string, recorded: Reviews & Pick<PullRecords
 function covers(summary: RecordedEffect, recorded: Reviews): boolean {
   const { at, count: known } = measureCoverage(recorded);
   const [, newest, count] = (/@([\d.]+)\/(\d+)$/.exec(summary.says) ?? []).map(Number);
-  // compat: b05bbc6 records only when it wrote the summary.
+  // compat: 0.1.0 records only when it wrote the summary.
   if (newest === undefined || count === undefined) return summary.at >= at;
   // Its writer may know more than this node, which may also have dropped old reviews.
   return newest > at || (newest === at && count >= known);

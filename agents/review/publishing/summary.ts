@@ -55,9 +55,9 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
   readonly redact: Redact;
 }
 
-/** Marks findings of rules, which must not pass for a model's. compat: 17d5b54b parses this text. */
+/** Marks findings of rules, which must not pass for a model's. compat: 0.2.0 parses this text. */
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
-/** Replaces the severity for a suggested test. compat: 17d5b54b parses this text. */
+/** Replaces the severity for a suggested test. compat: 0.2.0 parses this text. */
 export const SUGGESTED_TEST_PREFIX = 'Test:';
 const MAX_SENTENCE_CHARS = 400;
 const MAX_ADVICE_CHARS = 1_000;
@@ -200,20 +200,20 @@ interface ItemLimits extends Pick<SummaryLimits, 'detailChars'> {
   readonly hasEvidence: boolean;
 }
 
-/** compat: 17d5b54b parses the visible form of an item, as `legacy.ts` does. */
+/** compat: 0.2.0 parses the visible form of an item, as `legacy.ts` does. */
 function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, hasEvidence }: ItemLimits): ListItem {
   const { severity, title, posted, isOfChecks, isWish, proof } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
   const id = renderCode(formatFindingId(remark.id), redact);
-  // compat: 17d5b54b splits this at commas, and ignores a finder that it does not know.
+  // compat: 0.2.0 splits this at commas, and ignores a finder that it does not know.
   const mark =
     isOfChecks === true ? '' : ` <sub>${id}, ${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
   // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
   const detail = isBrief ? '' : withFix.length <= detailChars ? withFix : remark.detail;
-  // compat: 17d5b54b takes the lines below an item for its whole detail.
+  // compat: 0.2.0 takes the lines below an item for its whole detail.
   const isBlock = (hasCodeBlock(detail) || (proof !== undefined && detail !== '')) && detail.length <= detailChars;
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
@@ -270,7 +270,7 @@ function formatLocation(
   return ` ([${renderCode(`${path}:${line}`, redact)}](${redact(page)}))`;
 }
 
-/** Formats a remark as an inline comment. compat: 17d5b54b parses this layout, which leaves no place for a marker. */
+/** Formats a remark as an inline comment. compat: 0.2.0 parses this layout, which leaves no place for a marker. */
 export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFacts, 'titles' | 'redact'>): string {
   const { severity, title, detail, suggestion } = remark;
   const { redact } = facts;

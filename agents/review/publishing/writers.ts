@@ -14,7 +14,7 @@ export function rankReviewWriters(subject: string, members: readonly Member[]): 
     ({ live, presence }) =>
       live && !presence.draining && countKinds(presence) > 0 && writesToForge(presence.card, subject),
   );
-  // compat: 78c75dc7 ignores the model, so two nodes may publish at once. Their effects converge.
+  // compat: 0.2.0 ignores the model, so two nodes may publish at once. Their effects converge.
   const rate = (presence: Member['presence']) => 2 * countKinds(presence) + Number(presence.card.models?.length !== 0);
   const rates = new Map(eligible.map(({ peer, presence }) => [peer, rate(presence)]));
   const order = rendezvousOrder(subject, [...rates.keys()]);

@@ -83,7 +83,7 @@ function isSkippedBySetting({ state, cause }: GeneralProgress): boolean {
   return state === 'skipped' && (isReviewSetting(cause) || cause === REPOSITORY_PAUSED);
 }
 
-/** compat: 78c75dc7 does not count the excluded files. */
+/** compat: 0.2.0 does not count the excluded files. */
 function mayHaveOmittedFiles({ state, end, read, passed }: GeneralProgress): boolean {
   const hasSeenFiles = state === 'reviewed' && (read !== 'nothing' || passed !== undefined);
   return hasSeenFiles && end?.paths !== undefined && end.otherFiles?.excluded !== 0;
@@ -93,6 +93,6 @@ function mayHaveOmittedFiles({ state, end, read, passed }: GeneralProgress): boo
 function isStillSkipped({ cause, end }: GeneralProgress, { pauseAfterCommits, paths }: ReviewSettings): boolean {
   if (cause === 'reviews.pauseAfterCommits') return pauseAfterCommits > 0;
   const digest = digestPaths(paths);
-  // compat: 78c75dc7 does not record the patterns of a skip.
+  // compat: 0.2.0 does not record the patterns of a skip.
   return cause === 'reviews.paths' && digest !== undefined && (end?.paths ?? digest) === digest;
 }

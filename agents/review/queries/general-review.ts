@@ -36,7 +36,7 @@ export interface GeneralProgress extends GeneralReview {
   readonly end?: TaskEnd;
   /** Who read the change, if it is reviewed. */
   readonly read?: ReviewEnd['read'];
-  /** Set if no record says who read the change. compat: 78c75dc7 did not store that, and its results have expired. */
+  /** Set if no record says who read the change. compat: 0.2.0 did not store that, and its results have expired. */
   readonly isAssumed?: true;
   /** Why the change has no files that are relevant to the general. */
   readonly passed?: string;
@@ -142,7 +142,7 @@ function narrowTo(general: string, { eventId, at, history, ...event }: ReviewEve
 }
 
 /**
- * compat: 1b75ea3 records no review with its result, and nothing is known about events that expired before an upgrade.
+ * compat: 0.1.0 records no review with its result, and nothing is known about events that expired before an upgrade.
  */
 function findUnrecordedResult(
   history: EventHistory | undefined,

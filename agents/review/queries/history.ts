@@ -121,7 +121,7 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }
 
-/** compat: b05bbc6 records no details of an incomplete review. */
+/** compat: 0.1.0 records no details of an incomplete review. */
 const PARTLY_READ: Incomplete = { state: 'partial', cause: 'size' };
 
 /** Returns the tasks of an event that must review a pull request. Nothing waits for a partner's second opinion. */

@@ -12,7 +12,7 @@ export async function loadProofs(subject: string, tables: Tables): Promise<reado
   return (await loadRecordedActions(subject, kind, tables)).map(requireBase);
 }
 
-// compat: 59284aba records `reproduced` for any test that passes with a fix, and has no `atBase`.
+// compat: 0.2.0 records `reproduced` for any test that passes with a fix, and has no `atBase`.
 function requireBase(proof: RecordedProof): RecordedProof {
   if (proof.result !== 'reproduced' || proof.atBase !== undefined) return proof;
   if (proof.passedWith?.kind === 'base') return { ...proof, atBase: 'passed' };

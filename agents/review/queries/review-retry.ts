@@ -29,7 +29,7 @@ export function createRetryEvent(event: MeshEvent, task: RetriedTask): MeshEvent
   const team = request === undefined ? task.team : { specialists: [general], ...task.team, requested: [request] };
   const asked = { generals: [general], ...(cluster !== undefined && { clusters: [cluster] }), ...(team && { team }) };
   const { retry: _, ...known } = event.data.facts ?? {};
-  // compat: 78c75dc7 would answer a request with "already reviewed" if it had a number.
+  // compat: 0.2.0 would answer a request with "already reviewed" if it had a number.
   const count = request === undefined && { retry: (parseReviewRetry(event)?.number ?? 0) + 1 };
   const facts = { ...known, retryOfHead: head, ...count };
   // A person's commands were executed when they were given.

@@ -153,7 +153,7 @@ function needsHistory({ eventId, asked, isRequest }: Candidate, ends: readonly T
 
 /**
  * Returns the reviewers of a request that no decision names: a retry, a replay, or a command on a pull request that no
- * event has described. compat: 1b75ea3 names no review in any decision.
+ * event has described. compat: 0.1.0 names no review in any decision.
  */
 function listAskedReviewers(history: EventHistory, { isRequest }: Candidate, wanted: ReviewedHead): string[] {
   const { event, distribution, tasks } = history;

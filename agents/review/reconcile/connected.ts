@@ -53,7 +53,7 @@ export async function listConnected(
   const delivering = (await listConnections(tables)).flatMap(
     ([key, { name, webhookAt, urlKey }]): ConnectedRepository[] => {
       const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
-      // compat: 78c75dc7 hashes the key that it derives from the URL.
+      // compat: 0.2.0 hashes the key that it derives from the URL.
       const isOwn = rendezvousOwner(urlKey ?? key, peers) === self.peer;
       const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
       if (polledNames.has(name.toLowerCase()) || !peers.includes(self.peer)) return [];
@@ -66,6 +66,6 @@ export async function listConnected(
 
 /** Only these roles may write events. */
 export function canReconcile({ roles, reconcilesSince }: NodeCard): boolean {
-  // compat: 17d5b54b does not reconcile, and has no `reconcilesSince`.
+  // compat: 0.2.0 does not reconcile, and has no `reconcilesSince`.
   return reconcilesSince !== undefined && (roles.includes('aggregator') || roles.includes('orchestrator'));
 }

@@ -306,7 +306,7 @@ export class RepositoryReconciler {
     const normalized = NORMALIZERS[feed.source](name, id, payload, options);
     if (normalized.status !== 'event' || tables.get('ids', id) !== undefined) return;
     const { data, ...envelope } = withKnownName(normalized.event, tables);
-    // `reviews.pauseAfterCommits` does not apply to the first review. compat: 78c75dc7 needs `commits` omitted.
+    // `reviews.pauseAfterCommits` does not apply to the first review. compat: 0.2.0 needs `commits` omitted.
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();
@@ -362,7 +362,7 @@ function isOverAfterMerge({ state, events }: HeadReview): boolean {
 
 /** A head whose review failed permanently is not missing. */
 function isMissing({ commit, generals }: HeadReview): boolean {
-  // compat: 17d5b54b reviews a head without recording it as a commit of the pull request.
+  // compat: 0.2.0 reviews a head without recording it as a commit of the pull request.
   const isRequested = commit === undefined ? generals.length > 0 : commit.isForAll;
   return !isRequested || generals.some(({ reason, end }) => reason === 'lost' && end === undefined);
 }

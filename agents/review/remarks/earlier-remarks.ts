@@ -33,7 +33,7 @@ export const EarlierRemarkSchema = z
     /** Set if the pull request no longer changes its file, which settles it. */
     isReverted: z.literal(true).optional(),
   })
-  // compat: 17d5b54b may have checkpointed the review that this node resumes.
+  // compat: 0.2.0 may have checkpointed the review that this node resumes.
   .overwrite(withCurrentTitle);
 export type EarlierRemark = z.infer<typeof EarlierRemarkSchema>;
 

@@ -1,4 +1,4 @@
-// compat: 17d5b54b and earlier posted summaries without a marker that lists the remarks, so their text is parsed.
+// compat: 0.2.0 and earlier posted summaries without a marker that lists the remarks, so their text is parsed.
 import type { Severity } from '../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
@@ -9,14 +9,14 @@ import { RULES_SUFFIX, SUGGESTED_TEST_PREFIX } from '../publishing/summary.ts';
 import { splitItems } from '../publishing/summary-marker.ts';
 import type { Remark } from './remarks.ts';
 
-/** compat: b05bbc6 listed remarks by general, and named the other finders with `ALSO_SUFFIX`. */
+/** compat: 0.1.0 listed remarks by general, and named the other finders with `ALSO_SUFFIX`. */
 const SECTION = /^\*\*(?!Verdict:)(?<who>.+)\*\*(?<how> \(fixed rules.*)?$/;
 const ITEM = new RegExp(
   `^- (?:\\*\\*(?<severity>${SEVERITIES.join('|')})\\*\\*|${SUGGESTED_TEST_PREFIX}) (?<rest>.*)$`,
 );
 const REMARK_MARKER = / <!-- remark=(?<id>[0-9a-f]{6})(?:(?<blocking> blocking)| test=(?<wish>\w+))? -->$/;
 const FINDERS_SUFFIX = / <sub>(?<who>[^<]*)<\/sub>$/;
-/** Precedes the finders. 17d5b54b takes it for one of them, and may write it back. */
+/** Precedes the finders. 0.2.0 takes it for one of them, and may write it back. */
 const FINDING_ID = /^\W*F-[0-9a-f]{6}\W*$/;
 const ALSO_SUFFIX = / · also (?<who>[^·]*)$/;
 const LOCATION_SUFFIX =
@@ -38,7 +38,7 @@ export function parseLegacySummary(
   );
 }
 
-/** An item of the summary. compat: b05bbc6 did not mark items with the id of their remark. */
+/** An item of the summary. compat: 0.1.0 did not mark items with the id of their remark. */
 type SummaryItem = Remark & { readonly isMarked: boolean; readonly text: string };
 
 function matchesItem(item: SummaryItem, { title, path }: Remark, redact: Redact): boolean {

@@ -125,7 +125,7 @@ export function isFoundIn(review: Review, remark: Remark): boolean {
 }
 
 /**
- * Derives the id of a finding whose review records none, such as one without a line. compat: b05bbc6 records no ids for
+ * Derives the id of a finding whose review records none, such as one without a line. compat: 0.1.0 records no ids for
  * new findings, and treats all findings on one line as one remark.
  */
 export function deriveRemarkId(

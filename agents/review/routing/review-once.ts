@@ -111,7 +111,7 @@ export function deriveProgress(
   return open.length > 0 || isWaiting ? 'idle' : 'ended';
 }
 
-/** For an event whose records have expired. compat: 17d5b54b recorded no end, so a missing end counts as done. */
+/** For an event whose records have expired. compat: 0.2.0 recorded no end, so a missing end counts as done. */
 export function deriveExpiredProgress(general: string, head: string, row?: Row<'review_ends'>): RequestProgress {
   const ends = Object.entries<ReviewEnd>(row?.ends ?? {}).flatMap(([slot, end]) =>
     isTaskOf(generalOfSlot(slot as SlotId), general) ? [end] : [],

@@ -28,7 +28,7 @@ export const OUTCOMES: Projection = {
 };
 
 /**
- * An index of the few remarks with a proof, which are counted when they are read. compat: 17d5b54b rejects a row of
+ * An index of the few remarks with a proof, which are counted when they are read. compat: 0.2.0 rejects a row of
  * `outcomes` with further counts, so it would lose the sums after a downgrade.
  */
 export const PROVED_REMARKS: Projection = {

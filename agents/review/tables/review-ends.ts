@@ -53,7 +53,7 @@ export function isAboutReview({ decision, ends }: Row<'review_ends'>): boolean {
   return decision !== undefined || Object.values<ReviewEnd>(ends).some(isOfReview);
 }
 
-/** Returns who read the change for a complete result. compat: 78c75dc7 does not record it. */
+/** Returns who read the change for a complete result. compat: 0.2.0 does not record it. */
 export function deriveReader({ read, engine, degraded, passed, review }: Result): NonNullable<ReviewEnd['read']> {
   if (read !== undefined) return read;
   if (engine === 'model') return 'model';
@@ -70,7 +70,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
   const isSerious = answer.findings.some(
     (finding) => !isTestSuggestion(finding) && isAtLeast(finding.severity, 'high'),
   );
-  // compat: b05bbc6 records no details of an incomplete review.
+  // compat: 0.1.0 records no details of an incomplete review.
   const cause = incomplete?.cause ?? (review?.unread === undefined ? undefined : 'size');
   if (review === undefined && cause === undefined && !isSerious && result.read === undefined) return undefined;
   return {

@@ -1,5 +1,5 @@
 /**
- * compat: 17d5b54b writes tool results to checkpoints without `isError`, and recognises failures by these prefixes. So
+ * compat: 0.2.0 writes tool results to checkpoints without `isError`, and recognises failures by these prefixes. So
  * `act.ts` must keep writing them.
  */
 export function isLegacyFailureText(text: string): boolean {

@@ -47,7 +47,7 @@ export const TranscriptSchema = z.object({
   writes: count,
   /** Number of tool results that were removed to free the context window. */
   dropped: count,
-  // compat: 17d5b54b requires the next two in the transcript of every agent. Only the default workflow uses them.
+  // compat: 0.2.0 requires the next two in the transcript of every agent. Only the default workflow uses them.
   /** Earlier answers about the same subject, as known at the start. */
   memory: z.string(),
   /** The subject has an untrusted author, so tools may only read, regardless of who caused the event. */

@@ -47,7 +47,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
     return this.#connection.page(OPERATOR_API[name], query) as Promise<ListPage<Name>>;
   }
 
-  /** compat: 78c75dc7 has no `routing`, and lists the routes of its own configuration whatever its roles. */
+  /** compat: 0.2.0 has no `routing`, and lists the routes of its own configuration whatever its roles. */
   async routesInForce(): Promise<RoutingView> {
     try {
       return await this.routing();

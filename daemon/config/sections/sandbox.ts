@@ -54,7 +54,7 @@ const jobs = z
 const schema = z
   .strictObject({
     enabled: z
-      // compat: 78c75dc7 reads `on` and `true` as `auto`, so they must not start a sandbox.
+      // compat: 0.2.0 reads `on` and `true` as `auto`, so they must not start a sandbox.
       .enum(['auto', 'always', 'off'])
       .default('auto')
       .describe(

@@ -62,7 +62,7 @@ export function createTokenResolver({ token: first, tokens }: TokenOptions): (to
     const { name, role, user } = known;
     const proof = `token ${name}`;
     if (user !== undefined) return { name: user, role, proof, isBrowser: true };
-    // compat: b05bbc6 stored browser tokens among the named ones.
+    // compat: 0.1.0 stored browser tokens among the named ones.
     return { name: parseBrowserUser(name) ?? name, role, proof };
   };
 }

@@ -12,7 +12,7 @@ export type CookieNames = readonly [current: string, ...earlier: string[]];
 export function listCookieNames({ org, peer }: Pick<NodeCard, 'org' | 'peer'>, network: string): CookieNames {
   return [
     `mindmesh-${computeDigest([org, network], 12)}`,
-    // compat: b05bbc6 set one cookie per node.
+    // compat: 0.1.0 set one cookie per node.
     `mindmesh-${peer.slice(-8)}`,
   ];
 }

@@ -159,7 +159,7 @@ export class SignInPeers {
 
   #listOthers(): Member[] {
     const { roster, self } = this.#parts;
-    // compat: b05bbc6 does not share sign-ins.
+    // compat: 0.1.0 does not share sign-ins.
     return roster.members().filter(({ peer, presence }) => peer !== self && presence.card.sharesSignIns);
   }
 }

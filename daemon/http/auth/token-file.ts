@@ -21,7 +21,7 @@ export type TokenRow = z.infer<typeof TokenRowSchema>;
 
 const TokenFileSchema = z.object({
   tokens: z.array(TokenRowSchema),
-  /** compat: 78c75dc7 does not start with an unknown role in `tokens`. It ignores this list. */
+  /** compat: 0.2.0 does not start with an unknown role in `tokens`. It ignores this list. */
   appliers: z.array(TokenRowSchema).default([]),
 });
 

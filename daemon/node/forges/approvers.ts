@@ -52,7 +52,7 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
 /** Checks all nodes that answer questions, because any of them may get the task. */
 function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
   const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
-  // compat: 17d5b54b answers questions, but not mentions.
+  // compat: 0.2.0 answers questions, but not mentions.
   return cards.every((card) => card.answersQuestions !== true || hasFeature(card, 'mentions'));
 }
 
@@ -66,7 +66,7 @@ export function createCodeKeyLoader({ card, roster, store }: Core): () => Promis
       .members()
       .filter(({ live, presence }) => live && presence.card.org === card.org)
       .filter(({ presence }) => presence.card.roles.includes('orchestrator'));
-    // compat: 1b75ea3 knows only text hashes.
+    // compat: 0.1.0 knows only text hashes.
     const allKnowCodes = orchestrators.every(({ presence }) => presence.card.knowsCodes === true);
     return allKnowCodes ? loadCodeKey(store.tables) : undefined;
   };

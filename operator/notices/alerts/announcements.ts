@@ -53,7 +53,7 @@ export function planAnnouncements(members: readonly ThreadMember[], scope: Messa
       : [];
   });
   const announced = new Set(posted.flatMap((each) => each.members));
-  // compat: 59284aba only lists the further groups of an incident, which are no news after an upgrade.
+  // compat: 0.2.0 only lists the further groups of an incident, which are no news after an upgrade.
   const wasListed = posted.some(({ lead, says }) => says === undefined && hasLists(lead.row.eventId, scope));
   const pending = members.filter(
     (each) =>

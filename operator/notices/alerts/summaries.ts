@@ -46,7 +46,7 @@ export interface AlertSummary {
   readonly isFiltered: boolean;
   /** Ids of all firing alerts of its group; undefined if they are not all known. */
   readonly firing: ReadonlySet<string> | undefined;
-  /** compat: 59284aba lists no alerts, so a notification stands for its whole group. */
+  /** compat: 0.2.0 lists no alerts, so a notification stands for its whole group. */
   readonly isLegacy: boolean;
   /** What it may have in common with related notifications. */
   readonly keys: readonly string[];

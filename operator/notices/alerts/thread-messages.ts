@@ -68,7 +68,7 @@ function toMessage(
   const received = `Posted late: received ${new Date(lead.row.at).toISOString().slice(0, 16).replace('T', ' ')} UTC.`;
   const notice =
     (postedAt ?? now) - lead.row.at > LATE_POST_MS ? { ...content, text: `${content.text}\n${received}` } : content;
-  // compat: 59284aba describes a change of the group in a reply, which stays as it is.
+  // compat: 0.2.0 describes a change of the group in a reply, which stays as it is.
   return { eventId: lead.row.eventId, name: channel.name, notice, says, isLive: !isReply || says !== undefined };
 }
 
@@ -128,7 +128,7 @@ function findEndMessage(root: Message, { latest, scope }: ThreadView): Message |
   if (last === undefined || ends.length < alerts.length || last.at < scope.since) return undefined;
   const { eventId } = last;
   const { name } = scope.channel;
-  // compat: 59284aba posts the end of a group or of an incident under these names.
+  // compat: 0.2.0 posts the end of a group or of an incident under these names.
   if (
     isResolved(last) &&
     [name, `${name} incident`].some((each) => getMessageRow({ eventId, name: each }, scope.tables)?.done)

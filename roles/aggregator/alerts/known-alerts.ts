@@ -39,7 +39,7 @@ export function dedupeAlerts(delivery: AlertsDelivery, { last, isKnown, now }: K
 }
 
 function isSameState({ event, alerts }: AlertsDelivery, last: Row<'alert_groups'>): boolean {
-  // compat: 1b75ea3 records no state of the group, but derives the event id from the content.
+  // compat: 0.1.0 records no state of the group, but derives the event id from the content.
   if (last.alerts === undefined) return last.eventId === event.id;
   const { on, leftOut } = last.alerts;
   return leftOut === alerts.leftOut && on.length === alerts.on.length && on.every((each, i) => each === alerts.on[i]);

@@ -12,7 +12,7 @@ export interface SharedDiffParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
   /** Absent: no diff is shared. */
   readonly loadChange?: ChangeLoader;
-  /** Whether a partner's general reads diffs. Default: no. compat: b05bbc6 rejects an offer with a diff. */
+  /** Whether a partner's general reads diffs. Default: no. compat: 0.1.0 rejects an offer with a diff. */
   readonly readsDiffs?: (org: string, general: string) => boolean;
   readonly redact: Redact;
 }

@@ -9,7 +9,7 @@ export function toSignedIncomplete({ state, cause, unread }: Incomplete): Signed
   return { state, cause, ...(unread && { unread: { files: unread.files, of: unread.of } }) };
 }
 
-/** compat: b05bbc6. Older nodes read only the answer, and would mistake a fixed-rules answer for the requested work. */
+/** compat: 0.1.0. Older nodes read only the answer, and would mistake a fixed-rules answer for the requested work. */
 export function withCause(answer: Answer, incomplete: Incomplete | undefined): Answer {
   if (incomplete?.state !== 'not-done') return answer;
   return { ...answer, summary: `Not done, because ${formatCause(incomplete)}. ${answer.summary}` };

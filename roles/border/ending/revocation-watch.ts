@@ -74,7 +74,7 @@ export class RevocationWatch {
     await cancelRevokedTasks(options, this.#parts);
   }
 
-  /** compat: b05bbc6. Older nodes report no digest. While one is present, only a change that this node saw counts. */
+  /** compat: 0.1.0. Older nodes report no digest. While one is present, only a change that this node saw counts. */
   #isAgreed(): boolean {
     const own = this.#parts.digest();
     return this.#parts.members().every(({ peer, live, presence: { card, health } }) => {

@@ -9,7 +9,7 @@ const NameSchema = z.string().optional().catch(undefined);
 
 /**
  * What a model says about the changes before an alert. It is checked before anybody sees it.
- * compat: 78c75dc7's templates do not mention it, so the schema explains it.
+ * compat: 0.2.0's templates do not mention it, so the schema explains it.
  */
 export const ChangeClaimSchema = z.object({
   cause: z

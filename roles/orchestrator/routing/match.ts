@@ -113,7 +113,7 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
     // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
     const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
     const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
-    // compat: 78c75dc7 may have a sandbox without announcing it. No task waits for that chance.
+    // compat: 0.2.0 may have a sandbox without announcing it. No task waits for that chance.
     const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];
     if (!isAvailable && !unsure.some((each) => isLive(each, org))) continue;
     for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);

@@ -46,7 +46,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
   const declared = buildPolicy(parsed.data);
   const problems = toProblems([...issues, ...runTests(declared)]);
   if (problems.length > 0) return { ok: false, problems };
-  // compat: 17d5b54b. Released configurations may have such exclusions, so they and the tests they break only warn.
+  // compat: 0.2.0. Released configurations may have such exclusions, so they and the tests they break only warn.
   const policy = withoutUnclearRules(declared);
   const failed = runTests(policy);
   const warnings = toProblems([...findUnclearExclusions(declared), ...failed]);

@@ -70,7 +70,7 @@ async function findFlaw(
     );
   if (variant.isOverridden || isReviewedOutside) return 'overridden';
   const accepted = filterByType(facts, 'accepted').filter(({ record }) => hasSlot(tasks, record));
-  // compat: b05bbc6 counts no remarks when it publishes for all generals.
+  // compat: 0.1.0 counts no remarks when it publishes for all generals.
   const published = filterByType(facts, 'effect').filter(
     ({ record }) => ['review', 'comment'].includes(record.kind) && !hasSlot(all, record),
   );
@@ -80,7 +80,7 @@ async function findFlaw(
   if (variant.model === undefined) return undefined;
   // A partner's second opinion has the partner's model.
   const own = tasks.filter(({ general }) => variant.generals.includes(general));
-  // A coding agent has its own model. compat: b05bbc6 owners offer a task without its model.
+  // A coding agent has its own model. compat: 0.1.0 owners offer a task without its model.
   const isOtherModel =
     accepted.some(({ record }) => hasSlot(own, record) && record.model !== variant.model) ||
     own.some(({ done }) => done?.result.agent !== undefined);
@@ -110,7 +110,7 @@ async function findStrayDecision(
 }
 
 /**
- * compat: b05bbc6 has no `models` on its card. Reads the log's first card (L1), because the node may have been upgraded
+ * compat: 0.1.0 has no `models` on its card. Reads the log's first card (L1), because the node may have been upgraded
  * since.
  */
 async function isByOlderBuild(position: Position, { journal, tables }: EventHistoryParts): Promise<boolean> {

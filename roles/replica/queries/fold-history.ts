@@ -53,7 +53,7 @@ function mergeDistributions(
   const deadline = Math.max(...decisions.map(({ record }) => record.deadline));
   const isAssigned = ({ general, cluster }: { readonly general: string; readonly cluster?: string }) =>
     [...slots.values()].some((plan) => plan.general === general && (cluster === undefined || plan.cluster === cluster));
-  // compat: 78c75dc7 drops this field when it revises a decision.
+  // compat: 0.2.0 drops this field when it revises a decision.
   const alert = decisions.find(({ record }) => record.alert !== undefined)?.record.alert;
   return {
     ...last,

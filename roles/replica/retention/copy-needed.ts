@@ -41,9 +41,9 @@ export interface CopyParts {
 export async function copyNeededRecords(options: CopyOptions, parts: CopyParts): Promise<readonly RetentionHold[]> {
   const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
-  // The writer reports its own log. compat: b05bbc6 does not, so the others report it.
+  // The writer reports its own log. compat: 0.1.0 does not, so the others report it.
   const isReported = findCopyBlocker(parts.mesh)?.by === 'older-builds';
-  // compat: b05bbc6 has dropped its records of dead letters, and cannot copy them after its upgrade.
+  // compat: 0.1.0 has dropped its records of dead letters, and cannot copy them after its upgrade.
   const isOrphaned = ({ record, verdict }: ClassifiedRecord) =>
     verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
   const isDue = (each: ClassifiedRecord) => (isOurs || isReported ? each.verdict.is === 'needed' : isOrphaned(each));

@@ -31,7 +31,7 @@ export type RetentionHold =
 
 /**
  * Returns why no copy may be written. A partitioned node may treat an event as open that all others have ended and
- * expired, and its copy would resurrect that event. compat: b05bbc6 cannot read a copy, and would lose the event.
+ * expired, and its copy would resurrect that event. compat: 0.1.0 cannot read a copy, and would lose the event.
  */
 export function findCopyBlocker(mesh: MeshState | undefined): CopyBlocker | undefined {
   if (mesh === undefined) return { by: 'cut-off' };

@@ -59,7 +59,7 @@ export class BodySync {
 
   /**
    * Keeps looking for a body that the sender lacks. It may be lost, so it delays no record.
-   * compat: 7207cd8c0 stores records without their bodies.
+   * compat: 0.3.0 stores records without their bodies.
    */
   #search({ name, eventId }: Body): void {
     const { blobs, runtime } = this.#parts;

@@ -104,7 +104,7 @@ function projectAction({ record }: EntryOf<'action'>, rows: RowReader): readonly
   const previousAttribution = previousKey === undefined ? undefined : rows.get('agent_actions_created_at', previousKey);
   const indexBySubject = (target: Row<'agent_actions'>) =>
     buildSubjectKeys(target).map((key) => put('agent_actions_subject', key, true));
-  // A rebuild keeps existing rows. compat: b05bbc6 wrote them without this index.
+  // A rebuild keeps existing rows. compat: 0.1.0 wrote them without this index.
   if (before !== undefined && !isEarlier([row, attribution], [before, previousAttribution ?? true]))
     return indexBySubject(before);
   return [

@@ -54,7 +54,7 @@ export function listRepositoryNames(event: MeshEvent, tables: Pick<Tables, 'get'
 
 /**
  * Returns one row for each repository, by `repositoryIdKey`.
- * compat: 78c75dc7 leaves one row for each address of a Gitea repository.
+ * compat: 0.2.0 leaves one row for each address of a Gitea repository.
  */
 export async function listConnections(tables: Tables): Promise<(readonly [string, Row<'connections'>])[]> {
   const connections = new Map<string, Row<'connections'>>();

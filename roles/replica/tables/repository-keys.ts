@@ -16,7 +16,7 @@ export function repositoryIdKey(event: RepositoryFacts): string | undefined {
   return key && toIdKey(event.repository, key);
 }
 
-/** compat: 78c75dc7 keys a Gitea repository by the address in its URL, and its rows outlive their events. */
+/** compat: 0.2.0 keys a Gitea repository by the address in its URL, and its rows outlive their events. */
 export function repositoryUrlKey({ source, repository, data }: RepositoryFacts): string | undefined {
   const host = data.repositoryId === undefined || repository === '' ? undefined : HOST.exec(source)?.[1];
   return host && `${host}/${data.repositoryId}`;
@@ -28,7 +28,7 @@ export function toIdKey(name: string, key: string): string {
   return host === undefined ? key : host + key.slice(key.lastIndexOf('/'));
 }
 
-/** compat: 78c75dc7. Returns the row that it wrote for the address of a Gitea event. */
+/** compat: 0.2.0. Returns the row that it wrote for the address of a Gitea event. */
 export function findUrlRow<Row extends { readonly name: string }>(
   event: RepositoryFacts,
   read: (key: string) => Row | undefined,

@@ -48,7 +48,7 @@ function listHolders(name: string, tables: TableReader): ReadonlyMap<string, Row
 }
 
 /**
- * compat: 78c75dc7 names one Gitea repository both `app` and `app~1` if its URLs have two hosts. The name under which
+ * compat: 0.2.0 names one Gitea repository both `app` and `app~1` if its URLs have two hosts. The name under which
  * the last review was requested continues, because it has the open findings.
  */
 function selectSubjectName(key: string, { name, reviewed }: Row<'repositories'>, tables: TableReader): string {

@@ -39,7 +39,7 @@ function continueFrom(release: Release): void {
         assert.equal(model.requests.length, remaining.length);
         const messages = model.requests[0]?.messages ?? [];
         const results = messages.flatMap(({ role, text }) => (role === 'tool' ? [text] : []));
-        // compat: 17d5b54b ends a conversation with each answer, and keeps only the calls after it.
+        // compat: 0.2.0 ends a conversation with each answer, and keeps only the calls after it.
         const hasEnded = release === '17d5b54b' || remaining.length === 0;
         const since = hasEnded ? task.turns.slice(0, answered).findLastIndex((turn) => !('text' in turn)) + 1 : 0;
         const calls = task.turns.slice(since, answered).flatMap((turn) => ('text' in turn ? (turn.calls ?? []) : []));

@@ -155,7 +155,7 @@ test(
     assert.deepEqual(second.readReport(), REPORT, second.log);
     assert.equal(runner.site.downloads, 0);
 
-    // compat: 78c75dc7, whose recipe users have copied.
+    // compat: 0.2.0, whose recipe users have copied.
     const page = runProgram('git', ['-c', `safe.directory=${ROOT}`, 'show', `78c75dc7:${PAGE}`], { cwd: ROOT });
     const recipe = blocksOf(page, 'yaml').find((block) => block.includes('-o codequality'));
     const jobs = fillIn(recipe, { '/tmp/mindmesh': join(runner.home, 'mindmesh') });

@@ -45,7 +45,7 @@ export async function openConversation(
   const isOwn = createOwnPredicate(login);
   const onLines = (await forge.reviewComments(ref, signal)).items;
   const isInThread = event.kind === 'review_commented';
-  // compat: b05bbc6 does not record which thread a comment is in.
+  // compat: 0.1.0 does not record which thread a comment is in.
   const rootId = comment.inReplyTo ?? onLines.find(({ id }) => id === `${comment.id}`)?.inReplyTo ?? comment.id;
   const root = isInThread ? onLines.find(({ id }) => id === `${rootId}`) : undefined;
   const remark = root !== undefined && isOwn(root) ? parseRemarkId(root.body) : undefined;

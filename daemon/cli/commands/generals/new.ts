@@ -30,7 +30,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const generalsDir =
     explicit !== undefined || isPath ? undefined : (await loadCliSettings(args, terminal)).settings.node.generalsDir;
   const dir = explicit === undefined ? generalsDir : resolveArgPath(explicit, terminal);
-  // compat: 78c75dc7 writes a manifest for a name without `.md`, and fails if it knows no directory.
+  // compat: 0.2.0 writes a manifest for a name without `.md`, and fails if it knows no directory.
   if (!isFile && dir !== undefined) {
     await print(await createDirectory(called, dir), newGeneralRendering, args, terminal);
     return EXIT.ok;

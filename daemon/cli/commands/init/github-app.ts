@@ -173,7 +173,7 @@ async function setUpAppWebhook(
   const { events } = await setup.app();
   for (const { problem, fix } of findWebhookGaps('The App', events, polls))
     checklist.warn(problem, fix, `Its events are at ${page}/permissions`);
-  // compat: 78c75dc7 creates Apps without that event, so it is only a warning.
+  // compat: 0.2.0 creates Apps without that event, so it is only a warning.
   const missing = WEBHOOK_EVENTS.filter((event) => event !== THREAD_EVENT && !events.includes(event));
   if (missing.length > 0)
     checklist.fail(

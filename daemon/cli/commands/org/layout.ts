@@ -41,7 +41,7 @@ export const LayoutSchema = z.object({
 });
 export type Layout = z.output<typeof LayoutSchema>;
 
-/** The layout of deploy/. compat: b05bbc6 records no layout in its folders, which have this one. */
+/** The layout of deploy/. compat: 0.1.0 records no layout in its folders, which have this one. */
 export const SHIPPED_LAYOUT: Layout = { profile: 'full', namespaces: SHIPPED_NAMESPACES, volumes: false };
 
 export const DEFAULT_LAYOUT: Layout = { profile: 'small', namespaces: deriveNamespaces('mindmesh'), volumes: true };

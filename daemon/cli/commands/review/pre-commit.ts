@@ -11,7 +11,7 @@ const NOTHING_STAGED_NOTE =
 
 /**
  * Adds the options that `--pre-commit` stands for.
- * compat: 59284aba. With `--staged`, a hook gets the range too, but only if nothing is staged.
+ * compat: 0.2.0. With `--staged`, a hook gets the range too, but only if nothing is staged.
  */
 export async function expandHookArgs(args: Args, { cwd, env }: Terminal): Promise<Args> {
   const isHook = isOn(args, 'pre-commit');

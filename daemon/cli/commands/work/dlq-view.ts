@@ -25,7 +25,7 @@ export const deadLettersRendering: Rendering<readonly DeadLetter[]> = {
   names: (letters) => letters.map(({ eventId, slot }) => `${eventId} ${slot}`),
   table: (letters, display) => {
     if (letters.length === 0) return renderTable(letters, COLUMNS, display);
-    // compat: b05bbc6 reports no cause.
+    // compat: 0.1.0 reports no cause.
     const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
     return [...groups.values()].map((group) => renderCause(group, display)).join('\n');
   },

@@ -87,7 +87,7 @@ function renderSection(head: string, routes: readonly RouteView[], display: Disp
   return [header, ...routes.flatMap((route, i) => [rows[i] ?? '', ...renderDetails(route)])];
 }
 
-/** In full, the built-in routes fill several screens. compat: 78c75dc7 counts no matches, so all of its routes are listed. */
+/** In full, the built-in routes fill several screens. compat: 0.2.0 counts no matches, so all of its routes are listed. */
 function summarizeBuiltIn(routes: readonly RouteView[], display: Display): string[][] {
   if (routes.length === 0) return [];
   const { width = PIPE_WIDTH } = display;

@@ -1,6 +1,6 @@
 import type { Remedy } from '../../../../protocols/api/operator.ts';
 
-/** compat: 17d5b54b. Its concerns have no `remedy`, only the command in their fix. */
+/** compat: 0.2.0. Its concerns have no `remedy`, only the command in their fix. */
 export function parseLegacyRemedy(fix: string): Remedy | undefined {
   if (fix.includes('`mindmesh dlq retry --cause ID`')) return { action: 'retry-dead-letters' };
   const subject = /`mindmesh dlq retry (\S+\/\S+#\d+)`/.exec(fix)?.[1];

@@ -20,7 +20,7 @@ export interface KnownNode {
    * - left: it announced its shutdown
    * - silent: this node saw its heartbeats stop without that
    * - missing: its log has no goodbye, and this node did not see it stop
-   * - unknown: the same for a node that would not have written one. compat: 78c75dc7
+   * - unknown: the same for a node that would not have written one. compat: 0.2.0
    */
   readonly state: Sighting['state'] | 'missing' | 'unknown';
   /** The last time at which it is known to have run, in milliseconds of its own wall clock. */

@@ -53,7 +53,7 @@ only once, so that all templates see the same random secret.
   {{- if $stored }}
     {{- $kept = $stored.data.values | b64dec | fromJson }}
   {{- else if or $isInOps (not (or $v.seesCluster $v.org.invite)) }}
-    {{- /* compat: b05bbc6, whose chart had none of these values. Without cluster access, assume such a release. */}}
+    {{- /* compat: 0.1.0, whose chart had none of these values. Without cluster access, assume such a release. */}}
     {{- $_ = set $kept "profile" "full" }}
     {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
     {{- $_ = set $kept.volumes "enabled" false }}
@@ -68,7 +68,7 @@ only once, so that all templates see the same random secret.
     {{- end }}
   {{- end }}
   {{- $_ = set $kept "profile" ($v.profile | default $kept.profile) }}
-  {{- /* compat: 17d5b54b kept no such value. */}}
+  {{- /* compat: 0.2.0 kept no such value. */}}
   {{- $_ = set $kept "expose" ($kept.expose | default dict) }}
   {{- /* Setting its annotations must not drop its source ranges. */}}
   {{- range $key, $value := $kept.org.partnerService }}

@@ -52,7 +52,7 @@
   {{- end }}
 {{- end }}
 
-{{/* Reports empty values that Kubernetes reads as "any". compat: 78c75dc7 renders them, so they are not errors. */}}
+{{/* Reports empty values that Kubernetes reads as "any". compat: 0.2.0 renders them, so they are not errors. */}}
 {{- define "mindmesh.reportEmpty" }}
   {{- $v := .Values.resolved }}
   {{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}

@@ -3,7 +3,7 @@
 {{- /* Helm deletes a key that is set to null. */}}
 {{- $given := .Values.ingress | default dict }}
 {{- if not (hasKey .Values "resources") }}
-  {{- /* compat: b05bbc6. With --reuse-values, the defaults are those of its chart, which has neither key. */}}
+  {{- /* compat: 0.1.0. With --reuse-values, the defaults are those of its chart, which has neither key. */}}
   {{- $given = mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml).ingress $given }}
 {{- end }}
 {{- if and $given.enabled (not $v.org.invite) }}

@@ -22,7 +22,7 @@ import { place } from '../../../fakes/projected.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const SELF = cardOf('me');
-/** compat: 78c75dc7 */
+/** compat: 0.2.0 */
 const OLDER = { level: 2 };
 
 function epochAt(time: number): Epoch {

@@ -17,8 +17,8 @@ const CASES = [
   { refused: "general === 'developer-general'", allowed: "generals: ['developer-general']" },
   { refused: '...(line !== undefined && { line })', allowed: '...(line !== undefined && { end: line + 1 })' },
   { refused: "problem.includes('is revoked')", allowed: "problem.endsWith('.')" },
-  { refused: '// compat: old nodes', allowed: '// compat: 1b75ea3 sends no such field.' },
-  { refused: '// An older build sends none.', allowed: '// compat: b05bbc6, an older build, sends none.' },
+  { refused: '// compat: 1b75ea3 sends no such field.', allowed: '// compat: 0.1.0 sends no such field.' },
+  { refused: '// An older build sends none.', allowed: '// compat: 0.1.0, an older build, sends none.' },
   { refused: "'a review is owed to them'", allowed: '`owed-${id}`' },
 ];
 
