@@ -8,6 +8,7 @@ import { isTestPath } from './changed-names.ts';
 import { type ChangedSource, loadChangedSources } from './changed-sources.ts';
 import { type FunctionSpan, findFunctions, isCode } from './definitions.ts';
 import { mayHoldPrivateKey } from './mask-matches.ts';
+import { createMechanicalTest } from './mechanical.ts';
 
 interface Width {
   /** A function of up to this many lines is shown whole. */
@@ -16,6 +17,8 @@ interface Width {
   readonly around: number;
 }
 
+/** For a mechanical edit, at every width. */
+const MINIMAL: Width = { whole: 15, around: 3 };
 /** Also the widest for tests, whose long functions are mostly lists of cases. */
 const NARROW: Width = { whole: 30, around: 10 };
 const WIDE: Width = { whole: 150, around: 25 };
@@ -34,7 +37,8 @@ export async function widenPatches(
 ): Promise<ReadonlyMap<string, readonly PagedFile[]>> {
   const short = files.filter(({ patch = '' }) => patch.length <= MAX_PATCH_CHARS);
   const sources = await loadSources(short, toolContext);
-  return new Map(sources.map((source) => [source.file.path, widenPatch(source)]));
+  const isMechanical = createMechanicalTest(sources);
+  return new Map(sources.map((source) => [source.file.path, widenPatch(source, (edit) => isMechanical(edit, source))]));
 }
 
 async function loadSources(files: readonly ChangedFile[], toolContext: ToolContext): Promise<readonly ChangedSource[]> {
@@ -46,13 +50,22 @@ async function loadSources(files: readonly ChangedFile[], toolContext: ToolConte
   }
 }
 
-function widenPatch({ file, hunks, lines, language }: ChangedSource): PagedFile[] {
+function widenPatch(
+  { file, hunks, lines, language }: ChangedSource,
+  isMechanical: (edit: Edit) => boolean,
+): PagedFile[] {
   // Context that begins within a private key could not be recognised as one.
   if (lines === undefined || lines.some(mayHoldPrivateKey)) return [];
-  const edges = hunks.flatMap(listEdits).flatMap(listEdges);
-  const places = edges.map(({ at, text }) => ({ at, functions: findFunctions(lines, at, text, language) }));
+  const places = hunks.flatMap(listEdits).flatMap((edit) => {
+    const fixedWidth = isMechanical(edit) ? MINIMAL : undefined;
+    return listEdges(edit).map(({ at, text }) => ({
+      at,
+      fixedWidth,
+      functions: findFunctions(lines, at, text, language),
+    }));
+  });
   return (isTestPath(file.path) ? [NARROW] : WIDTHS).map((width) => {
-    const contexts = places.map(({ at, functions }) => selectContext(at, functions, width));
+    const contexts = places.map(({ at, functions, fixedWidth }) => selectContext(at, functions, fixedWidth ?? width));
     const spans = contexts.flatMap((context) => context.spans);
     const hasWholeFunctions = spans.length > 0 && contexts.every(({ isWhole }) => isWhole);
     return { ...file, patch: formatHunks(addContext(hunks, lines, spans)), hasWholeFunctions };

@@ -20,12 +20,12 @@ function writeFunction(name: string, length: number, changed: readonly number[] 
 
 const repeat = (line: string, count: number) => `${line}\n`.repeat(count);
 
-/** Changes `OLD` to `NEW` in each file, and returns the widest versions by path. */
+/** Changes `OLD` to `!NEW`, which is not mechanical, in each file, and returns the widest versions by path. */
 async function widen(files: Readonly<Record<string, string>>): Promise<Record<string, PagedFile | undefined>> {
   using checkout = new Checkout();
   checkout.commit(files);
   checkout.commit(
-    Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text.replaceAll('OLD', 'NEW')])),
+    Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text.replaceAll('OLD', '!NEW')])),
   );
   const widened = await widenPatches(checkout.listChanges(), checkout.toToolContext());
   return Object.fromEntries([...widened].map(([path, versions]) => [path, versions.at(-1)]));
@@ -150,4 +150,45 @@ test('general / widen / a patch stays if its file is unreadable, is another vers
     assert.deepEqual([...(await widenPatches(files, checkout.toToolContext(over))).values()].flat(), []);
   }
   assert.deepEqual((await widenPatches(files, checkout.toToolContext())).get('key.js'), []);
+});
+
+/** Lines before and after, and whether that is mechanical. Each line is in a long function of its own. */
+const EDITS: Readonly<Record<string, readonly [readonly string[], readonly string[], boolean]>> = {
+  'constant.js': [['wait(30);'], ['wait(60);'], true],
+  'path.js': [["load('./a.js');"], ["load('../b/a.js');"], true],
+  'format.js': [["send(a,'b');"], ['send(\n    a,\n    "b",\n  );'], true],
+  'comment.js': [['// Old.'], ['// New,\n  // and longer.'], true],
+  'rename.js': [['let sum = 0;', 'use(sum);'], ['let total = 0;', 'use(total);'], true],
+  'repeated.js': [['get(1);', 'get(2);', 'get(3);'], ['get(ctx, 1);', 'get(ctx, 2);', 'get(ctx, 3);'], true],
+  'other-name.js': [['take(min);'], ['take(max);'], false],
+  'operator.js': [['a < 1;', 'b < 2;', 'c < 3;'], ['a <= 1;', 'b <= 2;', 'c <= 3;'], false],
+  'disabled.js': [['check();'], ['// check();'], false],
+  'mixed.js': [['wait(30, early);'], ['wait(60, late);'], false],
+  'tuple.py': [['use((a,))'], ['use((a))'], false],
+  'indentation.py': [['  save()'], ['save()'], false],
+};
+
+test('general / widen / a long function is not shown around a mechanical edit, but a short one is', async () => {
+  using checkout = new Checkout();
+  const write = (side: 0 | 1) => {
+    const body = repeat('  step();', 30);
+    const toFunction = (path: string, line: string) =>
+      path.endsWith('.py') ? `def pay():\n${body}  ${line}\n${body}` : `function pay() {\n${body}  ${line}\n${body}}\n`;
+    const files = Object.entries(EDITS).map(([path, edit]) => [
+      path,
+      edit[side].map((line) => toFunction(path, line)).join(''),
+    ]);
+    return {
+      ...Object.fromEntries(files),
+      'short.js': `function pay() {\n${repeat('  step();', 10)}  wait(${side});\n}\n`,
+    };
+  };
+  checkout.commit(write(0));
+  checkout.commit(write(1));
+  const widened = await widenPatches(checkout.listChanges(), checkout.toToolContext());
+  const findWidest = (path: string) => widened.get(path)?.at(-1);
+  for (const [path, [, , isMechanical]] of Object.entries(EDITS))
+    assert.equal(findWidest(path)?.hasWholeFunctions, !isMechanical, path);
+  assert.deepEqual(listHeaders(findWidest('constant.js')), ['@@ -1,1 +1,1 @@', '@@ -29,7 +29,7 @@']);
+  assert.ok(findWidest('short.js')?.hasWholeFunctions);
 });
