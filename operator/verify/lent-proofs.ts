@@ -118,11 +118,21 @@ export function isSameAnswer(recorded: unknown, signed: unknown): boolean {
 /** Every piece between two changes has to be in the signed text, in the same order. */
 function isSameText(recorded: string, signed: string): boolean {
   const pieces = recorded.split(ALTERATION);
-  if (pieces.length === 1) return recorded === signed;
+  if (pieces.length === 1) return recorded === signed || lacksOnlyTags(recorded, signed);
   let from = 0;
   return pieces.every((piece) => {
     const at = signed.indexOf(piece, from);
     from = at + piece.length;
     return at !== -1;
   });
+}
+
+/** compat: 0.3.0 also removed tags from code in lists, quotes and indented blocks. */
+function lacksOnlyTags(recorded: string, signed: string): boolean {
+  let at = 0;
+  for (const [index, piece] of signed.split(/(<[A-Za-z/!][^<>]*>)/).entries()) {
+    if (recorded.startsWith(piece, at)) at += piece.length;
+    else if (index % 2 === 0) return false;
+  }
+  return at === recorded.length;
 }

@@ -256,6 +256,7 @@ export const LAYER_RULES: LayerRules = {
     minisearch: ['daemon/retrieval/'],
     'node-diff3': ['daemon/cli/'],
     openai: ['daemon/model/'],
+    parse5: ['roles/text/markdown/'],
     pino: ['daemon/log.ts'],
     re2js: ['protocols/settings/matchers.ts'],
     marked: ['daemon/dashboard/'],

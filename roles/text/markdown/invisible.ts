@@ -78,15 +78,3 @@ function isValidJoiner(points: readonly string[], at: number): boolean {
   const after = points[at + 1] ?? '';
   return JOINABLE.test(before ?? '') && (JOINABLE.test(after) || after === '\u2640' || after === '\u2642');
 }
-
-/** A numeric character reference, which Markdown and HTML render. */
-const NUMERIC_REFERENCE = /&#(?:[xX]([0-9a-fA-F]{1,6})|([0-9]{1,7}));/g;
-
-/** Removes numeric references to invisible characters. */
-export function stripInvisibleReferences(text: string, tally: RemovalTally): string {
-  return text.replace(NUMERIC_REFERENCE, (reference, hex?: string, decimal?: string) => {
-    const code = hex === undefined ? Number(decimal) : Number.parseInt(hex, 16);
-    if (code > 0x10ffff) return reference;
-    return stripInvisible(String.fromCodePoint(code), tally) === '' ? '' : reference;
-  });
-}

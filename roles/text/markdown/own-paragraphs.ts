@@ -1,6 +1,9 @@
-import MarkdownIt, { type MarkdownIt as Parser } from 'markdown-it';
+import MarkdownIt, { type MarkdownIt as Parser, type Token } from 'markdown-it';
 import { OpenHtmlTracker } from './open-html.ts';
 import { cleanMarkdown } from './untrusted.ts';
+
+/** Has a number in the whole text, and its label in a paragraph alone. */
+const FOOTNOTE_REFERENCE = /\[\^[^\s[\]]+\]/g;
 
 /** Created lazily. */
 let parser: Parser | undefined;
@@ -14,6 +17,7 @@ export function listOwnParagraphs(comment: string, repository?: string): readonl
   // Cleaning removes the tags of a quote, and only the whole text shows what is hidden.
   const tokens = parser.parse(comment, {});
   const visible = toVisibleLine(comment, repository);
+  if (visible === '') return [];
   const html = new OpenHtmlTracker();
   const paragraphs: string[] = [];
   let quotes = 0;
@@ -26,11 +30,19 @@ export function listOwnParagraphs(comment: string, repository?: string): readonl
       if (child.type === 'html_inline') html.read(child.content);
       if (html.isInsideElement || child.type === 's_open') isOwn = false;
     }
-    if (isOwn) paragraphs.push(toVisibleLine(content, repository));
+    if (isOwn) paragraphs.push(toVisibleLine(content + formatDefinitions(children ?? []), repository));
   }
   return paragraphs.filter((paragraph) => paragraph !== '' && visible.includes(paragraph));
 }
 
+/** Without the definitions of its links, a paragraph would read differently than in the whole text. */
+function formatDefinitions(tokens: readonly Token[]): string {
+  const definitions = tokens
+    .filter(({ meta }) => typeof meta?.label === 'string' && !meta.label.startsWith('^'))
+    .map((token) => `\n\n[${token.meta?.label}]: <${token.attrGet('href') ?? token.attrGet('src')}>`);
+  return [...new Set(definitions)].join('');
+}
+
 function toVisibleLine(markdown: string, repository: string | undefined): string {
-  return cleanMarkdown(markdown, repository).value.replaceAll(/\s+/g, ' ').trim();
+  return cleanMarkdown(markdown, repository).value.replaceAll(FOOTNOTE_REFERENCE, '').replaceAll(/\s+/g, ' ').trim();
 }

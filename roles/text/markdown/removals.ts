@@ -8,6 +8,7 @@ const HIDDEN_KINDS = {
   instruction: ['hidden HTML declaration', 'hidden HTML declarations'],
   markup: ['word in angle brackets', 'words in angle brackets'],
   rest: ['text after unclosed HTML', 'texts after unclosed HTML'],
+  unparsed: ['text with too complex markup', 'texts with too complex markup'],
   image: ['image alt text', 'image alt texts'],
   title: ['link title', 'link titles'],
   definition: ['link or footnote definition', 'link or footnote definitions'],
@@ -53,8 +54,8 @@ export function formatRemovalNote(removed: RemovalCounts): string {
 }
 
 /** Whether an author may have expected the removed text to be read, unlike a comment or the text of an image. */
-export function mayBeUnintended({ element, instruction, markup, rest, cell }: RemovalCounts): boolean {
-  return (element ?? instruction ?? markup ?? rest ?? cell) !== undefined;
+export function mayBeUnintended({ element, instruction, markup, rest, unparsed, cell }: RemovalCounts): boolean {
+  return (element ?? instruction ?? markup ?? rest ?? unparsed ?? cell) !== undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { parseEffectKey } from '../../../protocols/effects/marker.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { stripHidden } from './hidden.ts';
-import { stripInvisible, stripInvisibleReferences } from './invisible.ts';
+import { stripInvisible } from './invisible.ts';
 import { formatRemovalNote, type RemovalCounts, RemovalTally } from './removals.ts';
 
 /** A text as people see it, and what was removed from it. */
@@ -87,6 +87,5 @@ function stripMarkdown(
   const lines = text.replaceAll(/\r\n?/g, '\n');
   // Gitea, whose repositories have a host, drops `<title>` and its like with all that follows.
   const hasTagFilter = repository !== undefined && parseForgeHost(repository) === undefined;
-  const visible = stripHidden(lines, tally, hasTagFilter, keepsPlaceholders);
-  return stripInvisible(stripInvisibleReferences(visible, tally), tally);
+  return stripInvisible(stripHidden(lines, tally, hasTagFilter, keepsPlaceholders), tally);
 }

@@ -167,6 +167,8 @@ const ANSWERS: readonly [id: string, recorded: unknown, signed: unknown, isSame:
   ['another text', { summary: 'fine' }, { summary: 'bad' }, false],
   ['a masked secret', 'the key [a GitHub token] leaks', 'the key ghp_x leaks', true],
   ['a mask, and other words', 'the key [a GitHub token] is fine', 'the key ghp_x leaks', false],
+  ['code that lost a tag', '    List a; `<b>`', '    List<T> a; `<b>`', true],
+  ['code with another tag', '    List<U> a;', '    List<T> a;', false],
   ['a cut text', 'a long te…', 'a long text', true],
   ['fewer findings', ['a'], ['a', 'b'], true],
   ['more findings', ['a', 'b'], ['a'], false],

@@ -9,30 +9,10 @@ import { SEED } from '../../../../support/seeded-data.ts';
 /** Texts in a run; each has about four words. */
 const TEXTS = 2_000;
 
-/**
- * Everything that Markdown or HTML may hide something with, whole and in parts. Quotes, lists and indented code are left out: the linear
- * reader does not follow how they nest.
- */
+/** Everything that Markdown or HTML may hide something with, whole and in parts. */
 const PIECES = [
-  ...[
-    '\n',
-    '\n',
-    '\n\n',
-    ' ',
-
-    '#',
-    '*',
-    '~~',
-    '|',
-    '\n|x|\n|-|\n',
-    '\\',
-    '&lt;',
-    '"',
-    "'",
-    '(',
-    ')',
-    '=',
-  ],
+  ...['\n', '\n', '\n\n', ' ', '#', '*', '~~', '|', '\n|x|\n|-|\n', '\\', '&lt;', '"', "'", '(', ')', '='],
+  ...['\n> ', '> ', '\n- ', '- ', '\n1. ', '\n  ', '\n\n    ', '\n\n\t'],
   ...['`', '`', '``', '```', '```\n', '~~~\n', '<http://x.example>', '<', '>', '<u'],
   ...['<!--', '-->', '--', '<?', '?>', '<!X y>', '<![CDATA[', ']]>'],
   ...['<b>', '</b>', '<b title="', "<p title='", '">', "'>", '<div>', '\n<div>\n', '</div>', '<pre>\n', '</pre>'],
@@ -45,7 +25,6 @@ test('policy / untrusted / what markdown-it and a browser hide is never left', (
   let [shown, kept] = [0, 0];
   for (let i = 0; i < TEXTS; i++) {
     const { text, words } = randomText(random);
-    if (/^[ \t]*>/m.test(text)) continue;
     const [seen, left] = [seenBy(text), cleanMarkdown(text, 'acme/app').value];
     for (const word of words) {
       const isSeen = seen.includes(word);
@@ -59,7 +38,32 @@ test('policy / untrusted / what markdown-it and a browser hide is never left', (
     }
   }
   // In doubt something goes that could be seen.
-  assert.ok(kept > 0.9 * shown, `SEED=${SEED}: of ${shown} words that people see only ${kept} are left`);
+  assert.ok(kept > 0.97 * shown, `SEED=${SEED}: of ${shown} words that people see only ${kept} are left`);
+});
+
+/** What starts a block in a quote or list, and what continues it. */
+const CONTAINERS = [
+  ['> ', '> '],
+  ['- ', '  '],
+  ['1. ', '   '],
+] as const;
+
+test('policy / untrusted / code stays unchanged in any lists and quotes', () => {
+  const random = seeded(SEED);
+  for (let i = 0; i < TEXTS / 4; i++) {
+    const code = `x${randomText(random).text}`.split('\n');
+    let lines =
+      random() < 0.5
+        ? ['~~~~~~~~~~~~~~~~~~~~~~~~', ...code, '~~~~~~~~~~~~~~~~~~~~~~~~']
+        : code.map((line) => `    ${line}`);
+    for (let depth = Math.floor(random() * 4); depth > 0; depth--) {
+      const [first, next] = CONTAINERS[Math.floor(random() * CONTAINERS.length)] ?? CONTAINERS[0];
+      lines = ['a', '', ...lines].map((line, at) => (at === 0 ? first : next) + line);
+    }
+    const text = lines.join('\n');
+    for (const repository of ['acme/app', 'git.example.com/acme/app'])
+      assert.equal(cleanMarkdown(`${text}\n\n<!-- b -->`, repository).value, `${text}\n\n`, `SEED=${SEED}`);
+  }
 });
 
 function randomText(random: () => number): { text: string; words: string[] } {
