@@ -2,8 +2,8 @@ import type { Stream } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p, type Libp2p } from 'libp2p';
-import { coalesceEncrypterWrites } from '../daemon/mesh/coalesce-writes.ts';
-import { createGuardedYamux } from '../daemon/mesh/guarded-yamux.ts';
+import { coalesceEncrypterWrites } from '../daemon/adapters/mesh/coalesce-writes.ts';
+import { createGuardedYamux } from '../daemon/adapters/mesh/guarded-yamux.ts';
 
 const SOCKET = { noDelay: true };
 const SILENT = { debug: () => {} };

@@ -1,6 +1,6 @@
-import { runCli } from './cli/cli.ts';
-import { EXIT } from './cli/exit-codes.ts';
-import { processTerminal } from './cli/terminal.ts';
+import { runCli } from './commands/cli/cli.ts';
+import { EXIT } from './commands/cli/exit-codes.ts';
+import { processTerminal } from './commands/cli/terminal.ts';
 
 // Applies if the process exits before the command has finished.
 process.exitCode = EXIT.failed;

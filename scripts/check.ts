@@ -19,7 +19,7 @@ const checks: readonly Step[] = [
   { name: 'types', args: [join(packages, 'typescript/bin/tsc'), '--noEmit', '-p', '.'] },
   {
     name: 'types of the dashboard',
-    args: [join(packages, 'typescript/bin/tsc'), '--noEmit', '-p', 'daemon/dashboard/page'],
+    args: [join(packages, 'typescript/bin/tsc'), '--noEmit', '-p', 'daemon/web/dashboard/page'],
   },
   { name: 'unused code', args: [join(packages, 'knip/bin/knip.js'), '--no-progress'] },
   { name: 'layers', args: ['scripts/run-tests.ts', 'test/layers.integration.test.ts'] },

@@ -1,4 +1,4 @@
-// Generates docs/commands.md from the command tables in daemon/cli.
+// Generates docs/commands.md from the command tables in daemon/commands/cli.
 import { renderCommands } from './render-commands.ts';
 import { writeGenerated } from './write-generated.ts';
 

@@ -1,6 +1,6 @@
 // Generates deploy/talos/crds/ from the schemas in protocols/work/run.ts.
 import { stringify } from 'yaml';
-import { RUN_RESOURCES } from '../daemon/kube/run-resource.ts';
+import { RUN_RESOURCES } from '../daemon/adapters/kube/run-resource.ts';
 import { RUN_KINDS } from '../protocols/work/run.ts';
 import { runCrd } from './crds/run-crd.ts';
 import { writeGenerated } from './write-generated.ts';

@@ -1,11 +1,11 @@
 // Renders docs/commands.md from the command tree that `--help` uses.
-import type { Command, Option } from '../daemon/cli/command.ts';
-import { BY, CURSOR, LIMIT, WATCHABLE_QUERY_OPTIONS } from '../daemon/cli/commands/options.ts';
-import { TOPICS } from '../daemon/cli/commands.ts';
-import { EXIT, REVIEW_EXIT } from '../daemon/cli/exit-codes.ts';
-import { type CommandNode, findNode } from '../daemon/cli/parser/command-tree.ts';
-import { formatOptionName, formatUsage, getOperandHelp, getOptionHelp } from '../daemon/cli/parser/help.ts';
-import { inlineCode, renderTable, toMarkdown } from '../daemon/config/markdown.ts';
+import type { Command, Option } from '../daemon/commands/cli/command.ts';
+import { BY, CURSOR, LIMIT, WATCHABLE_QUERY_OPTIONS } from '../daemon/commands/cli/commands/options.ts';
+import { TOPICS } from '../daemon/commands/cli/commands.ts';
+import { EXIT, REVIEW_EXIT } from '../daemon/commands/cli/exit-codes.ts';
+import { type CommandNode, findNode } from '../daemon/commands/cli/parser/command-tree.ts';
+import { formatOptionName, formatUsage, getOperandHelp, getOptionHelp } from '../daemon/commands/cli/parser/help.ts';
+import { inlineCode, renderTable, toMarkdown } from '../daemon/node/config/markdown.ts';
 
 const COMMON_OPTIONS: readonly Option[] = [...WATCHABLE_QUERY_OPTIONS, LIMIT, CURSOR, BY];
 
@@ -53,7 +53,7 @@ export function renderCommands(): string {
     renderTable(['Code', 'Meaning'], exits),
     '[Errors](errors.md) lists the error messages and their fixes.',
     ...topics.flatMap(({ title, nodes }) => [`## ${title}`, ...nodes.flatMap(renderNode)]),
-    '<!-- Generated from daemon/cli by scripts/generate-commands.ts: change the command tables there. -->',
+    '<!-- Generated from daemon/commands/cli by scripts/generate-commands.ts: change the command tables there. -->',
   ];
   return `${blocks.join('\n\n')}\n`;
 }

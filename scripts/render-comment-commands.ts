@@ -1,4 +1,4 @@
-import { renderTable } from '../daemon/config/markdown.ts';
+import { renderTable } from '../daemon/node/config/markdown.ts';
 import {
   COMMAND_NAMES,
   type CommandForm,

@@ -1,5 +1,5 @@
 // Renders the pages in docs/ that are tables from the source.
-import { inlineCode, renderTable, toMarkdown } from '../daemon/config/markdown.ts';
+import { inlineCode, renderTable, toMarkdown } from '../daemon/node/config/markdown.ts';
 import { CONFIGURATION_ERRORS } from '../protocols/errors/configuration.ts';
 import { CREDENTIAL_ERRORS } from '../protocols/errors/credentials.ts';
 import { DISCORD_ERRORS } from '../protocols/errors/discord.ts';

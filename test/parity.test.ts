@@ -23,7 +23,7 @@ test('parity / rows / what a row names is there, and fits its state', () => {
 const cases = [
   {
     id: 'a built row with path and test',
-    row: '| 001 | a | built | `daemon/log.ts` | `test/parity.test.ts` |',
+    row: '| 001 | a | built | `daemon/adapters/runtime/log.ts` | `test/parity.test.ts` |',
     faults: [],
   },
   { id: 'a folder is a path', row: '| 001 | a | built | `daemon/` | `test/parity.test.ts` |', faults: [] },
@@ -50,7 +50,7 @@ const cases = [
   },
   {
     id: 'a test that is gone',
-    row: '| 001 | a | built | `daemon/log.ts` | `test/gone.test.ts` |',
+    row: '| 001 | a | built | `daemon/adapters/runtime/log.ts` | `test/gone.test.ts` |',
     faults: ['names test/gone.test.ts, which is not there'],
   },
   {
@@ -60,7 +60,7 @@ const cases = [
   },
   {
     id: 'built without a test',
-    row: '| 001 | a | built | `daemon/log.ts` | `test/support/parity-table.ts` |',
+    row: '| 001 | a | built | `daemon/adapters/runtime/log.ts` | `test/support/parity-table.ts` |',
     faults: ['is built and names no test'],
   },
   {
@@ -73,7 +73,11 @@ const cases = [
     row: '| 001 | a | nearly | | |',
     faults: ['is nearly: none of built, decision'],
   },
-  { id: 'no name', row: '| 001 | | built | `daemon/log.ts` | `test/parity.test.ts` |', faults: ['has no name'] },
+  {
+    id: 'no name',
+    row: '| 001 | | built | `daemon/adapters/runtime/log.ts` | `test/parity.test.ts` |',
+    faults: ['has no name'],
+  },
 ];
 
 for (const { id, row, faults } of cases) {

@@ -1,5 +1,5 @@
+import { openStore } from '../../daemon/adapters/store/level.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
-import { openStore } from '../../daemon/store/level.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { Replica } from '../../roles/replica/replica.ts';

@@ -1,7 +1,7 @@
 // Runs a real node, composed like `mindmesh run`, that answers messages of the bench: node-main.ts run CONFIG
 import { writeHeapSnapshot } from 'node:v8';
-import { VERSION } from '../../daemon/cli/commands/maintenance/version.ts';
-import { loadConfig } from '../../daemon/config/load.ts';
+import { VERSION } from '../../daemon/commands/cli/commands/maintenance/version.ts';
+import { loadConfig } from '../../daemon/node/config/load.ts';
 import { exitOnUncaught } from '../../daemon/node/lifecycle.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
 import { appendEvents } from './append.ts';

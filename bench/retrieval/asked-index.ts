@@ -1,7 +1,7 @@
-import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
-import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
-import { classifyFile, findExclusionByName } from '../../daemon/retrieval/file-kinds.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
+import { CodeRetrieval } from '../../daemon/adapters/git/retrieval/code-retrieval.ts';
+import type { Embedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
+import { classifyFile, findExclusionByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
 import type { FileKind, IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import type { Commit } from './git-history.ts';

@@ -1,4 +1,4 @@
-import { classifyFile, findExclusionByName } from '../../daemon/retrieval/file-kinds.ts';
+import { classifyFile, findExclusionByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
 
 /** File extensions of one language, or of languages that are used together. */
 const TOGETHER: readonly (readonly string[])[] = [

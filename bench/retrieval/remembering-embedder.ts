@@ -1,4 +1,4 @@
-import { type Embedder, OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
+import { type Embedder, OpenAiEmbedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
 
 /** One thread of a busy machine needs minutes for a batch. */
 const TIMEOUT_MS = 600_000;

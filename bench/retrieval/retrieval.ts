@@ -1,5 +1,5 @@
 import { basename, resolve } from 'node:path';
-import type { Embedder } from '../../daemon/retrieval/embeddings.ts';
+import type { Embedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
 import type { FileKind } from '../../roles/ports/code/retrieval.ts';
 import { round } from '../percentiles.ts';
 import { AskedIndex } from './asked-index.ts';

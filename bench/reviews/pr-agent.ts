@@ -2,7 +2,7 @@
 import { globSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { join, resolve } from 'node:path';
-import { DEFAULT_MODELS } from '../../daemon/config/sections/model-defaults.ts';
+import { DEFAULT_MODELS } from '../../daemon/node/config/sections/model-defaults.ts';
 import { CATALOG } from '../../roles/models/catalog.ts';
 import { lookUpModel } from '../../roles/models/known-model.ts';
 import { BASE_BRANCH, checkOut } from './checkout.ts';

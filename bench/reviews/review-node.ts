@@ -1,5 +1,5 @@
-import { DEFAULT_MODELS } from '../../daemon/config/sections/model-defaults.ts';
-import { DevMesh } from '../../daemon/dev/mesh.ts';
+import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { DEFAULT_MODELS } from '../../daemon/node/config/sections/model-defaults.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import type { GitHubLab } from '../../test/support/github-lab/lab.ts';

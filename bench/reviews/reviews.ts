@@ -1,7 +1,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { OperatorClient } from '../../daemon/cli/client/client.ts';
+import type { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { type GitHubLab, startGitHubLab } from '../../test/support/github-lab/lab.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 import type { BenchOptions } from '../options.ts';

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 
 /** Third-party servers that the bench starts → the Debian packages that contain them. */
 const PACKAGES = { 'redis-server': 'redis-server', 'nats-server': 'nats-server' } as const;

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../protocols/errors.ts';
 import { AppliedGenerals } from '../../roles/general/offers/applied-generals.ts';
-import type { Config } from '../config/config.ts';
 import { announceCard } from './announce-card.ts';
+import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import { isGeneralPermitted } from './orgs/org-nodes.ts';
 

@@ -6,8 +6,8 @@ import { readRepositoryName, readRepositoryPattern } from '../../protocols/repos
 import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
 import { buildOffer, getDefaultSettings, runsInCluster } from '../../roles/general/offers/card-offers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import type { Config } from '../config/config.ts';
-import { listToolNames } from '../config/node-tools.ts';
+import type { Config } from './config/config.ts';
+import { listToolNames } from './config/node-tools.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
@@ -73,7 +73,7 @@ function toListedName(pattern: string, forges: readonly string[]): string {
 /** Returns the generals in `generals`, and the Markdown generals of `node.generalsDir` that run in this cluster. */
 async function listOffers({ node, generals }: Config): Promise<NodeCard['generals']> {
   if (node.generalsDir === undefined) return generals.map((each) => buildOffer(each));
-  const { readGenerals } = await import('../templates/generals.ts');
+  const { readGenerals } = await import('../adapters/templates/generals.ts');
   const { manifests, definitions, localNames } = readGenerals({ own: node.generalsDir });
   const unlisted = definitions.generals
     .filter((each) => runsInCluster(each, node.cluster) && generals.every(({ name }) => name !== each.manifest.name))

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { MeshError } from '../../protocols/errors.ts';
-import type { Config } from '../config/config.ts';
-import { findPageDirectory } from '../dashboard/page-directory.ts';
-import type { Routes } from '../http/app.ts';
-import { createTokenResolver } from '../http/auth/auth.ts';
-import { type Certificate, readCertificate } from '../http/certificate.ts';
-import { DashboardPort } from '../http/dashboard-port.ts';
-import { pageRoutes } from '../http/routes/page.ts';
-import { signInRoutes } from '../http/routes/sign-in.ts';
-import type { HttpServer } from '../http/server.ts';
+import { findPageDirectory } from '../web/dashboard/page-directory.ts';
+import type { Routes } from '../web/http/app.ts';
+import { createTokenResolver } from '../web/http/auth/auth.ts';
+import { type Certificate, readCertificate } from '../web/http/certificate.ts';
+import { DashboardPort } from '../web/http/dashboard-port.ts';
+import { pageRoutes } from '../web/http/routes/page.ts';
+import { signInRoutes } from '../web/http/routes/sign-in.ts';
+import type { HttpServer } from '../web/http/server.ts';
 import type { Access } from './access.ts';
+import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import { CERTIFICATE_FILE } from './node-files.ts';
 
@@ -54,7 +54,7 @@ export class Dashboard {
     if (isSelfSigned) {
       // Loaded on demand: few nodes generate certificates.
       return async () =>
-        (await import('../http/self-signed.ts')).loadSelfSignedCertificate(join(node.dataDir, CERTIFICATE_FILE));
+        (await import('../web/http/self-signed.ts')).loadSelfSignedCertificate(join(node.dataDir, CERTIFICATE_FILE));
     }
     if (certFile === undefined || keyFile === undefined) return undefined;
     return async () => {

@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
-import { DEFAULT_DATA_DIR } from '../config/sections/node.ts';
-import { createFileAtomic } from '../config/write-file.ts';
+import { DEFAULT_DATA_DIR } from './config/sections/node.ts';
+import { createFileAtomic } from './config/write-file.ts';
 
 /** An organisation's directory keeps its template under the same name, and the template is committed. */
 const PATTERNS = '/*\n!/template/\n!/template.json\n';

@@ -8,10 +8,10 @@ import {
   type OmittedFile,
 } from '../../protocols/backup.ts';
 import { errorMessage } from '../../protocols/errors.ts';
-import { JOINED_FILE, JOINED_SECRET_FILE } from '../config/joined.ts';
-import type { NodePaths } from '../config/node-paths.ts';
-import { isRevocationsFile, ORG_FILES } from '../credentials/org-files.ts';
-import { RECORD_FILE } from '../credentials/record.ts';
+import { isRevocationsFile, ORG_FILES } from '../adapters/credentials/org-files.ts';
+import { RECORD_FILE } from '../adapters/credentials/record.ts';
+import { JOINED_FILE, JOINED_SECRET_FILE } from './config/joined.ts';
+import type { NodePaths } from './config/node-paths.ts';
 
 /** Hashes of the named tokens, inside the data directory. */
 export const TOKENS_FILE = 'tokens.json';

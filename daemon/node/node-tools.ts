@@ -5,11 +5,11 @@ import { withTimeout } from '../../lib/timeout.ts';
 import { CheckFailure, type DoctorCheck } from '../../operator/doctor.ts';
 import { type ClusterReader, formatKind, type NodeTools, type PrometheusReader } from '../../roles/ports/node-tools.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import type { ToolsConfig } from '../config/node-tools.ts';
-import type { KubeClient } from '../kube/client.ts';
-import { KubeClusterReader } from '../kube/cluster-reader.ts';
-import { LazyMcpConnection } from '../mcp/client/connection.ts';
-import { createPrometheusReader } from '../prometheus/prometheus.ts';
+import type { KubeClient } from '../adapters/kube/client.ts';
+import { KubeClusterReader } from '../adapters/kube/cluster-reader.ts';
+import { LazyMcpConnection } from '../adapters/mcp/client/connection.ts';
+import { createPrometheusReader } from '../adapters/prometheus/prometheus.ts';
+import type { ToolsConfig } from './config/node-tools.ts';
 
 export interface ComposedNodeTools extends NodeTools {
   readonly checks: readonly DoctorCheck[];
@@ -44,8 +44,8 @@ export function composeNodeTools(config: ToolsConfig, version: string, parts: No
 /** Loaded on demand: the Kubernetes client is large. */
 async function connect(): Promise<KubeClient> {
   const [{ KubeClient }, { findCluster }] = await Promise.all([
-    import('../kube/client.ts'),
-    import('../kube/find-cluster.ts'),
+    import('../adapters/kube/client.ts'),
+    import('../adapters/kube/find-cluster.ts'),
   ]);
   return new KubeClient({ namespace: '' }, { config: findCluster() });
 }

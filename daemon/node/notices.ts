@@ -7,7 +7,7 @@ import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { withMasking } from '../../roles/effects/masking-adapters.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
-import type { Config } from '../config/config.ts';
+import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import { createApprovalPredicate } from './forges/approvers.ts';
 import type { LifecycleStep } from './lifecycle.ts';
@@ -94,11 +94,11 @@ async function loadAdapters(
 ): Promise<EffectAdapters> {
   const adapters: { -readonly [K in keyof EffectAdapters]: EffectAdapters[K] } = {};
   if (chats.has('slack') && slack.token !== undefined) {
-    const { createSlackNotices } = await import('../slack/notice-effect.ts');
+    const { createSlackNotices } = await import('../adapters/chat/slack/notice-effect.ts');
     adapters['slack-notice'] = createSlackNotices({ baseUrl: slack.baseUrl, token: slack.token }, runtime);
   }
   if (chats.has('discord') && discord.token !== undefined) {
-    const { createDiscordNotices } = await import('../discord/notice-effect.ts');
+    const { createDiscordNotices } = await import('../adapters/chat/discord/notice-effect.ts');
     adapters.notice = createDiscordNotices({ baseUrl: discord.baseUrl, token: discord.token }, runtime);
   }
   return adapters;

@@ -1,11 +1,11 @@
 import type { MissingSandbox } from '../../operator/concerns/concern.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
-import type { Config } from '../config/config.ts';
-import { isPod } from '../kube/is-pod.ts';
-import { ClusterWatch } from '../workspace/jobs/cluster-watch.ts';
-import type { JobSandboxes } from '../workspace/jobs/job-sandboxes.ts';
-import type { Sandboxes } from '../workspace/sandbox.ts';
+import { isPod } from '../adapters/kube/is-pod.ts';
+import { ClusterWatch } from '../adapters/sandbox/workspace/jobs/cluster-watch.ts';
+import type { JobSandboxes } from '../adapters/sandbox/workspace/jobs/job-sandboxes.ts';
+import type { Sandboxes } from '../adapters/sandbox/workspace/sandbox.ts';
+import type { Config } from './config/config.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
 /** The sandbox of a node. */
@@ -88,7 +88,7 @@ function isInKubernetes(): boolean {
 }
 
 async function createBubblewrap(config: Config, hidden: readonly string[]): Promise<Sandboxes> {
-  const { BubblewrapSandbox } = await import('../workspace/bubblewrap/bubblewrap-sandbox.ts');
+  const { BubblewrapSandbox } = await import('../adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts');
   return new BubblewrapSandbox({ limits: toLimits(config), hidden: [config.node.dataDir, ...hidden] });
 }
 
@@ -98,10 +98,10 @@ async function createJobSandboxes(config: Config, onFailedStart?: () => void): P
     const fix = 'Set sandbox.jobs.enabled in the Helm values or the settings of the bootstrap script, which mount one.';
     throw new MeshError('sandbox-missing', { problem: 'this Pod has no service account token' }, { fix });
   }
-  const { findCluster } = await import('../kube/find-cluster.ts');
-  const { KubeClient } = await import('../kube/client.ts');
-  const { KubeSandboxPods } = await import('../kube/sandbox/sandbox-pods.ts');
-  const { JobSandboxes } = await import('../workspace/jobs/job-sandboxes.ts');
+  const { findCluster } = await import('../adapters/kube/find-cluster.ts');
+  const { KubeClient } = await import('../adapters/kube/client.ts');
+  const { KubeSandboxPods } = await import('../adapters/kube/sandbox/sandbox-pods.ts');
+  const { JobSandboxes } = await import('../adapters/sandbox/workspace/jobs/job-sandboxes.ts');
   const pods = new KubeSandboxPods(jobs, { client: new KubeClient(jobs, { config: findCluster() }) });
   const cores = Math.ceil(Number.parseFloat(jobs.cpuLimit) / (jobs.cpuLimit.endsWith('m') ? 1_000 : 1));
   const options = { ...jobs, limits: toLimits(config), cores, checksIsolation: jobs.isolation === 'required' };

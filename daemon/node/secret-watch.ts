@@ -1,6 +1,6 @@
 import { asMeshError, type MeshError } from '../../protocols/errors.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Secret } from '../config/secret.ts';
+import type { Secret } from './config/secret.ts';
 
 export interface SecretWatchParts {
   readonly runtime: Pick<Runtime, 'after' | 'log'>;

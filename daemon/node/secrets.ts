@@ -1,8 +1,8 @@
 import { SOURCES } from '../../protocols/names.ts';
-import type { Config } from '../config/config.ts';
-import { listToolSecrets } from '../config/node-tools.ts';
-import type { Secret } from '../config/secret.ts';
-import { getProcessNetwork, listProxySecrets } from '../network/settings.ts';
+import { getProcessNetwork, listProxySecrets } from '../adapters/network/settings.ts';
+import type { Config } from './config/config.ts';
+import { listToolSecrets } from './config/node-tools.ts';
+import type { Secret } from './config/secret.ts';
 
 /** Returns every secret of the configuration and the environment: none may appear in what agents read or write. */
 export function collectSecrets(config: Config): readonly string[] {

@@ -4,12 +4,12 @@ import type { Aggregator, Completer } from '../../roles/aggregator/aggregator.ts
 import { GiteaCompleter } from '../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { FailingHook } from '../../roles/ports/ingest.ts';
-import type { Config } from '../config/config.ts';
-import type { FrontHandler } from '../http/node-server.ts';
-import { DeliveryReader } from '../http/webhooks/delivery-reader.ts';
-import { WebhookFront } from '../http/webhooks/front.ts';
-import { createRateLimit } from '../http/webhooks/rate-limit.ts';
-import type { OptionsBySource } from '../http/webhooks/reader-messages.ts';
+import type { FrontHandler } from '../web/http/node-server.ts';
+import { DeliveryReader } from '../web/http/webhooks/delivery-reader.ts';
+import { WebhookFront } from '../web/http/webhooks/front.ts';
+import { createRateLimit } from '../web/http/webhooks/rate-limit.ts';
+import type { OptionsBySource } from '../web/http/webhooks/reader-messages.ts';
+import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 

@@ -3,8 +3,8 @@ import type { TokenRole } from './access.ts';
 import type { Page } from './page.ts';
 
 /**
- * One endpoint of the operator API, defined once. `daemon/http/routes/endpoints.ts` builds its route,
- * `daemon/cli/client/client.ts` its client method, and `Handler` is the type of the function that serves it.
+ * One endpoint of the operator API, defined once. `daemon/web/http/routes/endpoints.ts` builds its route,
+ * `daemon/commands/cli/client/client.ts` its client method, and `Handler` is the type of the function that serves it.
  */
 export interface Endpoint {
   readonly method: 'GET' | 'POST';

@@ -1,5 +1,5 @@
-import type { Expose } from '../../daemon/cli/commands/org/layout.ts';
-import { hostAndPort } from '../../daemon/config/values.ts';
+import type { Expose } from '../../daemon/commands/cli/commands/org/layout.ts';
+import { hostAndPort } from '../../daemon/node/config/values.ts';
 import { PORTS } from '../../protocols/names.ts';
 import { toEnrolmentPort } from '../../protocols/orgs/enrolment.ts';
 import { containerOf, coreObject, isWorkload, type Manifest, type Workload } from './manifest.ts';

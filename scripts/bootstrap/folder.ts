@@ -2,16 +2,16 @@ import { cpSync, existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
+import { ORG_FILES } from '../../daemon/adapters/credentials/org-files.ts';
 import {
   createFolder,
   type FolderInfo,
   isOrgFolder,
   readFolderInfo,
   upgradeFolder,
-} from '../../daemon/cli/commands/org/folder.ts';
-import { addComponent, DEFAULT_LAYOUT, type Layout } from '../../daemon/cli/commands/org/layout.ts';
-import { writeFileAtomic } from '../../daemon/config/write-file.ts';
-import { ORG_FILES } from '../../daemon/credentials/org-files.ts';
+} from '../../daemon/commands/cli/commands/org/folder.ts';
+import { addComponent, DEFAULT_LAYOUT, type Layout } from '../../daemon/commands/cli/commands/org/layout.ts';
+import { writeFileAtomic } from '../../daemon/node/config/write-file.ts';
 import { runProgram } from '../run-program.ts';
 import { INVITE_SECRET } from './joined.ts';
 import { getLive } from './kubectl.ts';

@@ -1,6 +1,6 @@
 import { existsSync, globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadGenerals } from '../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../daemon/adapters/templates/generals.ts';
 import { findGeneralKind } from '../../protocols/generals.ts';
 import { readText } from './keys.ts';
 import { containerOf, isWorkload, type Manifest, type Workload } from './manifest.ts';

@@ -1,6 +1,6 @@
 import { appendFileSync, chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomic } from '../../daemon/config/write-file.ts';
+import { writeFileAtomic } from '../../daemon/node/config/write-file.ts';
 import type { OrgFolder } from './folder.ts';
 import { type Manifest, refOf } from './manifest.ts';
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomic } from '../../daemon/config/write-file.ts';
+import { writeFileAtomic } from '../../daemon/node/config/write-file.ts';
 import { decodeText, normalizeNewlines } from '../../protocols/settings/text.ts';
 
 /** Files that are not meant for Pods. */

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { parseAllDocuments } from 'yaml';
-import { REVIEW_EXIT } from '../../daemon/cli/exit-codes.ts';
+import { REVIEW_EXIT } from '../../daemon/commands/cli/exit-codes.ts';
 import { runProgram } from '../run-program.ts';
 import { type Manifest, refOf } from './manifest.ts';
 

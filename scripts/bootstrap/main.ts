@@ -2,7 +2,7 @@
 import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { loadPolicy } from '../../daemon/orgs/load-policy.ts';
+import { loadPolicy } from '../../daemon/adapters/orgs/load-policy.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
 import { reportErrors } from '../cluster/report-errors.ts';
 import { withUsage } from '../with-usage.ts';

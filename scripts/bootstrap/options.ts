@@ -1,9 +1,9 @@
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
-import { formatInvite } from '../../daemon/credentials/invites.ts';
-import { describeInvalidInvite, parseInvite } from '../../daemon/credentials/pasted-invite.ts';
+import { formatInvite } from '../../daemon/adapters/credentials/invites.ts';
+import { describeInvalidInvite, parseInvite } from '../../daemon/adapters/credentials/pasted-invite.ts';
+import { deriveNamespaces, type Layout, LayoutSchema } from '../../daemon/commands/cli/commands/org/layout.ts';
 import { OrgNameSchema } from '../../protocols/orgs/credential.ts';
 import { isOff } from '../../protocols/settings/off.ts';
 import { describeZodError } from '../../protocols/zod-error.ts';

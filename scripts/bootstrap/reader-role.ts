@@ -1,5 +1,5 @@
 import type { V1ClusterRole } from '@kubernetes/client-node';
-import { ApiGroupsSchema } from '../../daemon/config/sections/tools.ts';
+import { ApiGroupsSchema } from '../../daemon/node/config/sections/tools.ts';
 import type { Manifest } from './manifest.ts';
 import type { NodeSettings } from './settings.ts';
 

@@ -1,5 +1,5 @@
 import type { V1ClusterRoleBinding } from '@kubernetes/client-node';
-import type { Namespaces } from '../../daemon/cli/commands/org/layout.ts';
+import type { Namespaces } from '../../daemon/commands/cli/commands/org/layout.ts';
 import { DEVELOPER } from '../../protocols/generals.ts';
 import { ON_WORDS } from '../../protocols/settings/off.ts';
 import { buildSandboxObjects, DEVELOPER_ACCOUNT, deriveSandboxNamespace } from '../deploy/sandboxes.ts';

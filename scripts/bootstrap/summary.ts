@@ -1,5 +1,5 @@
 import type { V1Ingress } from '@kubernetes/client-node';
-import type { Settings } from '../../daemon/config/config.ts';
+import type { Settings } from '../../daemon/node/config/config.ts';
 import type { OrgFolder } from './folder.ts';
 import type { Manifest } from './manifest.ts';
 import type { ConfiguredNode } from './validate.ts';

@@ -1,6 +1,6 @@
 import type { V1EnvVar } from '@kubernetes/client-node';
-import type { Settings } from '../../daemon/config/config.ts';
-import { type LoadOptions, loadConfig, loadSettings } from '../../daemon/config/load.ts';
+import type { Settings } from '../../daemon/node/config/config.ts';
+import { type LoadOptions, loadConfig, loadSettings } from '../../daemon/node/config/load.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { containerOf, coreObject, findSame, type Manifest, readField, refOf, type Workload } from './manifest.ts';
 import { CONFIG_DIR } from './render.ts';

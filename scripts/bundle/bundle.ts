@@ -127,7 +127,7 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   await copyGrammars(join(outdir, 'grammars'));
 }
 
-/** daemon/retrieval/grammars.ts looks for the grammars here first. */
+/** daemon/adapters/git/retrieval/grammars.ts looks for the grammars here first. */
 async function copyGrammars(dir: string): Promise<void> {
   const isGrammar = (path: string) => !/\.(js|d\.ts)$/.test(path);
   await cp(findPackage('@vscode/tree-sitter-wasm'), dir, { recursive: true, filter: isGrammar });

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OutputChunk } from 'rolldown';
-import { PAGE_NAME } from '../../daemon/dashboard/page-directory.ts';
+import { PAGE_NAME } from '../../daemon/web/dashboard/page-directory.ts';
 import { billOfMaterials } from './bill-of-materials.ts';
 import { bundle } from './bundle.ts';
 import { bundlePage } from './page.ts';

@@ -7,7 +7,7 @@ const ROOT = resolve(import.meta.dirname, '../..');
 
 /** Vite configuration of the dashboard, for building and for serving. */
 export const PAGE_CONFIG: InlineConfig = {
-  root: join(ROOT, 'daemon/dashboard/page'),
+  root: join(ROOT, 'daemon/web/dashboard/page'),
   base: '/ui/',
   configFile: false,
   logLevel: 'warn',

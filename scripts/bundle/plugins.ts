@@ -7,8 +7,8 @@ export function threadName(file: string): string {
 }
 
 /**
- * Maps `import.meta` so that bundled files find their neighbours as in the repository: `../templates` of
- * daemon/templates/templates.ts leads to templates/ in both. Only entry points of threads exist there as JavaScript.
+ * Maps `import.meta` so that bundled files find their neighbours as in the repository: `../../../templates` of
+ * daemon/adapters/templates/templates.ts leads to templates/ in both. Only entry points of threads exist there as JavaScript.
  */
 export function keepSourcePaths(root: string, entry: string, threads: readonly string[]): Plugin {
   const handler = (source: string, path: string) => {

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { RUN_GROUP, RUN_RESOURCES, RUN_VERSION, RunStatusSchema } from '../../daemon/kube/run-resource.ts';
+import { RUN_GROUP, RUN_RESOURCES, RUN_VERSION, RunStatusSchema } from '../../daemon/adapters/kube/run-resource.ts';
 import { CodeRunSpecSchema, DocsRunSpecSchema, type RunKind } from '../../protocols/work/run.ts';
 import { type JsonObject, structuralSchema, withRules } from './structural-schema.ts';
 

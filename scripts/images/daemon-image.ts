@@ -1,6 +1,6 @@
 import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ALLOCATOR } from '../../daemon/dev/child.ts';
+import { ALLOCATOR } from '../../daemon/commands/dev/child.ts';
 import packageJson from '../../package.json' with { type: 'json' };
 import { releasedDaemon } from '../released-daemon.ts';
 import { cachedImage } from './cached-image.ts';

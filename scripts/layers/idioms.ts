@@ -48,7 +48,7 @@ export const IDIOMS: readonly Idiom[] = [
     pattern: /\b(?:fix|problem|degraded|summary)\??\.(?:includes|startsWith|endsWith|match)\(['"`/][^\n]*?\w \w/g,
     fix: 'compare a code or a field, not a sentence; what releases wrote is parsed in a legacy.ts',
     // They read messages of age and git, which have no codes.
-    except: ['daemon/backup/age.ts', 'daemon/workspace/reader/grep.ts'],
+    except: ['daemon/adapters/backup/age.ts', 'daemon/adapters/git/reader/grep.ts'],
     isLegacy: true,
   },
   {

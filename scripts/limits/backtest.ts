@@ -1,5 +1,5 @@
-import { MAX_CHANGE, MAX_COMMITS, MAX_FIX, MAX_FIXES } from '../../daemon/backtest/history/limits.ts';
-import { LIMIT_FACTOR } from '../../daemon/backtest/spending.ts';
+import { MAX_CHANGE, MAX_COMMITS, MAX_FIX, MAX_FIXES } from '../../daemon/commands/backtest/history/limits.ts';
+import { LIMIT_FACTOR } from '../../daemon/commands/backtest/spending.ts';
 import { BACKTEST_COMMITS } from '../../protocols/api/backtest.ts';
 import { count, type Limits } from './limit.ts';
 

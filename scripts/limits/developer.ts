@@ -13,14 +13,21 @@ import { MAX_SUITES } from '../../agents/repository/testing/suites.ts';
 import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../agents/runs/controller/end-run.ts';
 import { MAX_LOST_JOBS } from '../../agents/runs/controller/reconcile.ts';
 import { MIN_TOKENS_FOR_TOOLS } from '../../agents/runtime/loop/think.ts';
-import { BROWSER_TOKEN_TTL_MS } from '../../daemon/http/auth/browser-tokens.ts';
-import { SERVICE_START_MS } from '../../daemon/workspace/jobs/pod.ts';
-import { LFS_BOUNDS } from '../../daemon/workspace/origin/lfs.ts';
-import { MAX_SUBMODULES } from '../../daemon/workspace/origin/submodules.ts';
-import { MAX_FOLDERS } from '../../daemon/workspace/packages/ecosystem.ts';
-import { MAX_DISK_SHARE, DEFAULT_BOUNDS as PACKAGE_CACHE } from '../../daemon/workspace/packages/package-cache.ts';
-import { DEFAULT_SANDBOX_LIMITS, HOME_BYTES, PACKAGE_ROOM_BYTES } from '../../daemon/workspace/sandbox-args.ts';
-import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/workspace/workspace-bounds.ts';
+import { LFS_BOUNDS } from '../../daemon/adapters/git/origin/lfs.ts';
+import { MAX_SUBMODULES } from '../../daemon/adapters/git/origin/submodules.ts';
+import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/adapters/git/workspace-bounds.ts';
+import { SERVICE_START_MS } from '../../daemon/adapters/sandbox/workspace/jobs/pod.ts';
+import { MAX_FOLDERS } from '../../daemon/adapters/sandbox/workspace/packages/ecosystem.ts';
+import {
+  MAX_DISK_SHARE,
+  DEFAULT_BOUNDS as PACKAGE_CACHE,
+} from '../../daemon/adapters/sandbox/workspace/packages/package-cache.ts';
+import {
+  DEFAULT_SANDBOX_LIMITS,
+  HOME_BYTES,
+  PACKAGE_ROOM_BYTES,
+} from '../../daemon/adapters/sandbox/workspace/sandbox-args.ts';
+import { BROWSER_TOKEN_TTL_MS } from '../../daemon/web/http/auth/browser-tokens.ts';
 import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
 import { MAX_SETUP_COMMANDS } from '../../protocols/repositories/repository-settings.ts';
 import { MAX_SERVICES } from '../../protocols/repositories/test-environment.ts';

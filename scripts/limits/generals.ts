@@ -6,11 +6,11 @@ import { SMALL_DIFF_BYTES } from '../../agents/review/default-workflow/prompt.ts
 import { MAX_COMMITS } from '../../agents/runtime/tools/files/line-history.ts';
 import { MAX_COMMENTS } from '../../agents/runtime/tools/read-tools.ts';
 import { MAX_RUNNING_TRIALS } from '../../agents/try/trial-server.ts';
-import { DEFAULT_BOUNDS as INDEX } from '../../daemon/retrieval/retrieval-bounds.ts';
-import { DEFAULT_MAX_CLONES } from '../../daemon/workspace/reader/clone-cache.ts';
-import { DEFAULT_TIME_MS as GREP_TIME_MS } from '../../daemon/workspace/reader/commit-reader.ts';
-import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/workspace/reader/shared-fetch.ts';
-import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/workspace/workspace-bounds.ts';
+import { DEFAULT_MAX_CLONES } from '../../daemon/adapters/git/reader/clone-cache.ts';
+import { DEFAULT_TIME_MS as GREP_TIME_MS } from '../../daemon/adapters/git/reader/commit-reader.ts';
+import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../daemon/adapters/git/reader/shared-fetch.ts';
+import { DEFAULT_BOUNDS as INDEX } from '../../daemon/adapters/git/retrieval/retrieval-bounds.ts';
+import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../daemon/adapters/git/workspace-bounds.ts';
 import { MAX_FACTS } from '../../operator/events/api-event.ts';
 import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import { LOOKBACK_MS, MAX_NOTICE_AGE_MS } from '../../operator/notices/message.ts';

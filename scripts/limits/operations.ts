@@ -1,4 +1,4 @@
-import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/kube/workspaces.ts';
+import { MAX_IDLE_WORKSPACES, WORKSPACE_TTL_MS } from '../../daemon/adapters/kube/workspaces.ts';
 import { MAX_PAGE_ITEMS } from '../../protocols/api/page.ts';
 import { DEAD_LETTER_RETENTION } from '../../roles/replica/retention/retained-dead-letters.ts';
 import { MAX_MESSAGES, MAX_TEXT_CHARS } from '../../roles/tracing/operation-spans.ts';

@@ -20,8 +20,8 @@ import { MIN_OTHER_FIELD_CHARS } from '../../agents/review/default-workflow/narr
 import { MAX_ANSWERS } from '../../agents/review/handlers/conversation/limits.ts';
 import { MAX_LINE_COMMENTS } from '../../agents/review/publishing/plan.ts';
 import { RETRY_DELAYS_MS } from '../../agents/review/retry.ts';
-import { POLL_LIMITS } from '../../daemon/forge/polled-thread.ts';
-import { MAX_UNTRACKED_BYTES } from '../../daemon/review/checkout/skipped-paths.ts';
+import { POLL_LIMITS } from '../../daemon/adapters/forges/shared/polled-thread.ts';
+import { MAX_UNTRACKED_BYTES } from '../../daemon/commands/review/checkout/skipped-paths.ts';
 import { LESSON_LIMITS } from '../../protocols/records/lesson-record.ts';
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../protocols/repositories/read-repository-settings.ts';
 import { MAX_INSTRUCTION_CHARS } from '../../protocols/repositories/repository-settings.ts';

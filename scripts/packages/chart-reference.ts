@@ -1,7 +1,7 @@
 // Renders the descriptions of chart-values.ts for Helm and for the manual.
 import { stringify } from 'yaml';
 import * as z from 'zod';
-import { inlineCode, renderTable } from '../../daemon/config/markdown.ts';
+import { inlineCode, renderTable } from '../../daemon/node/config/markdown.ts';
 import { getAtPath } from '../../protocols/settings/tree.ts';
 import { ChartValuesSchema, DEFAULT_VALUES, UNCHECKED_VALUES } from './chart-values.ts';
 

@@ -1,6 +1,6 @@
 // The one source of the chart's values.yaml, values.schema.json and README, and of the table in the manual.
 import * as z from 'zod';
-import { ExposeSchema, LayoutSchema } from '../../daemon/cli/commands/org/layout.ts';
+import { ExposeSchema, LayoutSchema } from '../../daemon/commands/cli/commands/org/layout.ts';
 import packageJson from '../../package.json' with { type: 'json' };
 import { KeyIdSchema, OrgNameSchema } from '../../protocols/orgs/credential.ts';
 

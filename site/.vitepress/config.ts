@@ -8,7 +8,7 @@ import { readSections } from './sections.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const DOCS = join(ROOT, 'docs');
-const ICON = `data:image/svg+xml,${encodeURIComponent(readFileSync(join(ROOT, 'daemon/dashboard/page/icon.svg'), 'utf8'))}`;
+const ICON = `data:image/svg+xml,${encodeURIComponent(readFileSync(join(ROOT, 'daemon/web/dashboard/page/icon.svg'), 'utf8'))}`;
 
 /** Compiled pages import Vue, which Vite cannot find from docs/. Node finds it when it renders them below site/. */
 const EXTERNAL_VUE: Plugin = {

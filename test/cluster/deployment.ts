@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import { renameNamespaces } from '../../daemon/cli/commands/org/layout.ts';
+import { renameNamespaces } from '../../daemon/commands/cli/commands/org/layout.ts';
 import { TRUST_LEVELS } from '../../protocols/events/event-constants.ts';
 import { kubectl } from './kubectl.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
-import { KubeJobs } from '../../daemon/kube/jobs.ts';
+import { KubeJobs } from '../../daemon/adapters/kube/jobs.ts';
 import type { JobSpec, Jobs } from '../../roles/ports/runs/jobs.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';
 import { waitFor } from '../support/wait-for.ts';

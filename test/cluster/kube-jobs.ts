@@ -1,10 +1,10 @@
-import { KubeClient } from '../../daemon/kube/client.ts';
-import { findCluster } from '../../daemon/kube/find-cluster.ts';
-import type { JobSettings } from '../../daemon/kube/job-manifest.ts';
-import { KubeJobs } from '../../daemon/kube/jobs.ts';
-import { KubeConfig } from '../../daemon/kube/package.js';
-import { createLog } from '../../daemon/log.ts';
-import { createRuntime } from '../../daemon/runtime.ts';
+import { KubeClient } from '../../daemon/adapters/kube/client.ts';
+import { findCluster } from '../../daemon/adapters/kube/find-cluster.ts';
+import type { JobSettings } from '../../daemon/adapters/kube/job-manifest.ts';
+import { KubeJobs } from '../../daemon/adapters/kube/jobs.ts';
+import { KubeConfig } from '../../daemon/adapters/kube/package.js';
+import { createLog } from '../../daemon/adapters/runtime/log.ts';
+import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { kubectl } from './kubectl.ts';
 import { BASH_IMAGE } from './own-images.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { KubeJobs } from '../../daemon/kube/jobs.ts';
-import { KubeLease } from '../../daemon/kube/lease.ts';
-import { KubeRuns } from '../../daemon/kube/runs.ts';
+import { KubeJobs } from '../../daemon/adapters/kube/jobs.ts';
+import { KubeLease } from '../../daemon/adapters/kube/lease.ts';
+import { KubeRuns } from '../../daemon/adapters/kube/runs.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { isOver, orderOf, said, seen } from '../contract/jobs.suite.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KubeLease } from '../../daemon/kube/lease.ts';
-import { buildLeaseClaim } from '../../daemon/kube/lease-claim.ts';
+import { KubeLease } from '../../daemon/adapters/kube/lease.ts';
+import { buildLeaseClaim } from '../../daemon/adapters/kube/lease-claim.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { clientOf, runtime } from './kube-jobs.ts';
 import { inNamespace } from './namespace.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseAllDocuments } from 'yaml';
-import { createOrg, type OrgKeys } from '../../daemon/credentials/org-folder.ts';
+import { createOrg, type OrgKeys } from '../../daemon/adapters/credentials/org-folder.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { giveDaemonImage, SECRET } from './daemon-pods.ts';
 import { type Deployment, openDeployment } from './deployment.ts';

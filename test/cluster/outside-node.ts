@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { type Child, type Launcher, startChild } from '../../daemon/dev/child.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { type Child, type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 
 export interface OutsideNodeOptions {

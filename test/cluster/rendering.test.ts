@@ -6,10 +6,15 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { generate } from 'selfsigned';
 import { parse, parseAllDocuments } from 'yaml';
-import { scaffoldGeneral } from '../../daemon/cli/commands/generals/scaffold.ts';
-import { createFolder, readFolderInfo, upgradeFolder } from '../../daemon/cli/commands/org/folder.ts';
-import { DEFAULT_LAYOUT, deriveNamespaces, type Layout, SHIPPED_LAYOUT } from '../../daemon/cli/commands/org/layout.ts';
-import { openOrg } from '../../daemon/credentials/org-folder.ts';
+import { openOrg } from '../../daemon/adapters/credentials/org-folder.ts';
+import { scaffoldGeneral } from '../../daemon/commands/cli/commands/generals/scaffold.ts';
+import { createFolder, readFolderInfo, upgradeFolder } from '../../daemon/commands/cli/commands/org/folder.ts';
+import {
+  DEFAULT_LAYOUT,
+  deriveNamespaces,
+  type Layout,
+  SHIPPED_LAYOUT,
+} from '../../daemon/commands/cli/commands/org/layout.ts';
 import { Keys } from '../../scripts/bootstrap/keys.ts';
 import { kustomize } from '../../scripts/bootstrap/kubectl.ts';
 import { isWorkload, listInputs, type Manifest, readField, refOf } from '../../scripts/bootstrap/manifest.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { KubeRuns } from '../../daemon/kube/runs.ts';
+import { KubeRuns } from '../../daemon/adapters/kube/runs.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import type { ObservedRunResource, RunResourceStatus } from '../../roles/ports/runs/run-resources.ts';

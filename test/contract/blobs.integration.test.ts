@@ -4,7 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { openStore } from '../../daemon/store/level.ts';
+import { openStore } from '../../daemon/adapters/store/level.ts';
 import { BLOB_PART_BYTES, splitBlob } from '../../protocols/blob.ts';
 import { computeBlobName } from '../../protocols/blob-name.ts';
 import type { BlobStore } from '../../roles/ports/store/blobs.ts';

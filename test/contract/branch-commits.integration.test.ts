@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import type { GitHub } from '../../daemon/github/client.ts';
-import { BranchEffect } from '../../daemon/github/effects/branch.ts';
-import { PullRequestEffect } from '../../daemon/github/effects/pull-request.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
+import type { GitHub } from '../../daemon/adapters/forges/github/client.ts';
+import { BranchEffect } from '../../daemon/adapters/forges/github/effects/branch.ts';
+import { PullRequestEffect } from '../../daemon/adapters/forges/github/effects/pull-request.ts';
+import { createOwnLogin } from '../../daemon/adapters/forges/github/own-login.ts';
 import type { CommitBody } from '../../protocols/effects/effect-bodies.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { isVerified } from '../support/github-lab/git-objects.ts';

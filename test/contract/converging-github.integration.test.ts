@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
-import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
-import type { GitHub } from '../../daemon/github/client.ts';
-import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
-import { ReviewEffect } from '../../daemon/github/effects/review.ts';
-import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
+import { createGitHubAddresses } from '../../daemon/adapters/forges/github/addresses.ts';
+import type { GitHub } from '../../daemon/adapters/forges/github/client.ts';
+import { CheckRunEffect } from '../../daemon/adapters/forges/github/effects/check-run.ts';
+import { ReviewEffect } from '../../daemon/adapters/forges/github/effects/review.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/adapters/forges/github/own-login.ts';
+import { CheckStatusEffect } from '../../daemon/adapters/forges/shared/effects/check-status.ts';
 import type { ReviewBody } from '../../protocols/effects/effect-bodies.ts';
 import type { EffectKey } from '../../protocols/effects/effects.ts';
 import { parseEffectKey, withMarker } from '../../protocols/effects/marker.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { Secret } from '../../daemon/config/secret.ts';
-import { CommentEffect } from '../../daemon/forge/effects/comment.ts';
-import type { GitHub } from '../../daemon/github/client.ts';
-import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
+import type { GitHub } from '../../daemon/adapters/forges/github/client.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/adapters/forges/github/own-login.ts';
+import { CommentEffect } from '../../daemon/adapters/forges/shared/effects/comment.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import { withMarker } from '../../protocols/effects/marker.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';
 import {

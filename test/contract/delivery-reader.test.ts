@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { type TestContext } from 'node:test';
-import { DeliveryReader } from '../../daemon/http/webhooks/delivery-reader.ts';
-import type { PrepareDelivery } from '../../daemon/http/webhooks/reader-messages.ts';
+import { DeliveryReader } from '../../daemon/web/http/webhooks/delivery-reader.ts';
+import type { PrepareDelivery } from '../../daemon/web/http/webhooks/reader-messages.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
 import type { Delivery, DeliveryRequest } from '../../roles/ports/ingest.ts';

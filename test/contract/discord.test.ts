@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { clock } from '../../daemon/clock.ts';
-import { Secret } from '../../daemon/config/secret.ts';
-import { createDiscordNotices } from '../../daemon/discord/notice-effect.ts';
+import { createDiscordNotices } from '../../daemon/adapters/chat/discord/notice-effect.ts';
+import { clock } from '../../daemon/adapters/runtime/clock.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import type { Notice } from '../../protocols/effects/notice.ts';
 import { BOT_TOKEN, type DiscordLab, startDiscordLab } from '../support/discord-lab.ts';
 import { scriptedHttp } from '../support/scripted-http.ts';

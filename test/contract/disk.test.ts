@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { openStore } from '../../daemon/store/level.ts';
+import { openStore } from '../../daemon/adapters/store/level.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
 import { diskSuite, type OpenDisk } from './disk.suite.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildManifest } from '../../daemon/github/setup/manifest.ts';
-import { createSubscriptions } from '../../daemon/github/subscriptions.ts';
+import { buildManifest } from '../../daemon/adapters/forges/github/setup/manifest.ts';
+import { createSubscriptions } from '../../daemon/adapters/forges/github/subscriptions.ts';
 import { checkWebhookEvents } from '../../daemon/node/api/doctor-webhooks.ts';
 import { digestRepositoryName } from '../../roles/policy/repository-digest.ts';
 import { MemoryTables } from '../fakes/journal.ts';

@@ -5,14 +5,14 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
+import { CodeRetrieval } from '../../daemon/adapters/git/retrieval/code-retrieval.ts';
+import { OpenAiEmbedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
 import { composeEmbedder } from '../../daemon/node/forges/repository-access.ts';
 import { collectSecrets } from '../../daemon/node/secrets.ts';
-import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
-import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
 import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { createRedactor, maskSecrets } from '../../roles/text/secrets/redact.ts';
-import { configOf } from '../unit/daemon/config/loading.ts';
+import { configOf } from '../unit/daemon/node/config/loading.ts';
 
 const file = (path: string, text: string): IndexedFile => ({ path, hash: path, read: async () => text });
 const QUEUE = file('queue.ts', 'export const queue = 1;');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { GitHubForge } from '../../daemon/github/forge.ts';
+import { GitHubForge } from '../../daemon/adapters/forges/github/forge.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 
 const SIGNAL = new AbortController().signal;

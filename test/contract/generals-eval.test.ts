@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { loadConfig } from '../../daemon/config/load.ts';
-import { evaluateGenerals } from '../../daemon/offline/evaluate.ts';
+import { evaluateGenerals } from '../../daemon/commands/offline/evaluate.ts';
+import { loadConfig } from '../../daemon/node/config/load.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 
 const server = new LLMock({ port: 0 });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as z from 'zod';
-import { CheckStatusEffect } from '../../daemon/forge/effects/check-status.ts';
-import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
-import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
-import { GitHubForge } from '../../daemon/github/forge.ts';
-import { createOwnLogin, toOwnAccount } from '../../daemon/github/own-login.ts';
+import { createGitHubAddresses } from '../../daemon/adapters/forges/github/addresses.ts';
+import { CheckRunEffect } from '../../daemon/adapters/forges/github/effects/check-run.ts';
+import { GitHubForge } from '../../daemon/adapters/forges/github/forge.ts';
+import { createOwnLogin, toOwnAccount } from '../../daemon/adapters/forges/github/own-login.ts';
+import { CheckStatusEffect } from '../../daemon/adapters/forges/shared/effects/check-status.ts';
 import type { CheckBody } from '../../protocols/effects/effect-bodies.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { buildEventId, buildSlotId } from '../../protocols/ids.ts';

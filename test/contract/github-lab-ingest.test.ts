@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
-import { CheckRunEffect } from '../../daemon/github/effects/check-run.ts';
+import { createGitHubAddresses } from '../../daemon/adapters/forges/github/addresses.ts';
+import { CheckRunEffect } from '../../daemon/adapters/forges/github/effects/check-run.ts';
 import { readDelivery } from '../../roles/aggregator/delivery.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';

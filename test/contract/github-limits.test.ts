@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { ReviewEffect } from '../../daemon/github/effects/review.ts';
-import { GitHubForge } from '../../daemon/github/forge.ts';
-import { createOwnLogin } from '../../daemon/github/own-login.ts';
-import { GitHubReviewThreads } from '../../daemon/github/review-threads.ts';
+import { ReviewEffect } from '../../daemon/adapters/forges/github/effects/review.ts';
+import { GitHubForge } from '../../daemon/adapters/forges/github/forge.ts';
+import { createOwnLogin } from '../../daemon/adapters/forges/github/own-login.ts';
+import { GitHubReviewThreads } from '../../daemon/adapters/forges/github/review-threads.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { keyNumber } from './converging.suite.ts';
 

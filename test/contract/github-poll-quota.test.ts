@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RECONCILE_INTERVAL_MS } from '../../agents/review/reconcile/reconciler.ts';
-import { createGitHubFeed } from '../../daemon/github/poll/feed.ts';
+import { createGitHubFeed } from '../../daemon/adapters/forges/github/poll/feed.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';

@@ -6,14 +6,14 @@ import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runCli } from '../../daemon/cli/cli.ts';
-import { pickPort } from '../../daemon/dev/ports.ts';
-import { type EditorApi, editorRoutes } from '../../daemon/http/routes/editor.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
+import { type EditorApi, editorRoutes } from '../../daemon/web/http/routes/editor.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { call, exchange } from '../support/http.ts';
 import { serveRoutes } from '../support/http-servers.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 
 /** A daemon with one run, whose editor is a server that takes an upgrade as well, like one with WebSockets. */
 async function daemonWithEditor(t: TestContext) {

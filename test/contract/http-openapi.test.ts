@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import * as z from 'zod';
-import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
-import { generalRoutes } from '../../daemon/http/routes/general.ts';
-import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
-import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
+import { aggregatorRoutes } from '../../daemon/web/http/routes/aggregator.ts';
+import { generalRoutes } from '../../daemon/web/http/routes/general.ts';
+import { operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
+import { orchestratorRoutes } from '../../daemon/web/http/routes/orchestrator.ts';
 import { SOURCES } from '../../protocols/names.ts';
 import { EVENT_ID } from '../fakes/facts.ts';
 import { generalApi, operatorApi, orchestratorApi } from '../fakes/http-apis.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import type { Routes } from '../../daemon/http/app.ts';
-import { type Problem, ProblemSchema } from '../../daemon/http/problem-schema.ts';
-import { aggregatorRoutes } from '../../daemon/http/routes/aggregator.ts';
-import { generalRoutes } from '../../daemon/http/routes/general.ts';
-import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
-import { orchestratorRoutes } from '../../daemon/http/routes/orchestrator.ts';
+import type { Routes } from '../../daemon/web/http/app.ts';
+import { type Problem, ProblemSchema } from '../../daemon/web/http/problem-schema.ts';
+import { aggregatorRoutes } from '../../daemon/web/http/routes/aggregator.ts';
+import { generalRoutes } from '../../daemon/web/http/routes/general.ts';
+import { operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
+import { orchestratorRoutes } from '../../daemon/web/http/routes/orchestrator.ts';
 import { OPERATOR_API, STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { ERRORS, type ErrorCode } from '../../protocols/errors.ts';
 import { EVENT_ID, eventFact } from '../fakes/facts.ts';

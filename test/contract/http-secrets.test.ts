@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { operatorRoutes } from '../../daemon/http/routes/operator.ts';
+import { operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
 import { STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { chmodSync, lstatSync, readdirSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { loadIdentity } from '../../daemon/mesh/identity.ts';
+import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { LabProblem } from '../support/github-lab/router.ts';
 import { createInitFolder, startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';

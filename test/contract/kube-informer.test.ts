@@ -3,9 +3,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import * as z from 'zod';
-import { KubeClient } from '../../daemon/kube/client.ts';
-import { Informer } from '../../daemon/kube/informer.ts';
-import { KubeConfig } from '../../daemon/kube/package.js';
+import { KubeClient } from '../../daemon/adapters/kube/client.ts';
+import { Informer } from '../../daemon/adapters/kube/informer.ts';
+import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MergeEffect } from '../../daemon/github/effects/merge.ts';
+import { MergeEffect } from '../../daemon/adapters/forges/github/effects/merge.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { MARKER } from './exact.suite.ts';
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
-import { loadConfig } from '../../daemon/config/load.ts';
-import { probeModels } from '../../daemon/offline/setup.ts';
+import { probeModels } from '../../daemon/commands/offline/setup.ts';
+import { loadConfig } from '../../daemon/node/config/load.ts';
 
 test('contract / init / the test prompt ends at its deadline, although the server keeps the stream alive', async (t) => {
   const server = createServer((_request, response) => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { loadGenerals } from '../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../daemon/adapters/templates/generals.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { riskyPullRequestEvent, riskyPushEvent } from '../fakes/events.ts';
 import { countingMeter, manualRuntime } from '../fakes/manual-runtime.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
 import { OutsideWorld } from '../fakes/effect-world.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readBaseLag } from '../../daemon/github/base-lag.ts';
-import { readCheckOutput } from '../../daemon/github/check-output.ts';
+import { readBaseLag } from '../../daemon/adapters/forges/github/base-lag.ts';
+import { readCheckOutput } from '../../daemon/adapters/forges/github/check-output.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 
 test('forge / github / what keeps a pull request from being merged', async (t) => {

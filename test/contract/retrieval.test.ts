@@ -4,10 +4,10 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
 import { Parser } from 'web-tree-sitter';
-import { CodeRetrieval } from '../../daemon/retrieval/code-retrieval.ts';
-import { OpenAiEmbedder } from '../../daemon/retrieval/embeddings.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
+import { CodeRetrieval } from '../../daemon/adapters/git/retrieval/code-retrieval.ts';
+import { OpenAiEmbedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
 import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 

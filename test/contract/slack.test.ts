@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import * as z from 'zod';
-import { clock } from '../../daemon/clock.ts';
-import { Secret } from '../../daemon/config/secret.ts';
-import { buildMessage } from '../../daemon/slack/message.ts';
-import { createSlackNotices } from '../../daemon/slack/notice-effect.ts';
+import { buildMessage } from '../../daemon/adapters/chat/slack/message.ts';
+import { createSlackNotices } from '../../daemon/adapters/chat/slack/notice-effect.ts';
+import { clock } from '../../daemon/adapters/runtime/clock.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import type { Notice } from '../../protocols/effects/notice.ts';
 import { SLACK_TOKEN, type SlackFault, type SlackLab, startSlackLab } from '../support/slack-lab.ts';
 import { convergingSuite, idsOf, keyNumber } from './converging.suite.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { test } from 'node:test';
-import { Secret } from '../../daemon/config/secret.ts';
-import { GiteaClient } from '../../daemon/gitea/client.ts';
-import { GitHubClient } from '../../daemon/github/client.ts';
+import { GiteaClient } from '../../daemon/adapters/forges/gitea/client.ts';
+import { GitHubClient } from '../../daemon/adapters/forges/github/client.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import { detectOutage } from '../../roles/policy/failure.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
 import { brokenServer, HEAD } from '../support/broken-server.ts';

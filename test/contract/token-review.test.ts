@@ -3,9 +3,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { KubeClient } from '../../daemon/kube/client.ts';
-import { KubeConfig } from '../../daemon/kube/package.js';
-import { verifyServiceAccountToken } from '../../daemon/kube/token-review.ts';
+import { KubeClient } from '../../daemon/adapters/kube/client.ts';
+import { KubeConfig } from '../../daemon/adapters/kube/package.js';
+import { verifyServiceAccountToken } from '../../daemon/adapters/kube/token-review.ts';
 
 interface Review {
   readonly kind: string;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { nextUuid } from '../support/seeded-data.ts';

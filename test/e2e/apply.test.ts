@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { runCli } from '../../daemon/cli/cli.ts';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { TokenRole } from '../../protocols/api/access.ts';
 import { DEFINITION_LIMITS } from '../../protocols/definitions/definitions.ts';
 import { call } from '../support/http.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { testMesh } from './mesh.ts';
 
 const BILLING = '---\r\nwhen:\r\n  paths: [billing/]\r\n---\r\nCheck the rounding: 0,5 € goes up.  ';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { explainRendering } from '../../daemon/cli/commands/work/explain/event-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import { explainRendering } from '../../daemon/commands/cli/commands/work/explain/event-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { applySuggestion } from '../support/github-lab/suggestions.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { parseEffectKey, parseHops } from '../../protocols/effects/marker.ts';
 import { type EmulatedGitHub, emulatedGitHub, REPOSITORY, TOKENS } from '../support/emulated-github.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { runCli } from '../../daemon/cli/cli.ts';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import type { DevNode } from '../../daemon/commands/dev/plan.ts';
 import { type AccountName, APP } from '../support/github-lab/accounts.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { testMesh } from './mesh.ts';
 
 const REPOSITORY = 'acme/app';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { isAlive, readDevPointer } from '../../daemon/cli/client/dev-pointer.ts';
+import { isAlive, readDevPointer } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { type Newcomer, type Running, startTyped, typed } from '../host/newcomer.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { formatFindings } from '../../daemon/dev/findings.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
-import { followEvent, sendSample } from '../../daemon/dev/sample.ts';
-import { loadSampleFiles } from '../../daemon/sample/sample-change.ts';
+import { loadSampleFiles } from '../../daemon/adapters/forges/sample/sample-change.ts';
+import { formatFindings } from '../../daemon/commands/dev/findings.ts';
+import type { DevNode } from '../../daemon/commands/dev/plan.ts';
+import { followEvent, sendSample } from '../../daemon/commands/dev/sample.ts';
 import { testMesh } from './mesh.ts';
 
 const PLANTED = [

@@ -7,9 +7,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { isAlive } from '../../daemon/cli/client/dev-pointer.ts';
-import type { DevReport } from '../../daemon/dev/report.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { isAlive } from '../../daemon/commands/cli/client/dev-pointer.ts';
+import type { DevReport } from '../../daemon/commands/dev/report.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { experimentsRendering } from '../../daemon/cli/commands/generals/experiments-view.ts';
-import { explainRendering } from '../../daemon/cli/commands/work/explain/event-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
+import { experimentsRendering } from '../../daemon/commands/cli/commands/generals/experiments-view.ts';
+import { explainRendering } from '../../daemon/commands/cli/commands/work/explain/event-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile, rm } from 'node:fs/promises';
 import { describe, it } from 'node:test';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { exampleWebhooks } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';

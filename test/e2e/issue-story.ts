@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
 import { APP } from '../support/github-lab/accounts.ts';

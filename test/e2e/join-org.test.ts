@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';

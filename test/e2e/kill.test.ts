@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { exampleWebhooks } from '../support/github.ts';
 import { startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { runCli } from '../../daemon/cli/cli.ts';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { type DevNode, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { type HeldRefusal, heldRefusal } from '../support/broken-server.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { call } from '../support/http.ts';
 import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { settledStory, testMesh } from './mesh.ts';
 
 const examples = exampleWebhooks();

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCli } from '../../daemon/cli/cli.ts';
-import { loadConfig } from '../../daemon/config/load.ts';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
+import { loadConfig } from '../../daemon/node/config/load.ts';
 import type { Core } from '../../daemon/node/core.ts';
 import { composeNode, type Daemon } from '../../daemon/node/node.ts';
 import { type Answer, exampleWebhooks, postWebhook } from '../support/github.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 
 const HOST = '127.0.0.1';
 export const HOOK_SECRET = 'the secret of the webhooks in this test';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { it } from 'node:test';
 
-const PICKER = new URL('../../daemon/dev/ports.ts', import.meta.url).href;
+const PICKER = new URL('../../daemon/commands/dev/ports.ts', import.meta.url).href;
 const PORTS = 200;
 /** Keeps its ports until its standard input ends, but listens on none of them. */
 const PROGRAM = `

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { userInfo } from 'node:os';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';

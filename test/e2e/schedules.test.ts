@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { routesRendering } from '../../daemon/cli/commands/work/routes-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
+import { routesRendering } from '../../daemon/commands/cli/commands/work/routes-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { startSlackLab } from '../support/slack-lab.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { connectStalledPeer } from '../mesh/stalled-peer.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { nextUuid } from '../support/seeded-data.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { LLMock } from '@copilotkit/aimock';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import type { DevNode } from '../../daemon/dev/plan.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import type { DevNode } from '../../daemon/commands/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';

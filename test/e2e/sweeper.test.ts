@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { exampleWebhooks, type Webhook } from '../support/github.ts';
 import { DeliveryServer } from '../support/github-deliveries.ts';
 import { waitFor } from '../support/wait-for.ts';

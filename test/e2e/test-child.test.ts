@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { type Launcher, startChild } from '../../daemon/dev/child.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 

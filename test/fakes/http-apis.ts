@@ -1,6 +1,6 @@
-import type { GeneralApi } from '../../daemon/http/routes/general.ts';
-import type { OperatorApi } from '../../daemon/http/routes/operator.ts';
-import type { OrchestratorApi } from '../../daemon/http/routes/orchestrator.ts';
+import type { GeneralApi } from '../../daemon/web/http/routes/general.ts';
+import type { OperatorApi } from '../../daemon/web/http/routes/operator.ts';
+import type { OrchestratorApi } from '../../daemon/web/http/routes/orchestrator.ts';
 import { buildAgentCard } from '../../operator/agent-card.ts';
 import { eventFromDistributeRequest } from '../../operator/events/api-event.ts';
 import { buildExplainView } from '../../operator/events/explain-view.ts';

@@ -1,7 +1,7 @@
-import { certifyIssuer } from '../../daemon/credentials/certificates.ts';
-import { type CredentialGrant, issueCredential } from '../../daemon/credentials/issue.ts';
-import { signJws } from '../../daemon/credentials/jws.ts';
-import { createOrgKey, type OrgKey } from '../../daemon/credentials/org-key.ts';
+import { certifyIssuer } from '../../daemon/adapters/credentials/certificates.ts';
+import { type CredentialGrant, issueCredential } from '../../daemon/adapters/credentials/issue.ts';
+import { signJws } from '../../daemon/adapters/credentials/jws.ts';
+import { createOrgKey, type OrgKey } from '../../daemon/adapters/credentials/org-key.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { CREDENTIAL_TYPES, type Credential, type NodeClaims } from '../../protocols/orgs/credential.ts';
 

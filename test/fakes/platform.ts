@@ -1,4 +1,4 @@
-import { createGitHubAddresses } from '../../daemon/github/addresses.ts';
+import { createGitHubAddresses } from '../../daemon/adapters/forges/github/addresses.ts';
 import { joinPlatforms } from '../../daemon/node/forges/join-platforms.ts';
 import type { Platforms } from '../../roles/ports/forge/platform.ts';
 

@@ -1,5 +1,5 @@
-import { CredentialRecord } from '../../daemon/credentials/record.ts';
-import { RevokedNodes } from '../../daemon/credentials/revoked-nodes.ts';
+import { CredentialRecord } from '../../daemon/adapters/credentials/record.ts';
+import { RevokedNodes } from '../../daemon/adapters/credentials/revoked-nodes.ts';
 import type { DefinitionFile } from '../../protocols/definitions/definitions.ts';
 import type { SetStamp } from '../../protocols/definitions/set-stamp.ts';
 import { digestFiles, encodeSignedFields, type SignedSet } from '../../protocols/definitions/signed-set.ts';

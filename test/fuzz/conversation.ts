@@ -1,8 +1,8 @@
-import { startHandshake } from '../../daemon/mesh/border/handshake.ts';
-import { UNAUTHENTICATED_LIMITS } from '../../daemon/mesh/border/limits.ts';
-import { OrgConnection } from '../../daemon/mesh/border/org-connection.ts';
-import { OrgLimiter } from '../../daemon/mesh/border/org-limiter.ts';
-import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
+import { startHandshake } from '../../daemon/adapters/mesh/border/handshake.ts';
+import { UNAUTHENTICATED_LIMITS } from '../../daemon/adapters/mesh/border/limits.ts';
+import { OrgConnection } from '../../daemon/adapters/mesh/border/org-connection.ts';
+import { OrgLimiter } from '../../daemon/adapters/mesh/border/org-limiter.ts';
+import { joinFrames } from '../../daemon/adapters/mesh/frame-splitter.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { decodeHello } from '../../protocols/wire/border-frames.ts';
 import type { Credentials } from '../../roles/ports/orgs/credentials.ts';

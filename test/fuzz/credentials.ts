@@ -1,5 +1,5 @@
 import { createHash, createHmac } from 'node:crypto';
-import { type OrgKey, parseOrgKey } from '../../daemon/credentials/org-key.ts';
+import { type OrgKey, parseOrgKey } from '../../daemon/adapters/credentials/org-key.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '../../protocols/orgs/credential.ts';
 import { type TestOrg, testOrg } from '../fakes/orgs.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { readPrompts, startDetective } from '../support/alerting/detective.ts';
 import { APP } from '../support/github-lab/accounts.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';

@@ -7,11 +7,11 @@ import { evaluateTestAttempt } from '../../agents/develop/developer/test-run.ts'
 import { tryChanges } from '../../agents/develop/developer/workbench.ts';
 import { detectTestSuites } from '../../agents/repository/testing/suites.ts';
 import { formatTestResults } from '../../agents/repository/testing/summary.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
-import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
-import type { PrivateAccess } from '../../daemon/workspace/origin/forge-origin.ts';
+import type { PrivateAccess } from '../../daemon/adapters/git/origin/forge-origin.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
 import type { Workspace, WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';

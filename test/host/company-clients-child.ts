@@ -4,15 +4,15 @@ import { mkdtemp } from 'node:fs/promises';
 import https from 'node:https';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { Secret } from '../../daemon/config/secret.ts';
-import { applyNetwork } from '../../daemon/network/process-wide.ts';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
-import { Git } from '../../daemon/workspace/git.ts';
-import { readGoAccess } from '../../daemon/workspace/registries/access/go.ts';
-import { readNpmAccess } from '../../daemon/workspace/registries/access/npm.ts';
-import { readPythonAccess } from '../../daemon/workspace/registries/access/python.ts';
-import type { RegistryAccess } from '../../daemon/workspace/registries/registry.ts';
-import { runSession } from '../../daemon/workspace/registries/run-session.ts';
+import { Git } from '../../daemon/adapters/git/git.ts';
+import { applyNetwork } from '../../daemon/adapters/network/process-wide.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { readGoAccess } from '../../daemon/adapters/sandbox/workspace/registries/access/go.ts';
+import { readNpmAccess } from '../../daemon/adapters/sandbox/workspace/registries/access/npm.ts';
+import { readPythonAccess } from '../../daemon/adapters/sandbox/workspace/registries/access/python.ts';
+import type { RegistryAccess } from '../../daemon/adapters/sandbox/workspace/registries/registry.ts';
+import { runSession } from '../../daemon/adapters/sandbox/workspace/registries/run-session.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 
 const signal = AbortSignal.timeout(120_000);
@@ -32,20 +32,20 @@ const CLIENTS = {
     await githubClient(baseUrl, { token }).request('GET /rate_limit');
   },
   async models(baseUrl: string) {
-    const { fetchModelIds } = await import('../../daemon/model/fetch-models.ts');
+    const { fetchModelIds } = await import('../../daemon/adapters/model/fetch-models.ts');
     await fetchModelIds({ name: 'company', provider: 'openai', baseUrl }, 'model');
   },
   async embeddings(baseUrl: string) {
-    const { OpenAiEmbedder } = await import('../../daemon/retrieval/embeddings.ts');
+    const { OpenAiEmbedder } = await import('../../daemon/adapters/git/retrieval/embeddings.ts');
     await new OpenAiEmbedder({ baseUrl, model: 'model', timeoutMs: 60_000 }).embed(['text']);
   },
   async discord(baseUrl: string) {
-    const { Discord } = await import('../../daemon/discord/discord.ts');
+    const { Discord } = await import('../../daemon/adapters/chat/discord/discord.ts');
     const discord = new Discord({ baseUrl, token }, { wall: Date.now, monotonic: () => 1 });
     await discord.request('get', '/users/@me', z.unknown(), { signal });
   },
   async slack(baseUrl: string) {
-    const { Slack } = await import('../../daemon/slack/slack.ts');
+    const { Slack } = await import('../../daemon/adapters/chat/slack/slack.ts');
     await new Slack({ baseUrl, token }, { wall: Date.now, monotonic: () => 1 }).call(
       'auth.test',
       {},
@@ -54,7 +54,7 @@ const CLIENTS = {
     );
   },
   async headscale(url: string) {
-    const { Headscale } = await import('../../daemon/mesh/overlay/headscale.ts');
+    const { Headscale } = await import('../../daemon/adapters/mesh/overlay/headscale.ts');
     await new Headscale(url, () => 'key').machines();
   },
   async https(url: string) {

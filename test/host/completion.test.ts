@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import { SCRIPTS } from '../../daemon/cli/commands/maintenance/completion.ts';
+import { SCRIPTS } from '../../daemon/commands/cli/commands/maintenance/completion.ts';
 import { needTool } from './need.ts';
 
 type Shell = 'bash' | 'zsh' | 'fish';
@@ -23,7 +23,7 @@ mkdirSync(join(home, 'bin'));
 writeFileSync(
   join(home, 'bin/mindmesh'),
   `#!${process.execPath}
-import('${import.meta.resolve('../../daemon/cli/parser/completion.ts')}')
+import('${import.meta.resolve('../../daemon/commands/cli/parser/completion.ts')}')
   .then(({ complete }) => complete(process.argv.slice(3), async (argv) => (${JSON.stringify(LISTS)})[argv.join(' ')] ?? ''))
   .then((text) => process.stdout.write(text));
 `,

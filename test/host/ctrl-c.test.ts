@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, test } from 'node:test';
-import { devPointerFile, readDevPointer } from '../../daemon/cli/client/dev-pointer.ts';
+import { devPointerFile, readDevPointer } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import { needTool } from './need.ts';
 import { newcomer, startTyped } from './newcomer.ts';
 

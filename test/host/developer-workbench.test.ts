@@ -8,10 +8,10 @@ import { loadRepositoryContext } from '../../agents/develop/developer/context.ts
 import type { Change } from '../../agents/develop/developer/form.ts';
 import { buildBranchName, formatCommitMessage } from '../../agents/develop/developer/names.ts';
 import { tryChanges } from '../../agents/develop/developer/workbench.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
-import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';

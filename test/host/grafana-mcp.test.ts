@@ -5,12 +5,12 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { loadConfig } from '../../daemon/config/load.ts';
-import type { ToolsConfig } from '../../daemon/config/node-tools.ts';
-import { Secret } from '../../daemon/config/secret.ts';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { loadGenerals } from '../../daemon/adapters/templates/generals.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
+import { loadConfig } from '../../daemon/node/config/load.ts';
+import type { ToolsConfig } from '../../daemon/node/config/node-tools.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import { composeNodeTools } from '../../daemon/node/node-tools.ts';
-import { loadGenerals } from '../../daemon/templates/generals.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { installMcpGrafana, MCP_GRAFANA_VERSION } from '../../scripts/grafana/install-mcp.ts';
 import { recordsOn } from '../fakes/general-node.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { ALERTS, type Alert } from '../../scripts/grafana/alerts.ts';
 import { settledStory, testMesh } from '../e2e/mesh.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import * as z from 'zod';
-import { OpenAiProvider } from '../../daemon/model/openai.ts';
+import { OpenAiProvider } from '../../daemon/adapters/model/openai.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { AnswerSchema } from '../../protocols/work/result.ts';
 import { maxPromptTokens } from '../../roles/models/cost.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
-import type { Launcher } from '../../daemon/dev/child.ts';
+import type { Launcher } from '../../daemon/commands/dev/child.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { connect, startModel } from '../journeys/services.ts';

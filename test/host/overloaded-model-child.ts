@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
 import { buildModelSecretEnv } from '../../agents/runs/controller/model-access.ts';
 import { renderRun } from '../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { choiceOf } from '../fakes/governed.ts';
 import { runNamed } from '../fakes/runs.ts';

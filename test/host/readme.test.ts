@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, wri
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { devPointerFile } from '../../daemon/cli/client/dev-pointer.ts';
+import { devPointerFile } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool, runTool } from './need.ts';
 import { type Answered, type Newcomer, newcomer, type Running, startTyped, typed } from './newcomer.ts';

@@ -8,7 +8,7 @@ import { LLMock, MCPMock } from '@copilotkit/aimock';
 import { AgentOutput } from '../../agents/runs/controller/agent-output.ts';
 import { buildModelSecretEnv } from '../../agents/runs/controller/model-access.ts';
 import { renderRun } from '../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
 import { installAgents } from '../../scripts/agents/install.ts';
 import { runNamed } from '../fakes/runs.ts';

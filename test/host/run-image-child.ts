@@ -8,13 +8,13 @@ import { dirname, join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
 import { buildModelSecretEnv } from '../../agents/runs/controller/model-access.ts';
 import { renderRun } from '../../agents/runs/controller/render.ts';
-import { buildContentManifests, buildJobManifest } from '../../daemon/kube/job-manifest.ts';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { buildContentManifests, buildJobManifest } from '../../daemon/adapters/kube/job-manifest.ts';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { JOB_PATHS } from '../../roles/ports/runs/jobs.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { MAKEFILE, TOOLCHAIN_IMAGE } from '../support/toolchain-image.ts';
-import { JOB_SETTINGS, jobOrder } from '../unit/daemon/kube/kube-orders.ts';
+import { JOB_SETTINGS, jobOrder } from '../unit/daemon/adapters/kube/kube-orders.ts';
 
 export interface ImageRunEnd {
   readonly code: number;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { splitOutput } from '../../agents/runs/controller/output-patch.ts';
 import { renderRun } from '../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';

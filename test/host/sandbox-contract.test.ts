@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { ServicesSchema } from '../../protocols/repositories/test-environment.ts';
 import { MEMORY_BYTES, sandboxContract, sh, useRepositories } from '../contract/sandbox/sandbox-contract.ts';
 import { needTool } from './need.ts';

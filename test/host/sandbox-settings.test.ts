@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { inspectEquipment } from '../../daemon/node/capabilities.ts';
 import { composeSandbox } from '../../daemon/node/sandbox.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
-import { configOf } from '../unit/daemon/config/loading.ts';
+import { configOf } from '../unit/daemon/node/config/loading.ts';
 import { needTool } from './need.ts';
 
 const ON = 'effects: { pullRequests: on }\ngithub: { token: { env: T } }\n';

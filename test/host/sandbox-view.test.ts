@@ -3,8 +3,8 @@ import { existsSync, mkdtempDisposableSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findToolchains } from '../../daemon/sandbox/toolchains.ts';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { findToolchains } from '../../daemon/adapters/sandbox/shared/toolchains.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { needTool } from './need.ts';
 
 /** Every repository's tests can read these. Review an addition as a change of the security model. */

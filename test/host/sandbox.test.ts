@@ -4,7 +4,10 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { BubblewrapSandbox, type SandboxOptions } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import {
+  BubblewrapSandbox,
+  type SandboxOptions,
+} from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';

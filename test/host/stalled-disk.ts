@@ -4,8 +4,8 @@ import { chmod, mkdir, readdir, rename, truncate, writeFile } from 'node:fs/prom
 import { join, resolve } from 'node:path';
 import type { TestContext } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';

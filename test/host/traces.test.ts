@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { StoryMesh } from '../e2e/story-mesh.ts';
 import { type CollectedSpan, startCollector } from '../support/collector.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { DevMesh } from '../../daemon/dev/mesh.ts';
+import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { RELEASES } from '../../scripts/surface/releases.ts';

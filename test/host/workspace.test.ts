@@ -4,8 +4,8 @@ import { lstat, mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
-import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { needTool } from './need.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import type { EventLine, ExplainView } from '../../protocols/api/operator.ts';
 import type { PartnersView } from '../../protocols/api/partners.ts';
 import type { ApprovalLine } from '../../protocols/api/people.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse, stringify } from 'yaml';
-import type { ApplyReport } from '../../daemon/cli/commands/definitions/apply-view.ts';
+import type { ApplyReport } from '../../daemon/commands/cli/commands/definitions/apply-view.ts';
 import type { TrialView } from '../../protocols/api/trial.ts';
 import { answerWith, finding, isCheck } from '../e2e/review-command/rig.ts';
 import { missingLines } from '../host/readme-text.ts';

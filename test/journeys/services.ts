@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import type { Concern, StatusView } from '../../protocols/api/operator.ts';
 import type { Kind } from '../../protocols/events/event.ts';
 import type { Person } from '../support/github-lab/person.ts';

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Launcher } from '../../daemon/dev/child.ts';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import type { Launcher } from '../../daemon/commands/dev/child.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -1,10 +1,10 @@
 // One mesh node in a process of its own, for tests that kill it. Settings come in the first argument, news go to the parent.
 
-import { createStaticDiscovery } from '../../daemon/mesh/discovery/static.ts';
-import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
-import { loadIdentity } from '../../daemon/mesh/identity.ts';
-import { createMeshNode } from '../../daemon/mesh/node.ts';
-import { createRuntime } from '../../daemon/runtime.ts';
+import { createStaticDiscovery } from '../../daemon/adapters/mesh/discovery/static.ts';
+import { createDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
+import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
+import { createMeshNode } from '../../daemon/adapters/mesh/node.ts';
+import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type ChildSettings, ChildSettingsSchema, tellParent } from './child-protocol.ts';

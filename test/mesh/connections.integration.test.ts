@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { after, test } from 'node:test';
 import { type Stream, start, stop } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
-import { createIdentity } from '../../daemon/mesh/ed25519.ts';
+import { createIdentity } from '../../daemon/adapters/mesh/ed25519.ts';
 import { PROTOCOLS, TOPICS } from '../../protocols/names.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { type Gate, gateBefore } from './gate.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
+import { createDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
 import type { Note, Offer } from '../../protocols/work/dispatch.ts';

@@ -4,7 +4,7 @@ import {
   createDispatcher,
   type DispatcherOptions,
   type MeshDispatcher,
-} from '../../daemon/mesh/dispatch/dispatcher.ts';
+} from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { buildEventId, buildSlotId, type PeerId } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS } from '../../protocols/names.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
-import { openEditor, serveEditors } from '../../daemon/mesh/editors.ts';
+import { openEditor, serveEditors } from '../../daemon/adapters/mesh/editors.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { drawBytes } from '../support/seeded-data.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { multiaddrConnectionPair } from '@libp2p/utils';
-import { coalesceWrites } from '../../daemon/mesh/coalesce-writes.ts';
+import { coalesceWrites } from '../../daemon/adapters/mesh/coalesce-writes.ts';
 
 /** A connection whose writes are gathered, and what the one below it was given to write. */
 function watchedPair() {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { joinFrames } from '../../daemon/mesh/frame-splitter.ts';
-import { setHeartbeat } from '../../daemon/mesh/libp2p-settings.ts';
+import { joinFrames } from '../../daemon/adapters/mesh/frame-splitter.ts';
+import { setHeartbeat } from '../../daemon/adapters/mesh/libp2p-settings.ts';
 import { parseEpoch } from '../../protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS } from '../../protocols/names.ts';
 import type { Presence } from '../../protocols/presence.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { StreamMuxer } from '@libp2p/interface';
 import { multiaddrConnectionPair } from '@libp2p/utils';
 import { yamux } from '@libp2p/yamux';
-import { createGuardedYamux } from '../../daemon/mesh/guarded-yamux.ts';
+import { createGuardedYamux } from '../../daemon/adapters/mesh/guarded-yamux.ts';
 import { newNode } from './mesh-of.ts';
 
 /** A muxer whose connection has begun to close, but has not told it yet: the moment that ends the process. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Socket } from 'node:net';
 import { after, test } from 'node:test';
-import type { MeshNodeOptions } from '../../daemon/mesh/node.ts';
+import type { MeshNodeOptions } from '../../daemon/adapters/mesh/node.ts';
 import { brokenServer } from '../support/broken-server.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { newNode, stopAll, stopEverything, type TestNode } from './mesh-of.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { pickPort } from '../../daemon/dev/ports.ts';
-import { createDispatcher, type MeshDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
-import type { MeshNodeOptions } from '../../daemon/mesh/node.ts';
+import { createDispatcher, type MeshDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
+import type { MeshNodeOptions } from '../../daemon/adapters/mesh/node.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { hasCode } from '../../protocols/errors.ts';
 import { TOPICS } from '../../protocols/names.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -1,10 +1,15 @@
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
-import { createStaticDiscovery, type StaticDiscovery } from '../../daemon/mesh/discovery/static.ts';
-import { createIdentity } from '../../daemon/mesh/ed25519.ts';
-import { createKey } from '../../daemon/mesh/identity.ts';
-import { createMeshNode, type MeshNode, type MeshNodeOptions, type MeshNodeParts } from '../../daemon/mesh/node.ts';
-import { createRuntime } from '../../daemon/runtime.ts';
+import { createStaticDiscovery, type StaticDiscovery } from '../../daemon/adapters/mesh/discovery/static.ts';
+import { createIdentity } from '../../daemon/adapters/mesh/ed25519.ts';
+import { createKey } from '../../daemon/adapters/mesh/identity.ts';
+import {
+  createMeshNode,
+  type MeshNode,
+  type MeshNodeOptions,
+  type MeshNodeParts,
+} from '../../daemon/adapters/mesh/node.ts';
+import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Identity, Logger, Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { waitFor } from '../support/wait-for.ts';

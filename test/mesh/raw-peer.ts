@@ -7,7 +7,7 @@ import { tcp } from '@libp2p/tcp';
 import { yamux } from '@libp2p/yamux';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { buildPrologue } from '../../daemon/mesh/libp2p-settings.ts';
+import { buildPrologue } from '../../daemon/adapters/mesh/libp2p-settings.ts';
 import { type PeerId, parsePeerId } from '../../protocols/ids.ts';
 import { stopAtEnd, type TestNode } from './mesh-of.ts';
 

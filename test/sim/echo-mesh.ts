@@ -1,4 +1,4 @@
-import { createDispatcher } from '../../daemon/mesh/dispatch/dispatcher.ts';
+import { createDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { General } from '../../roles/general/general.ts';
 import { createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tasksRendering } from '../../daemon/cli/commands/work/tasks-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
-import { renderTask } from '../../daemon/cli/views/task.ts';
+import { tasksRendering } from '../../daemon/commands/cli/commands/work/tasks-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
+import { renderTask } from '../../daemon/commands/cli/views/task.ts';
 import { Queries } from '../../operator/queries.ts';
 import { buildTaskLines } from '../../operator/work/task-lines.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

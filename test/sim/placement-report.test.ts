@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { generalsRendering } from '../../daemon/cli/commands/generals/generals-view.ts';
-import { peersRendering } from '../../daemon/cli/commands/node/peers-view.ts';
-import { explainRendering } from '../../daemon/cli/commands/work/explain/event-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
+import { generalsRendering } from '../../daemon/commands/cli/commands/generals/generals-view.ts';
+import { peersRendering } from '../../daemon/commands/cli/commands/node/peers-view.ts';
+import { explainRendering } from '../../daemon/commands/cli/commands/work/explain/event-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
 import { forgetNode } from '../../operator/forget-node.ts';
 import { Queries } from '../../operator/queries.ts';
 import {
@@ -18,7 +18,7 @@ import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
 import { eventId } from '../fakes/records.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { alertEvent } from '../support/alerting/alert-event.ts';
-import { assertGolden } from '../unit/daemon/cli/golden.ts';
+import { assertGolden } from '../unit/daemon/commands/cli/golden.ts';
 
 const [REVIEWER, TRIAGE, DEVELOPER] = ['code-review-general', 'triage-general', 'developer-general'];
 const MODEL = { models: ['local/coder'], sandbox: false };

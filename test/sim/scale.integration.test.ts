@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { GOSSIP_DEGREES, shouldFlood } from '../../daemon/mesh/libp2p-settings.ts';
+import { GOSSIP_DEGREES, shouldFlood } from '../../daemon/adapters/mesh/libp2p-settings.ts';
 import { gossipModel } from './scale/gossip-model.ts';
 import { scaleRun } from './scale/scale-run.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { CAPABILITIES } from '../../daemon/node/agents.ts';
-import { loadTemplates } from '../../daemon/templates/templates.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import { ManifestSchema } from '../../protocols/manifest.ts';

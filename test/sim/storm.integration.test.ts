@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { getAlertDecision } from '../../agents/investigate/incidents/queries.ts';
-import { buildMessage } from '../../daemon/discord/message.ts';
+import { buildMessage } from '../../daemon/adapters/chat/discord/message.ts';
 import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
-import { repositoriesRendering } from '../../daemon/cli/commands/node/repositories-view.ts';
-import { eventOrSubjectRendering } from '../../daemon/cli/commands/work/explain/subject-view.ts';
-import { PLAIN } from '../../daemon/cli/output/paint.ts';
+import { repositoriesRendering } from '../../daemon/commands/cli/commands/node/repositories-view.ts';
+import { eventOrSubjectRendering } from '../../daemon/commands/cli/commands/work/explain/subject-view.ts';
+import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
 import { Queries } from '../../operator/queries.ts';
 import { loadRepositoriesView } from '../../operator/repositories-view.ts';
 import { createResultsApi } from '../../operator/results/results.ts';

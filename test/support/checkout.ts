@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { ToolContext } from '../../agents/context/task/tool-context.ts';
-import { CommitReader } from '../../daemon/workspace/reader/commit-reader.ts';
-import { LocalDirectory } from '../../daemon/workspace/reader/local-directory.ts';
+import { CommitReader } from '../../daemon/adapters/git/reader/commit-reader.ts';
+import { LocalDirectory } from '../../daemon/adapters/git/reader/local-directory.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 

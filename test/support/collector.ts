@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { installCollector } from '../../scripts/collector/install.ts';
 import { waitFor } from './wait-for.ts';
 

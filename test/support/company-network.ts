@@ -7,7 +7,7 @@ import { type AddressInfo, connect, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type Duplex, pipeline } from 'node:stream';
 import { createServer as createTlsServer } from 'node:tls';
-import type { Launcher } from '../../daemon/dev/child.ts';
+import type { Launcher } from '../../daemon/commands/dev/child.ts';
 
 export const PROXY_PASSWORD = 'p@ss/word-of-the-proxy';
 /** The only name that resolves, to this machine. */

@@ -1,7 +1,7 @@
 import { createEmulator } from 'emulate';
-import { Secret } from '../../daemon/config/secret.ts';
-import { GitHubClient } from '../../daemon/github/client.ts';
-import type { GitHubOptions } from '../../daemon/github/github-options.ts';
+import { GitHubClient } from '../../daemon/adapters/forges/github/client.ts';
+import type { GitHubOptions } from '../../daemon/adapters/forges/github/github-options.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
 
 /** Tokens of the accounts. */

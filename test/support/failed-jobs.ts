@@ -3,7 +3,7 @@ import { readFailedChecks, shortenFailedChecks } from '../../agents/develop/chec
 import { formatPullFeedback } from '../../agents/develop/developer/pull/prompt.ts';
 import { formatDocuments } from '../../agents/repository/briefing/document.ts';
 import { getDocumentChars } from '../../agents/review/default-workflow/prompt.ts';
-import { limitJobLogs } from '../../daemon/forge/job-log-limit.ts';
+import { limitJobLogs } from '../../daemon/adapters/forges/shared/job-log-limit.ts';
 import type { CheckRef, Forge } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../fakes/events.ts';

@@ -6,7 +6,7 @@ import type { Feed } from '../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
 import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
-import { configOf } from '../unit/daemon/config/loading.ts';
+import { configOf } from '../unit/daemon/node/config/loading.ts';
 import type { BareRepository, Files } from './github-lab/bare-repository.ts';
 import type { Person } from './github-lab/person.ts';
 import { createPlatform } from './platform.ts';

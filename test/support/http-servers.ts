@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { Secret } from '../../daemon/config/secret.ts';
-import type { Routes } from '../../daemon/http/app.ts';
-import { type BearerOptions, createBearerAuth, createSocketAuth } from '../../daemon/http/auth/auth.ts';
-import type { Address } from '../../daemon/http/listen.ts';
-import { opsRoutes, type ReadinessCheck } from '../../daemon/http/routes/ops.ts';
-import { HttpServer } from '../../daemon/http/server.ts';
-import { Metrics } from '../../daemon/metrics.ts';
+import { Metrics } from '../../daemon/adapters/runtime/metrics.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
+import type { Routes } from '../../daemon/web/http/app.ts';
+import { type BearerOptions, createBearerAuth, createSocketAuth } from '../../daemon/web/http/auth/auth.ts';
+import type { Address } from '../../daemon/web/http/listen.ts';
+import { opsRoutes, type ReadinessCheck } from '../../daemon/web/http/routes/ops.ts';
+import { HttpServer } from '../../daemon/web/http/server.ts';
 import { maskSecrets, type Redact } from '../../roles/text/secrets/redact.ts';
 import { loggedRuntime } from './http.ts';
 

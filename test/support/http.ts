@@ -1,8 +1,8 @@
 import { type IncomingHttpHeaders, type OutgoingHttpHeaders, request } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { createLog } from '../../daemon/log.ts';
-import { createRuntime } from '../../daemon/runtime.ts';
+import { createLog } from '../../daemon/adapters/runtime/log.ts';
+import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 

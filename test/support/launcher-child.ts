@@ -1,5 +1,5 @@
 // A node with one running job, to be killed: launcher-child.ts DIR SCRIPT [bare]
-import { ProcessJobs } from '../../daemon/launcher/process-jobs.ts';
+import { ProcessJobs } from '../../daemon/adapters/sandbox/launcher/process-jobs.ts';
 import { orderOf } from '../contract/jobs.suite.ts';
 
 const [, , dir = '', script = '', bare] = process.argv;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { LfsObject } from '../../daemon/workspace/origin/origin.ts';
+import type { LfsObject } from '../../daemon/adapters/git/origin/origin.ts';
 
 export const LFS_ATTRIBUTES = '*.dat filter=lfs diff=lfs merge=lfs -text\n';
 

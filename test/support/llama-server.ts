@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { llamaServer } from '../../scripts/llama-server/install.ts';
 import { tinyModel } from '../../scripts/llama-server/tiny-model.ts';
 import { waitFor } from './wait-for.ts';

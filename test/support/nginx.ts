@@ -5,8 +5,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { pickPort } from '../../daemon/dev/ports.ts';
-import { loadSelfSignedCertificate } from '../../daemon/http/self-signed.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
+import { loadSelfSignedCertificate } from '../../daemon/web/http/self-signed.ts';
 import { unpackedPackages } from '../../scripts/unpack-packages.ts';
 import { waitFor } from './wait-for.ts';
 

@@ -1,4 +1,4 @@
-import { OpenAiProvider, type ProviderOptions } from '../../daemon/model/openai.ts';
+import { OpenAiProvider, type ProviderOptions } from '../../daemon/adapters/model/openai.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import type { Model } from '../../roles/ports/models/model.ts';

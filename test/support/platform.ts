@@ -1,4 +1,4 @@
-import type { Config } from '../../daemon/config/config.ts';
+import type { Config } from '../../daemon/node/config/config.ts';
 import { composePlatform } from '../../daemon/node/forges/platform.ts';
 import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import { liteRuntime } from '../fakes/runtime-lite.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { pollSchema } from '../../daemon/config/sections/poll.ts';
+import { pollSchema } from '../../daemon/node/config/sections/poll.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { Source } from '../../protocols/names.ts';
 import { DAY_MS } from '../../protocols/time.ts';

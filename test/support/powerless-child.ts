@@ -1,7 +1,7 @@
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { findSocket } from '../../daemon/cli/client/socket.ts';
-import { SERVICE } from '../../daemon/cli/terminal.ts';
-import { openStore } from '../../daemon/store/level.ts';
+import { openStore } from '../../daemon/adapters/store/level.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { findSocket } from '../../daemon/commands/cli/client/socket.ts';
+import { SERVICE } from '../../daemon/commands/cli/terminal.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
 import { NOBODY } from './powerless.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
+import { openStore, type Store } from '../../daemon/adapters/store/level.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
-import { openStore, type Store } from '../../daemon/store/level.ts';
 import { headBytes, type SignedHead } from '../../protocols/records/log-chain.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { ORG_FILES, writeOrgFile } from '../../daemon/credentials/org-files.ts';
-import { createOrg, issueMemberFile, loadValidIssuer } from '../../daemon/credentials/org-folder.ts';
-import { loadIdentity } from '../../daemon/mesh/identity.ts';
-import { openStore } from '../../daemon/store/level.ts';
+import { ORG_FILES, writeOrgFile } from '../../daemon/adapters/credentials/org-files.ts';
+import { createOrg, issueMemberFile, loadValidIssuer } from '../../daemon/adapters/credentials/org-folder.ts';
+import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
+import { openStore } from '../../daemon/adapters/store/level.ts';
 import { put } from '../../roles/replica/tables/projection.ts';
 import { AUTHORISATION_ROW_KEY } from '../../roles/replica/tables/writers.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';

@@ -1,8 +1,8 @@
-import { Secret } from '../../daemon/config/secret.ts';
-import { ModelGateway, type ModelGatewayOptions } from '../../daemon/http/gateway/model-gateway.ts';
-import { ProviderWire, type WireProvider } from '../../daemon/model/provider-wire.ts';
+import { ProviderWire, type WireProvider } from '../../daemon/adapters/model/provider-wire.ts';
+import { Secret } from '../../daemon/node/config/secret.ts';
 import type { Core } from '../../daemon/node/core.ts';
 import { composeGitTokens } from '../../daemon/node/runs/git-tokens.ts';
+import { ModelGateway, type ModelGatewayOptions } from '../../daemon/web/http/gateway/model-gateway.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { openAccounts } from '../../roles/models/accounts.ts';
 import type { Budgets } from '../../roles/models/budget.ts';

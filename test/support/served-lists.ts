@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { loadRemarkStates } from '../../agents/review/outcomes/remark-states.ts';
-import { runCli } from '../../daemon/cli/cli.ts';
-import { mcpRoutes } from '../../daemon/http/routes/mcp.ts';
-import { type OperatorApi, operatorRoutes } from '../../daemon/http/routes/operator.ts';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
 import { composeMcp } from '../../daemon/node/api/mcp.ts';
+import { mcpRoutes } from '../../daemon/web/http/routes/mcp.ts';
+import { type OperatorApi, operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
 import { listAuditLines, listEffectLines } from '../../operator/audit/audit.ts';
 import { readAuditFeed } from '../../operator/audit/feed.ts';
 import { recordOperatorAction } from '../../operator/people/operator-actions.ts';
@@ -24,8 +24,8 @@ import { operatorApi } from '../fakes/http-apis.ts';
 import { ADDRESSES } from '../fakes/platform.ts';
 import { AT } from '../fakes/records.ts';
 import type { ReplicaNode } from '../fakes/replica-node.ts';
-import { fakeTerminal } from '../unit/daemon/cli/fake-terminal.ts';
-import { temporaryFolder } from '../unit/daemon/cli/operator-server.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
+import { temporaryFolder } from '../unit/daemon/commands/cli/operator-server.ts';
 import { serveRoutes } from './http-servers.ts';
 
 /** Returns an operator API whose lists are the real ones of a replica. */

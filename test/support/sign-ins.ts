@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { AcceptedTokens } from '../../daemon/http/auth/accepted-tokens.ts';
-import { BrowserTokens } from '../../daemon/http/auth/browser-tokens.ts';
-import { SignIns } from '../../daemon/http/auth/sign-ins.ts';
-import { TokenStore } from '../../daemon/http/auth/token-store.ts';
-import { loadIdentity } from '../../daemon/mesh/identity.ts';
+import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
+import { AcceptedTokens } from '../../daemon/web/http/auth/accepted-tokens.ts';
+import { BrowserTokens } from '../../daemon/web/http/auth/browser-tokens.ts';
+import { SignIns } from '../../daemon/web/http/auth/sign-ins.ts';
+import { TokenStore } from '../../daemon/web/http/auth/token-store.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 
 /** Opens the tokens of an orchestrator that has no peers. */

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { pickPort } from '../../daemon/dev/ports.ts';
+import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { waitFor } from './wait-for.ts';
 
 export interface SshServer {

@@ -1,5 +1,5 @@
+import { openStore } from '../../daemon/adapters/store/level.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
-import { openStore } from '../../daemon/store/level.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import { Replica } from '../../roles/replica/replica.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';

@@ -3,10 +3,10 @@ import type { TestContext } from 'node:test';
 import type { ToolContext } from '../../agents/context/task/tool-context.ts';
 import { viewWorkingCopy } from '../../agents/develop/developer/tools/work-context.ts';
 import { WorkingCopy } from '../../agents/develop/developer/tools/working-copy.ts';
-import { Grammars } from '../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../daemon/retrieval/syntax.ts';
-import { BubblewrapSandbox } from '../../daemon/workspace/bubblewrap/bubblewrap-sandbox.ts';
-import { GitWorkspaces } from '../../daemon/workspace/git-workspaces.ts';
+import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
+import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
+import { GitWorkspaces } from '../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
 import type { Checkout } from './checkout.ts';
 import { startGitServer } from './git-server.ts';
 

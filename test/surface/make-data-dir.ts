@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { DevMesh } from '../../daemon/dev/mesh.ts';
+import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
 import { goldenOf, NEWEST_RELEASE } from '../../scripts/surface/releases.ts';

@@ -1,6 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Child, type Launcher, readLogTail, startChild } from '../../daemon/dev/child.ts';
+import { type Child, type Launcher, readLogTail, startChild } from '../../daemon/commands/dev/child.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { ask } from './told.ts';
 

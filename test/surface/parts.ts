@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { ProblemSchema } from '../../daemon/http/problem-schema.ts';
+import { ProblemSchema } from '../../daemon/web/http/problem-schema.ts';
 import { ExplainViewSchema } from '../../protocols/api/operator.ts';
 import { RunLineSchema } from '../../protocols/api/run.ts';
 import { KindSchema, MeshEventSchema } from '../../protocols/events/event.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setInterval } from 'node:timers/promises';
-import type { Child, Launcher } from '../../daemon/dev/child.ts';
+import type { Child, Launcher } from '../../daemon/commands/dev/child.ts';
 import type { PeerView } from '../../protocols/api/operator.ts';
 import type { RoleName } from '../../protocols/names.ts';
 import { releasedDaemon } from '../../scripts/released-daemon.ts';

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { OperatorClient } from '../../daemon/cli/client/client.ts';
-import { ORG_FILES, writeOrgFile } from '../../daemon/credentials/org-files.ts';
-import { createOrg, issueMemberFile, loadValidIssuer } from '../../daemon/credentials/org-folder.ts';
-import { type Child, type Launcher, startChild } from '../../daemon/dev/child.ts';
-import { loadIdentity } from '../../daemon/mesh/identity.ts';
+import { ORG_FILES, writeOrgFile } from '../../daemon/adapters/credentials/org-files.ts';
+import { createOrg, issueMemberFile, loadValidIssuer } from '../../daemon/adapters/credentials/org-folder.ts';
+import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
+import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { type Child, type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { RoleName } from '../../protocols/names.ts';
 import { runProgram } from '../../scripts/run-program.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { readLogTail } from '../../daemon/dev/child.ts';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import { readLogTail } from '../../daemon/commands/dev/child.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { Chance } from './chance.ts';
 import type { PlannedKill } from './kill-plan.ts';

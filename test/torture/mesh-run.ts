@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import type { Launcher } from '../../daemon/dev/child.ts';
-import { nodeFilePaths } from '../../daemon/dev/plan.ts';
+import type { Launcher } from '../../daemon/commands/dev/child.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { waitFor } from '../support/wait-for.ts';

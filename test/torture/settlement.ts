@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { DevMesh } from '../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 
 /** Values of `EventLine.state` that are outcomes. */

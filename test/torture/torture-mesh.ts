@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Launcher } from '../../daemon/dev/child.ts';
-import { DevMesh } from '../../daemon/dev/mesh.ts';
-import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/dev/plan.ts';
+import type { Launcher } from '../../daemon/commands/dev/child.ts';
+import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/commands/dev/plan.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { requireCredentials } from '../support/required-credentials.ts';
 import type { Chance } from './chance.ts';

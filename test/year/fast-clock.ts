@@ -1,7 +1,7 @@
 // Importing this lets a test advance the clocks and timers of the real nodes in its process.
 import { subscribe } from 'node:diagnostics_channel';
 import { setTimeout as delay } from 'node:timers/promises';
-import { clock } from '../../daemon/clock.ts';
+import { clock } from '../../daemon/adapters/runtime/clock.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { shift } from './shifted-date.ts';
 

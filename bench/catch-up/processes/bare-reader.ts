@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { multiaddr } from '@multiformats/multiaddr';
 import { Level } from 'level';
-import { FrameSplitter } from '../../../daemon/mesh/frame-splitter.ts';
+import { FrameSplitter } from '../../../daemon/adapters/mesh/frame-splitter.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import { BARE, startPeer } from '../../peer.ts';
 

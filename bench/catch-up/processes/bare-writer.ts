@@ -1,7 +1,7 @@
 // Stores a long log and sends it to every peer that connects: bare-writer.ts DIR BYTES
 import { randomBytes } from 'node:crypto';
 import { Level } from 'level';
-import { joinFrames } from '../../../daemon/mesh/frame-splitter.ts';
+import { joinFrames } from '../../../daemon/adapters/mesh/frame-splitter.ts';
 import { BARE, LOOPBACK, startPeer, whenWritable } from '../../peer.ts';
 
 /** Bytes that are sent, written and synced at once: as much as one of our commit groups. */

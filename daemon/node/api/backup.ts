@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { streamBackup } from '../../../roles/replica/backup/backup.ts';
-import type { Config } from '../../config/config.ts';
-import { getNodePaths } from '../../config/node-paths.ts';
-import type { BackupApi } from '../../http/routes/backup.ts';
+import type { BackupApi } from '../../web/http/routes/backup.ts';
+import type { Config } from '../config/config.ts';
+import { getNodePaths } from '../config/node-paths.ts';
 import type { Core } from '../core.ts';
 import { readNodeFiles } from '../node-files.ts';
 

@@ -1,11 +1,11 @@
 import { hostname } from 'node:os';
 import { CheckFailure, type DoctorCheck } from '../../../operator/doctor.ts';
 import type { RoleName } from '../../../protocols/names.ts';
-import type { Config } from '../../config/config.ts';
-import type { KubeClient } from '../../kube/client.ts';
-import { isPod, readPodNamespace } from '../../kube/is-pod.ts';
-import type { ProbeResult } from '../../kube/probe.ts';
-import type { ProbeTargets } from '../../kube/probe-manifest.ts';
+import type { KubeClient } from '../../adapters/kube/client.ts';
+import { isPod, readPodNamespace } from '../../adapters/kube/is-pod.ts';
+import type { ProbeResult } from '../../adapters/kube/probe.ts';
+import type { ProbeTargets } from '../../adapters/kube/probe-manifest.ts';
+import type { Config } from '../config/config.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { usesKubernetes } from '../runs/kube.ts';
 import { findOwnAddress } from '../runs/model-gateway.ts';
@@ -34,8 +34,8 @@ export function buildClusterChecks(parts: DoctorParts): readonly DoctorCheck[] {
 }
 
 async function connect(namespace: string): Promise<KubeClient> {
-  const { findCluster } = await import('../../kube/find-cluster.ts');
-  const { KubeClient } = await import('../../kube/client.ts');
+  const { findCluster } = await import('../../adapters/kube/find-cluster.ts');
+  const { KubeClient } = await import('../../adapters/kube/client.ts');
   return new KubeClient({ namespace }, { config: findCluster() });
 }
 
@@ -49,7 +49,7 @@ function buildProbeChecks(parts: DoctorParts): readonly DoctorCheck[] {
   const { jobs: settings } = parts.loaded.config;
   const { card, runtime } = parts.core;
   const run = async (): Promise<ProbeResult> => {
-    const { runProbe } = await import('../../kube/probe.ts');
+    const { runProbe } = await import('../../adapters/kube/probe.ts');
     const client = await connect(settings.namespace);
     return runProbe({ peer: card.peer, targets: findTargets(parts), settings }, { client, runtime });
   };

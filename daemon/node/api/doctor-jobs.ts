@@ -1,10 +1,10 @@
 import { CheckFailure } from '../../../operator/doctor.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
-import type { Config } from '../../config/config.ts';
-import { findRemedy } from '../../kube/cluster-errors.ts';
-import type { JobProblemDetail } from '../../kube/job-state.ts';
-import type { ProbeResult } from '../../kube/probe.ts';
-import type { ProbeTargets } from '../../kube/probe-manifest.ts';
+import { findRemedy } from '../../adapters/kube/cluster-errors.ts';
+import type { JobProblemDetail } from '../../adapters/kube/job-state.ts';
+import type { ProbeResult } from '../../adapters/kube/probe.ts';
+import type { ProbeTargets } from '../../adapters/kube/probe-manifest.ts';
+import type { Config } from '../config/config.ts';
 
 type JobSettings = Pick<Config['jobs'], 'image' | 'namespace'>;
 

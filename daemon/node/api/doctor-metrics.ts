@@ -1,8 +1,8 @@
 import * as z from 'zod';
 import { CheckFailure } from '../../../operator/doctor.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import type { KubeClient } from '../../kube/client.ts';
-import { hasKubeStatus } from '../../kube/cluster-errors.ts';
+import type { KubeClient } from '../../adapters/kube/client.ts';
+import { hasKubeStatus } from '../../adapters/kube/cluster-errors.ts';
 
 const AutoscalerSchema = z.object({
   metadata: z.object({ name: z.string() }),

@@ -2,10 +2,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckFailure } from '../../../operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
-import type { Config } from '../../config/config.ts';
-import { buildProviderUrl } from '../../model/addresses.ts';
-import { resolveProxy } from '../../network/process-wide.ts';
-import { decodeCredentials, getProcessNetwork, type NetworkProblem, PROXY_VARIABLES } from '../../network/settings.ts';
+import { buildProviderUrl } from '../../adapters/model/addresses.ts';
+import { resolveProxy } from '../../adapters/network/process-wide.ts';
+import {
+  decodeCredentials,
+  getProcessNetwork,
+  type NetworkProblem,
+  PROXY_VARIABLES,
+} from '../../adapters/network/settings.ts';
+import type { Config } from '../config/config.ts';
 
 /** Names the proxies, and which of the configured servers are reached through one. */
 export async function checkProxy(config: Config, forges: readonly Platform[]): Promise<string> {
@@ -42,7 +47,7 @@ const GIT_TIMEOUT_MS = 15_000;
 
 /** git has its own TLS and proxy code, and may use another host than the API. Any response from that host passes. */
 export async function checkGit({ node }: Config, { addresses }: Platform): Promise<string> {
-  const { Git } = await import('../../workspace/git.ts');
+  const { Git } = await import('../../adapters/git/git.ts');
   const url = new URL(`${addresses.siteUrl}/`);
   const home = await mkdtemp(join(node.dataDir, 'doctor-'));
   const signal = AbortSignal.timeout(GIT_TIMEOUT_MS);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { CheckFailure } from '../../../operator/doctor.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
-import type { KubeClient } from '../../kube/client.ts';
+import type { KubeClient } from '../../adapters/kube/client.ts';
 
 const PodVolumesSchema = z.object({
   spec: z.object({

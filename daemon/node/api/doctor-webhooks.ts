@@ -4,7 +4,7 @@ import { digestRepositoryName } from '../../../roles/policy/repository-digest.ts
 import type { Subscriptions } from '../../../roles/ports/forge/platform.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { listConnections } from '../../../roles/replica/tables/connections.ts';
-import { findWebhookGaps, type WebhookGap } from '../../github/setup/webhook-gaps.ts';
+import { findWebhookGaps, type WebhookGap } from '../../adapters/forges/github/setup/webhook-gaps.ts';
 
 const MAX_CHECKED_WEBHOOKS = 10;
 const TIMEOUT_MS = 15_000;

@@ -1,7 +1,7 @@
 import { attachSets } from '../../../operator/general-views.ts';
 import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { OperatorApi } from '../../http/routes/operator.ts';
+import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { composePeers } from './peers.ts';
 

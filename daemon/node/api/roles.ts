@@ -16,11 +16,11 @@ import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
 import type { General } from '../../../roles/general/general.ts';
 import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
 import { withKnownName } from '../../../roles/replica/tables/repository-names.ts';
-import type { Config } from '../../config/config.ts';
-import type { AggregatorApi } from '../../http/routes/aggregator.ts';
-import type { GeneralApi } from '../../http/routes/general.ts';
-import type { OperatorApi } from '../../http/routes/operator.ts';
-import type { OrchestratorApi } from '../../http/routes/orchestrator.ts';
+import type { AggregatorApi } from '../../web/http/routes/aggregator.ts';
+import type { GeneralApi } from '../../web/http/routes/general.ts';
+import type { OperatorApi } from '../../web/http/routes/operator.ts';
+import type { OrchestratorApi } from '../../web/http/routes/orchestrator.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 
 /** How long a sender waits for the event to be replicated to another node (I1). */

@@ -7,7 +7,7 @@ import type { Variant } from '../../../protocols/records/experiment-records.ts';
 import { findNextTime } from '../../../protocols/settings/cron.ts';
 import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
 import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { digestRoutes } from '../health/settings.ts';
 import type { Roles } from '../roles.ts';

@@ -5,7 +5,7 @@ import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { RUN_ENDPOINTS } from '../../../protocols/api/run.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { deriveRunId } from '../../../protocols/work/run.ts';
-import type { OperatorApi } from '../../http/routes/operator.ts';
+import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { Core } from '../core.ts';
 import type { RunHostQueries } from '../runs/host-queries.ts';
 

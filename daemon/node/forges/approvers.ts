@@ -7,7 +7,7 @@ import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
 import { mayVouch } from '../../../roles/policy/record-rights.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import { matchesRepository, restrictsRepository } from '../../../roles/text/patterns/glob.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { findRights } from '../orgs/org-nodes.ts';

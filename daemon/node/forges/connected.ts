@@ -2,7 +2,7 @@ import { parseRepositoryName } from '../../../protocols/repositories/repository-
 import type { ListedRepository, Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { ListConnected } from '../../../roles/replica/queries/connected-repositories.ts';
 import { listConnectedRepositories } from '../../../roles/replica/queries/connected-repositories.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 
 const LIST_CONNECTED_TIMEOUT_MS = 30_000;

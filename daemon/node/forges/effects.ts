@@ -7,7 +7,7 @@ import { ReviewPublisher, type ReviewPublisherParts } from '../../../agents/revi
 import { type AssembledEffects, assembleEffects } from '../../../roles/effects/assemble.ts';
 import { withMasking } from '../../../roles/effects/masking-adapters.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { isGeneralPermitted } from '../orgs/org-nodes.ts';
 

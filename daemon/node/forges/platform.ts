@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import type { GitAuth, Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Config } from '../../config/config.ts';
-import { createGitHubPlatform } from '../../github/platform.ts';
-import { GitClones } from '../../workspace/diffs/git-clones.ts';
-import { GitDiffs } from '../../workspace/diffs/git-diffs.ts';
+import { createGitHubPlatform } from '../../adapters/forges/github/platform.ts';
+import { GitClones } from '../../adapters/git/diffs/git-clones.ts';
+import { GitDiffs } from '../../adapters/git/diffs/git-diffs.ts';
+import type { Config } from '../config/config.ts';
 import { joinPlatforms } from './join-platforms.ts';
 import { listSweptHooks } from './swept-hooks.ts';
 
@@ -29,7 +29,7 @@ export async function composePlatform(config: Config, parts: PlatformParts): Pro
   );
   const { url } = gitea;
   if (url === undefined) return joinPlatforms(first);
-  const { createGiteaPlatform } = await import('../../gitea/platform.ts');
+  const { createGiteaPlatform } = await import('../../adapters/forges/gitea/platform.ts');
   const createClones = (baseUrl: string, git: GitAuth) =>
     new GitClones(
       { dir: join(node.dataDir, 'gitea-branches'), baseUrl },

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { LoadedConfig, LoadedSettings } from '../../config/load.ts';
+import type { LoadedConfig, LoadedSettings } from '../config/load.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
 const KEY = 'ingest.poll.repositories';

@@ -7,9 +7,9 @@ import { Poller } from '../../../roles/aggregator/poll/poller.ts';
 import type { CursorStore, Feed } from '../../../roles/ports/forge/feed.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Ingest } from '../../../roles/ports/ingest.ts';
-import type { Config } from '../../config/config.ts';
-import { writeFileAtomic } from '../../config/write-file.ts';
 import { announceCard } from '../announce-card.ts';
+import type { Config } from '../config/config.ts';
+import { writeFileAtomic } from '../config/write-file.ts';
 import type { Core } from '../core.ts';
 
 /** Builds the poller, also for an empty list, which may grow while the node runs. */

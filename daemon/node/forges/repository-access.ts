@@ -4,11 +4,11 @@ import { IndexedCodeSearch } from '../../../agents/runtime/tools/code-search.ts'
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import type { Config } from '../../config/config.ts';
-import type { Embedder } from '../../retrieval/embeddings.ts';
-import type { WorkspacesOptions } from '../../workspace/git-workspaces.ts';
-import type { GitDirectories } from '../../workspace/reader/git-directories.ts';
-import type { Sandboxes } from '../../workspace/sandbox.ts';
+import type { GitDirectories } from '../../adapters/git/reader/git-directories.ts';
+import type { Embedder } from '../../adapters/git/retrieval/embeddings.ts';
+import type { WorkspacesOptions } from '../../adapters/sandbox/workspace/git-workspaces.ts';
+import type { Sandboxes } from '../../adapters/sandbox/workspace/sandbox.ts';
+import type { Config } from '../config/config.ts';
 
 /** Maps the values of `sandbox.packages`. */
 const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
@@ -36,7 +36,7 @@ export async function composeRepositoryAccess(
   { platform: { of, client }, sandbox, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
   if (client === undefined) return {};
-  const { CloneCache } = await import('../../workspace/reader/clone-cache.ts');
+  const { CloneCache } = await import('../../adapters/git/reader/clone-cache.ts');
   const siteUrlOf = (repository: string) => of(repository).addresses.siteUrl;
   const clones = new CloneCache(
     { dir: join(config.node.dataDir, 'sources'), siteUrlOf },
@@ -44,7 +44,7 @@ export async function composeRepositoryAccess(
   );
   const { search, git, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
   if (sandbox === undefined) return { search, git, syntax };
-  const { GitWorkspaces } = await import('../../workspace/git-workspaces.ts');
+  const { GitWorkspaces } = await import('../../adapters/sandbox/workspace/git-workspaces.ts');
   // An App that only proves has no write permission to request.
   const access = config.effects.pullRequests === 'on' ? 'write' : 'read';
   const workspaces = new GitWorkspaces(
@@ -64,11 +64,11 @@ export async function composeCodeReaders(
   directories: GitDirectories,
   { runtime, redact }: Pick<RepositoryAccessParts, 'runtime' | 'redact'>,
 ): Promise<Omit<RepositoryAccess, 'workspaces'>> {
-  const { CodeRetrieval } = await import('../../retrieval/code-retrieval.ts');
-  const { Grammars } = await import('../../retrieval/grammars.ts');
-  const { GrammarSyntax } = await import('../../retrieval/syntax.ts');
-  const { GitSources } = await import('../../workspace/git-sources.ts');
-  const { CommitReader } = await import('../../workspace/reader/commit-reader.ts');
+  const { CodeRetrieval } = await import('../../adapters/git/retrieval/code-retrieval.ts');
+  const { Grammars } = await import('../../adapters/git/retrieval/grammars.ts');
+  const { GrammarSyntax } = await import('../../adapters/git/retrieval/syntax.ts');
+  const { GitSources } = await import('../../adapters/git/git-sources.ts');
+  const { CommitReader } = await import('../../adapters/git/reader/commit-reader.ts');
   const grammars = new Grammars();
   const embedder = await composeEmbedder(config);
   const onDegraded = (problem: string) =>
@@ -90,7 +90,7 @@ export async function composeEmbedder({
   model,
 }: Pick<Config, 'embeddings' | 'model'>): Promise<Embedder | undefined> {
   if (embeddings.enabled === 'off') return undefined;
-  const { OpenAiEmbedder } = await import('../../retrieval/embeddings.ts');
+  const { OpenAiEmbedder } = await import('../../adapters/git/retrieval/embeddings.ts');
   const hasOwn = embeddings.baseUrl !== undefined || embeddings.apiKey !== undefined;
   const { baseUrl = DEFAULT_BASE_URL, apiKey } = hasOwn ? embeddings : model;
   const { name, timeout: timeoutMs } = embeddings;

@@ -1,6 +1,6 @@
 import { sumBy } from '../../../lib/sum.ts';
 import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { loadSweepStart } from './swept-hooks.ts';
 

@@ -4,8 +4,8 @@ import { digestHookName } from '../../../roles/aggregator/github/sweeper.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
-import type { Config } from '../../config/config.ts';
-import type { SweepTarget } from '../../config/sections/sweep.ts';
+import type { Config } from '../config/config.ts';
+import type { SweepTarget } from '../config/sections/sweep.ts';
 
 export function servesGitHub({ node, ingest }: Config): boolean {
   return node.roles.includes('aggregator') && ingest.github.secrets.length > 0;

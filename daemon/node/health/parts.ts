@@ -1,8 +1,8 @@
 import type { Queries } from '../../../operator/queries.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
-import type { LoadedConfig } from '../../config/load.ts';
-import type { RefusedJoins } from '../../credentials/refused-joins.ts';
-import type { AcceptedTokens } from '../../http/auth/accepted-tokens.ts';
+import type { RefusedJoins } from '../../adapters/credentials/refused-joins.ts';
+import type { AcceptedTokens } from '../../web/http/auth/accepted-tokens.ts';
+import type { LoadedConfig } from '../config/load.ts';
 import type { Core } from '../core.ts';
 import type { Roles } from '../roles.ts';
 import type { Webhooks } from '../webhooks.ts';

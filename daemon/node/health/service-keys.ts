@@ -1,9 +1,9 @@
 import type { RefusedKey } from '../../../operator/concerns/concern.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
-import type { Config } from '../../config/config.ts';
-import type { KeyState, Secret } from '../../config/secret.ts';
-import { fetchModelIds } from '../../model/fetch-models.ts';
+import { fetchModelIds } from '../../adapters/model/fetch-models.ts';
+import type { Config } from '../config/config.ts';
+import type { KeyState, Secret } from '../config/secret.ts';
 import type { Core } from '../core.ts';
 import { listConfiguredProviders } from '../models/model-plan.ts';
 

@@ -3,8 +3,8 @@ import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Health } from '../../../protocols/presence.ts';
 import { MIN_CATCH_UP_MS, type RouteSchedule } from '../../../protocols/work/cron.ts';
-import type { Config } from '../../config/config.ts';
-import type { FilePolicy } from '../../orgs/file-policy.ts';
+import type { FilePolicy } from '../../adapters/orgs/file-policy.ts';
+import type { Config } from '../config/config.ts';
 
 /** Returns digests of what all orchestrators of an org must agree on; undefined on other nodes. */
 export function digestSharedSettings(

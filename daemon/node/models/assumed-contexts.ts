@@ -1,7 +1,7 @@
 import type { AssumedContext } from '../../../protocols/work/context-window.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
 import { type ModelChoice, modelIdOf } from '../../../roles/models/model-plan.ts';
-import { fetchContextWindow } from '../../model/context-window.ts';
+import { fetchContextWindow } from '../../adapters/model/context-window.ts';
 import type { ConfiguredProvider } from './model-plan.ts';
 
 /** Returns the models of a provider whose context window is assumed. For one-off checks, without a node's cache. */

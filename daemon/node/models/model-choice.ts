@@ -4,7 +4,7 @@ import { CATALOG } from '../../../roles/models/catalog.ts';
 import type { Prices } from '../../../roles/models/cost.ts';
 import { type KnownModel, lookUpModel, type ModelFeature } from '../../../roles/models/known-model.ts';
 import type { ModelChoice } from '../../../roles/models/model-plan.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 
 /** Length of an answer: a review is short, a code change with its tests is not. */
 const ANSWER_TOKENS = 2_048;

@@ -1,7 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { listLimits } from '../../../roles/models/budget.ts';
 import { modelIdOf } from '../../../roles/models/model-plan.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import { listConfiguredProviders } from './model-plan.ts';
 
 /** Returns a warning for each model without a price if a budget is in dollars: its calls would count as free. */

@@ -1,8 +1,8 @@
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { type Budgets, listLimits } from '../../../roles/models/budget.ts';
 import { type ModelChoice, type ModelPlan, modelIdOf } from '../../../roles/models/model-plan.ts';
-import type { Config } from '../../config/config.ts';
-import type { ProviderOptions } from '../../model/openai.ts';
+import type { ProviderOptions } from '../../adapters/model/openai.ts';
+import type { Config } from '../config/config.ts';
 import { resolveModelChoice } from './model-choice.ts';
 
 // Reads the configuration of models. The client that calls them is loaded only where it is used.

@@ -4,8 +4,8 @@ import { canOffer } from '../../../roles/policy/pressure.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { ModelCache } from '../../../roles/ports/models/model-cache.ts';
 import { containsSecret } from '../../../roles/text/secrets/redact.ts';
-import type { Config } from '../../config/config.ts';
-import { OpenAiProvider, type ProviderParts } from '../../model/openai.ts';
+import { OpenAiProvider, type ProviderParts } from '../../adapters/model/openai.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { buildModelPlan, type ConfiguredProvider, listConfiguredProviders, resolveBudgets } from './model-plan.ts';
 

@@ -7,13 +7,13 @@ import { toEnrolmentPort, type Welcome } from '../../../protocols/orgs/enrolment
 import { hasFeature } from '../../../protocols/presence.ts';
 import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
-import type { Config } from '../../config/config.ts';
-import { createFirstSecret } from '../../config/first-secret.ts';
-import { Issuer, type PodReview } from '../../credentials/issuer.ts';
-import { RefusedJoins } from '../../credentials/refused-joins.ts';
-import type { Routes } from '../../http/app.ts';
-import { enrolmentRoutes } from '../../http/routes/enrolment.ts';
-import { HttpServer } from '../../http/server.ts';
+import { Issuer, type PodReview } from '../../adapters/credentials/issuer.ts';
+import { RefusedJoins } from '../../adapters/credentials/refused-joins.ts';
+import type { Routes } from '../../web/http/app.ts';
+import { enrolmentRoutes } from '../../web/http/routes/enrolment.ts';
+import { HttpServer } from '../../web/http/server.ts';
+import type { Config } from '../config/config.ts';
+import { createFirstSecret } from '../config/first-secret.ts';
 import type { Core } from '../core.ts';
 import { loadNodeHistory } from './node-history.ts';
 
@@ -141,9 +141,9 @@ function createTestAsker({ runtime }: Core, ask: Ask): (holder: CredentialHolder
 /** Loads the Kubernetes client only if Pods are listed. */
 async function createPodReview({ org, mesh, node }: Config): Promise<PodReview | undefined> {
   if (org.pods.length === 0 || mesh.secret === undefined) return undefined;
-  const { KubeClient } = await import('../../kube/client.ts');
-  const { findCluster } = await import('../../kube/find-cluster.ts');
-  const { verifyServiceAccountToken } = await import('../../kube/token-review.ts');
+  const { KubeClient } = await import('../../adapters/kube/client.ts');
+  const { findCluster } = await import('../../adapters/kube/find-cluster.ts');
+  const { verifyServiceAccountToken } = await import('../../adapters/kube/token-review.ts');
   const client = new KubeClient({ namespace: 'default' }, { config: findCluster() });
   const accountOf = (token: string) => verifyServiceAccountToken(token, POD_AUDIENCE, client);
   return { cluster: node.cluster, rights: org.pods, secret: mesh.secret.reveal(), reviewToken: accountOf };

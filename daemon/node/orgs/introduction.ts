@@ -6,7 +6,7 @@ import { timestamp } from '../../../protocols/time.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
 import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
 import type { Replica } from '../../../roles/replica/replica.ts';
-import type { Membership } from '../../credentials/membership.ts';
+import type { Membership } from '../../adapters/credentials/membership.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
 interface IntroductionParts {

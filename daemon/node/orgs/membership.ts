@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
-import type { Config } from '../../config/config.ts';
-import { LoggedCredentials } from '../../credentials/logged.ts';
-import { Membership } from '../../credentials/membership.ts';
-import { CredentialRecord, RECORD_FILE } from '../../credentials/record.ts';
-import type { RootKeyLookup } from '../../credentials/signatures.ts';
+import { LoggedCredentials } from '../../adapters/credentials/logged.ts';
+import { Membership } from '../../adapters/credentials/membership.ts';
+import { CredentialRecord, RECORD_FILE } from '../../adapters/credentials/record.ts';
+import type { RootKeyLookup } from '../../adapters/credentials/signatures.ts';
+import type { Config } from '../config/config.ts';
 
 export interface OrgMembership {
   readonly membership: Membership;

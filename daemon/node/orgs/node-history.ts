@@ -3,8 +3,8 @@ import { MAX_RECALLED_CREDENTIALS, type NodeHistory } from '../../../protocols/o
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
-import { readIssued } from '../../credentials/invites.ts';
-import type { CredentialRecord } from '../../credentials/record.ts';
+import { readIssued } from '../../adapters/credentials/invites.ts';
+import type { CredentialRecord } from '../../adapters/credentials/record.ts';
 
 interface HistoryParts {
   /** `org.dir` */

@@ -1,8 +1,8 @@
 import { loadShareableChange } from '../../../agents/repository/diff/shareable-change.ts';
 import type { PartnerState } from '../../../roles/ports/orgs/border.ts';
-import type { Config } from '../../config/config.ts';
-import { createBorder } from '../../mesh/border/border.ts';
-import { loadIdentity } from '../../mesh/identity.ts';
+import { createBorder } from '../../adapters/mesh/border/border.ts';
+import { loadIdentity } from '../../adapters/mesh/identity.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { grantRepositoryRead } from '../runs/git-tokens.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkParts } from './org-work.ts';

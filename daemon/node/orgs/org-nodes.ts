@@ -9,8 +9,8 @@ import { timestamp } from '../../../protocols/time.ts';
 import { coversGeneral, findCredentialGap } from '../../../roles/policy/record-rights.ts';
 import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import type { CredentialRequirement } from '../../../roles/replica/tables/writers.ts';
-import type { Config } from '../../config/config.ts';
-import { readUnverifiedCertificate } from '../../credentials/signatures.ts';
+import { readUnverifiedCertificate } from '../../adapters/credentials/signatures.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 

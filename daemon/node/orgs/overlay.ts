@@ -2,10 +2,10 @@ import { PORTS } from '../../../protocols/names.ts';
 import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
 import type { OrgPolicy } from '../../../roles/ports/orgs/org-policy.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Config } from '../../config/config.ts';
-import { Headscale } from '../../mesh/overlay/headscale.ts';
-import { Overlay } from '../../mesh/overlay/overlay.ts';
-import { Tailscaled } from '../../mesh/overlay/tailscaled.ts';
+import { Headscale } from '../../adapters/mesh/overlay/headscale.ts';
+import { Overlay } from '../../adapters/mesh/overlay/overlay.ts';
+import { Tailscaled } from '../../adapters/mesh/overlay/tailscaled.ts';
+import type { Config } from '../config/config.ts';
 
 export function composeOverlay({ overlay, mesh, border, node }: Config, runtime: Runtime): Overlay {
   const { tailscaled, headscale, apiKey, tags } = overlay;

@@ -5,8 +5,8 @@ import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { RunId } from '../../../protocols/work/run.ts';
 import type { JobName } from '../../../roles/ports/runs/jobs.ts';
-import type { EditorApi } from '../../http/routes/editor.ts';
-import { type EditorConnection, openEditor, serveEditors } from '../../mesh/editors.ts';
+import { type EditorConnection, openEditor, serveEditors } from '../../adapters/mesh/editors.ts';
+import type { EditorApi } from '../../web/http/routes/editor.ts';
 import type { Core } from '../core.ts';
 import type { Kube } from './kube.ts';
 

@@ -5,7 +5,7 @@ import { isRequestedHere } from '../../../agents/runs/controller/requested-here.
 import { MeshError } from '../../../protocols/errors.ts';
 import { parseQuantity } from '../../../protocols/settings/units.ts';
 import type { Jobs } from '../../../roles/ports/runs/jobs.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { resolveAgent } from './job-spec.ts';
@@ -37,7 +37,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
     return { jobs: createRefusingJobs(problem), steps: kube?.steps ?? [], obstacle: () => problem };
   }
   if (kube !== undefined) return kube;
-  const { ProcessJobs } = await import('../../launcher/process-jobs.ts');
+  const { ProcessJobs } = await import('../../adapters/sandbox/launcher/process-jobs.ts');
   const { jobs: settings, node } = config;
   const isBare = !isInstalled('bwrap');
   const [agent = ''] = resolveAgent(config).split(' ');

@@ -1,9 +1,9 @@
 import type { PreparedJob } from '../../../agents/runs/controller/start-job.ts';
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { getCaBundle } from '../../network/authorities.ts';
-import { buildProxyVariables } from '../../network/child-variables.ts';
-import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../network/proxy-router.ts';
-import { decodeCredentials, type NetworkSettings } from '../../network/settings.ts';
+import { getCaBundle } from '../../adapters/network/authorities.ts';
+import { buildProxyVariables } from '../../adapters/network/child-variables.ts';
+import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../adapters/network/proxy-router.ts';
+import { decodeCredentials, type NetworkSettings } from '../../adapters/network/settings.ts';
 
 export interface JobNetwork {
   readonly settings: NetworkSettings;

@@ -14,10 +14,10 @@ import { resolveRunModel } from '../../../roles/models/model-for-run.ts';
 import type { Platforms } from '../../../roles/ports/forge/platform.ts';
 import type { Spender } from '../../../roles/ports/models/model.ts';
 import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
-import type { Config } from '../../config/config.ts';
-import { resolveProxy } from '../../network/process-wide.ts';
-import { getProcessNetwork } from '../../network/settings.ts';
-import type { RunTemplatesProvider } from '../../templates/runs.ts';
+import { resolveProxy } from '../../adapters/network/process-wide.ts';
+import { getProcessNetwork } from '../../adapters/network/settings.ts';
+import type { RunTemplatesProvider } from '../../adapters/templates/runs.ts';
+import type { Config } from '../config/config.ts';
 import { listConfiguredProviders, resolveBudgets } from '../models/model-plan.ts';
 import { issueInitialGitToken } from './git-tokens.ts';
 import { usesKubernetes } from './kube.ts';
@@ -77,7 +77,7 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
     if (task === undefined || branch === undefined) {
       throw new MeshError('record-invalid', { type: 'run-requested', problem: 'the task or the branch is missing' });
     }
-    const { createRunTemplatesProvider } = await import('../../templates/runs.ts');
+    const { createRunTemplatesProvider } = await import('../../adapters/templates/runs.ts');
     const { renderRun } = await import('../../../agents/runs/controller/render.ts');
     const run = deriveRunId(eventId, slot);
     const model = task.spec.model ?? defaultModel;
@@ -145,7 +145,7 @@ async function resolveModelSettings(
   const found = resolveRunModel(name, spender, { models, budgets: resolveBudgets(configured) });
   const provider = offered.find((each) => each.name === found?.choice.provider);
   if (found === undefined || provider === undefined) return {};
-  const { resolveProtocol } = await import('../../model/protocols.ts');
+  const { resolveProtocol } = await import('../../adapters/model/protocols.ts');
   const { answerTokens } = found;
   return {
     protocol: resolveProtocol(provider) === 'responses' ? 'responses' : 'chat',

@@ -8,9 +8,9 @@ import { timestamp } from '../../../protocols/time.ts';
 import type { JobSpec, Jobs } from '../../../roles/ports/runs/jobs.ts';
 import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
 import type { RunResources } from '../../../roles/ports/runs/run-resources.ts';
-import type { Config } from '../../config/config.ts';
-import type { KubeEditors } from '../../kube/editors.ts';
-import { isPod } from '../../kube/is-pod.ts';
+import type { KubeEditors } from '../../adapters/kube/editors.ts';
+import { isPod } from '../../adapters/kube/is-pod.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
@@ -34,12 +34,12 @@ export function usesKubernetes({ host }: Pick<Config['jobs'], 'host'>): boolean 
 export async function composeKube({ jobs: settings }: Config, core: Core): Promise<Kube | undefined> {
   if (!usesKubernetes(settings)) return undefined;
   const { card, runtime } = core;
-  const { findCluster } = await import('../../kube/find-cluster.ts');
-  const { KubeClient } = await import('../../kube/client.ts');
-  const { KubeEditors } = await import('../../kube/editors.ts');
-  const { KubeJobs } = await import('../../kube/jobs.ts');
-  const { KubeLease } = await import('../../kube/lease.ts');
-  const { KubeRuns } = await import('../../kube/runs.ts');
+  const { findCluster } = await import('../../adapters/kube/find-cluster.ts');
+  const { KubeClient } = await import('../../adapters/kube/client.ts');
+  const { KubeEditors } = await import('../../adapters/kube/editors.ts');
+  const { KubeJobs } = await import('../../adapters/kube/jobs.ts');
+  const { KubeLease } = await import('../../adapters/kube/lease.ts');
+  const { KubeRuns } = await import('../../adapters/kube/runs.ts');
   const client = new KubeClient(settings, { config: findCluster() });
   const jobs = new KubeJobs(settings, { client, runtime });
   const leadership = new KubeLease({ self: card.peer }, { client, runtime });

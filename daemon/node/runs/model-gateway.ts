@@ -1,10 +1,10 @@
 import { networkInterfaces } from 'node:os';
 import type { Accounts } from '../../../roles/models/accounts.ts';
 import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
-import type { Config } from '../../config/config.ts';
-import { resolveProxy } from '../../network/process-wide.ts';
-import type { ProxyRelay } from '../../network/relay.ts';
-import { getProcessNetwork } from '../../network/settings.ts';
+import { resolveProxy } from '../../adapters/network/process-wide.ts';
+import type { ProxyRelay } from '../../adapters/network/relay.ts';
+import { getProcessNetwork } from '../../adapters/network/settings.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { listConfiguredProviders } from '../models/model-plan.ts';
 import { composeGitTokens } from './git-tokens.ts';
@@ -28,8 +28,8 @@ export async function composeModelGateway(
   const offered = listConfiguredProviders(config.model);
   if (offered.length === 0 || config.jobs.host === 'off') return undefined;
   const { GovernedRunModels } = await import('../../../roles/models/run-models.ts');
-  const { ProviderWire } = await import('../../model/provider-wire.ts');
-  const { ModelGateway } = await import('../../http/gateway/model-gateway.ts');
+  const { ProviderWire } = await import('../../adapters/model/provider-wire.ts');
+  const { ModelGateway } = await import('../../web/http/gateway/model-gateway.ts');
   const { store, runtime, metrics } = core;
   const parts = {
     accounts,
@@ -61,7 +61,7 @@ export async function composeModelGateway(
 async function composeRelay(isRemote: boolean, { store, runtime }: Core): Promise<ProxyRelay | undefined> {
   const { needsRelay } = await import('./job-network.ts');
   if (!needsRelay(getProcessNetwork().proxies['https:'], isRemote)) return undefined;
-  const { ProxyRelay } = await import('../../network/relay.ts');
+  const { ProxyRelay } = await import('../../adapters/network/relay.ts');
   return new ProxyRelay({ admit: (token) => findRunByToken(token, store.tables), resolveProxy, log: runtime.log });
 }
 

@@ -6,7 +6,7 @@ import { RosterLeadership } from '../../../agents/runs/controller/roster-leaders
 import { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
 import type { LentCodes } from '../../../roles/border/lent-codes.ts';
 import type { Accounts } from '../../../roles/models/accounts.ts';
-import type { Config } from '../../config/config.ts';
+import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 import { composeRunHostQueries, type RunHostQueries } from './host-queries.ts';

@@ -1,4 +1,4 @@
-import { readTraceSettings } from '../../otlp/settings.ts';
+import { readTraceSettings } from '../../adapters/otlp/settings.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
@@ -17,7 +17,7 @@ export async function composeTracing(core: Core): Promise<TracedCore> {
     runtime.log.warn(settings, 'tracing is disabled');
     return { core, steps: [] };
   }
-  const { OtlpSink } = await import('../../otlp/otlp-sink.ts');
+  const { OtlpSink } = await import('../../adapters/otlp/otlp-sink.ts');
   const { EventTracer } = await import('../../../roles/tracing/event-tracer.ts');
   const sink = new OtlpSink(settings, card, runtime);
   const tracer = new EventTracer(settings, { sink, runtime, redact, journal: replica, tables: store.tables });

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { createOrg } from '../../../daemon/credentials/org-folder.ts';
+import { createOrg } from '../../../daemon/adapters/credentials/org-folder.ts';
 import {
   containerOf,
   coreObject,

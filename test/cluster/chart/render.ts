@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { openOrg } from '../../../daemon/credentials/org-folder.ts';
+import { openOrg } from '../../../daemon/adapters/credentials/org-folder.ts';
 import type { Manifest } from '../../../scripts/bootstrap/manifest.ts';
 import { writeChart } from '../../../scripts/packages/kubernetes.ts';
 import { installHelm, installHelm3 } from '../../../scripts/packages/programs.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { parseInvite } from '../../../daemon/credentials/pasted-invite.ts';
+import { parseInvite } from '../../../daemon/adapters/credentials/pasted-invite.ts';
 import { isWorkload } from '../../../scripts/bootstrap/manifest.ts';
 import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/packages/chart-values.ts';
 import { runProgram } from '../../../scripts/run-program.ts';

@@ -1,6 +1,6 @@
 // What must hold for a cluster that has joined, however it did.
 import assert from 'node:assert/strict';
-import { JOINED_FILE } from '../../../daemon/config/joined.ts';
+import { JOINED_FILE } from '../../../daemon/node/config/joined.ts';
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
 import type { ApprovalLine } from '../../../protocols/api/people.ts';
 import { API_PORT, NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../../daemon/dev/two-orgs.ts';
+import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../../daemon/commands/dev/two-orgs.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 import { configureNode } from '../../support/alerting/node-config.ts';
 import type { GitHubLab } from '../../support/github-lab/lab.ts';

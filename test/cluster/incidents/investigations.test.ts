@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import type { DevMesh } from '../../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../../daemon/commands/dev/mesh.ts';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import { NODE, testNode } from '../../e2e/mesh.ts';
 import { readPrompts, readToolResults, startMeteredModel } from '../../support/alerting/detective.ts';

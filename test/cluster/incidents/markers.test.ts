@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { BuiltInToolName } from '../../../agents/runtime/tools/tools.ts';
-import { KubeClient } from '../../../daemon/kube/client.ts';
-import { KubeClusterReader } from '../../../daemon/kube/cluster-reader.ts';
-import { findCluster } from '../../../daemon/kube/find-cluster.ts';
+import { KubeClient } from '../../../daemon/adapters/kube/client.ts';
+import { KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { findCluster } from '../../../daemon/adapters/kube/find-cluster.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { ValueRule } from '../../../roles/ports/node-tools.ts';
 import { callTool } from '../../support/node-tools/call-tool.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { needTool } from '../../host/need.ts';
 import { waitFor } from '../../support/wait-for.ts';
 

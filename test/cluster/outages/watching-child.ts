@@ -2,7 +2,7 @@
 // has been reached.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { KubeJobs } from '../../../daemon/kube/jobs.ts';
+import { KubeJobs } from '../../../daemon/adapters/kube/jobs.ts';
 import type { Logger } from '../../../roles/ports/runtime.ts';
 import { isOver, orderOf, said, seen } from '../../contract/jobs.suite.ts';
 import { waitFor } from '../../support/wait-for.ts';

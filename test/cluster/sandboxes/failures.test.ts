@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { before, describe, type TestContext, test } from 'node:test';
-import type { JobSandboxes } from '../../../daemon/workspace/jobs/job-sandboxes.ts';
+import type { JobSandboxes } from '../../../daemon/adapters/sandbox/workspace/jobs/job-sandboxes.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { ServicesSchema } from '../../../protocols/repositories/test-environment.ts';
 import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';

@@ -1,13 +1,16 @@
 import { after, before } from 'node:test';
-import { KubeClient } from '../../../daemon/kube/client.ts';
-import { findCluster } from '../../../daemon/kube/find-cluster.ts';
-import { KubeConfig } from '../../../daemon/kube/package.js';
-import { KubeSandboxPods } from '../../../daemon/kube/sandbox/sandbox-pods.ts';
-import { JobSandboxes, type JobSandboxesOptions } from '../../../daemon/workspace/jobs/job-sandboxes.ts';
+import { KubeClient } from '../../../daemon/adapters/kube/client.ts';
+import { findCluster } from '../../../daemon/adapters/kube/find-cluster.ts';
+import { KubeConfig } from '../../../daemon/adapters/kube/package.js';
+import { KubeSandboxPods } from '../../../daemon/adapters/kube/sandbox/sandbox-pods.ts';
+import {
+  JobSandboxes,
+  type JobSandboxesOptions,
+} from '../../../daemon/adapters/sandbox/workspace/jobs/job-sandboxes.ts';
 import { buildSandboxObjects } from '../../../scripts/deploy/sandboxes.ts';
 import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { configOf } from '../../unit/daemon/config/loading.ts';
+import { configOf } from '../../unit/daemon/node/config/loading.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { openNamespace } from '../namespace.ts';
 

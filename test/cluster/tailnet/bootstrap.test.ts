@@ -5,7 +5,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import type { Child } from '../../../daemon/dev/child.ts';
+import type { Child } from '../../../daemon/commands/dev/child.ts';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import { ownCluster, POD_NETWORK } from '../../../scripts/cluster/cluster.ts';
 import { takeDown } from '../../../scripts/cluster/down.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
-import { GitSources } from '../../../daemon/workspace/git-sources.ts';
-import { CloneCache } from '../../../daemon/workspace/reader/clone-cache.ts';
-import { CommitReader } from '../../../daemon/workspace/reader/commit-reader.ts';
+import { GitSources } from '../../../daemon/adapters/git/git-sources.ts';
+import { CloneCache } from '../../../daemon/adapters/git/reader/clone-cache.ts';
+import { CommitReader } from '../../../daemon/adapters/git/reader/commit-reader.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { liteRuntime } from '../../fakes/runtime-lite.ts';
 import { bindToolCalls, campaignEventOf, listNumbers } from '../../support/call-tool.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SETTLE_MS } from '../../../agents/automate/proposals/issue.ts';
 import { withDefinitions } from '../../../agents/context/prompts/definitions.ts';
 import { Trial } from '../../../agents/try/trial.ts';
-import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import { MeshError } from '../../../protocols/errors.ts';

@@ -1,9 +1,9 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { type Child, startChild } from '../../../daemon/dev/child.ts';
-import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { type Child, startChild } from '../../../daemon/commands/dev/child.ts';
+import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import type { Org } from './org.ts';
 import { testFaults } from './table.ts';

@@ -2,11 +2,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { LLMock } from '@copilotkit/aimock';
-import { runCli } from '../../../daemon/cli/cli.ts';
-import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
+import { runCli } from '../../../daemon/commands/cli/cli.ts';
+import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
-import { fakeTerminal } from '../../unit/daemon/cli/fake-terminal.ts';
+import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 import { type TestMeshOptions, testMesh } from '../mesh.ts';
 
 export type OrgOptions = TestMeshOptions;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { OrgNode } from '../org-node.ts';
 import type { Org } from './org.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { open, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
+import { isJournal } from '../../../daemon/adapters/store/files/names.ts';
+import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
 import { STORE_DIR } from '../../../daemon/node/core.ts';
-import { isJournal } from '../../../daemon/store/files/names.ts';
 import type { Org } from './org.ts';
 import { testFaults } from './table.ts';
 

@@ -1,5 +1,5 @@
 // Also runs in the checkout of a release, so it imports values only from files that the release has too.
-import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import { existsSync } from 'node:fs';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
@@ -13,6 +13,12 @@ import { MemoryForge } from '../../fakes/memory-forge.ts';
 import { replyEvent } from '../../fakes/replies.ts';
 import { ANSWER, type Said } from '../../fakes/scripted-model.ts';
 import { BRANCH, begun, offered, PLAN, withWorld } from '../developer-world.ts';
+
+// compat: 0.3.0 has no directory `adapters`.
+const ADAPTERS = existsSync(new URL('../../../daemon/adapters', import.meta.url)) ? 'daemon/adapters' : 'daemon';
+const { loadTemplates }: typeof import('../../../daemon/adapters/templates/templates.ts') = await import(
+  `../../../${ADAPTERS}/templates/templates.ts`
+);
 
 /** A node that has not started yet, and the forge around it. */
 export interface TaskWorld {

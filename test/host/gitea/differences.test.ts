@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { ReviewWriter } from '../../../daemon/gitea/effects/review-writer.ts';
-import { withField } from '../../../daemon/gitea/marker-fields.ts';
+import { ReviewWriter } from '../../../daemon/adapters/forges/gitea/effects/review-writer.ts';
+import { withField } from '../../../daemon/adapters/forges/gitea/marker-fields.ts';
 import { type Marker, withMarker, withRemarkMarker } from '../../../protocols/effects/marker.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import { idsOf, keyNumber } from '../../contract/converging.suite.ts';

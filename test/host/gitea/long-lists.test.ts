@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { Secret } from '../../../daemon/config/secret.ts';
-import { effectsSection } from '../../../daemon/config/sections/effects.ts';
-import { createGiteaPlatform } from '../../../daemon/gitea/platform.ts';
+import { createGiteaPlatform } from '../../../daemon/adapters/forges/gitea/platform.ts';
+import { Secret } from '../../../daemon/node/config/secret.ts';
+import { effectsSection } from '../../../daemon/node/config/sections/effects.ts';
 import { withMarker } from '../../../protocols/effects/marker.ts';
 import { idsOf, keyNumber } from '../../contract/converging.suite.ts';
 import { MARKER } from '../../contract/exact.suite.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { request } from 'playwright-core';
-import { Secret } from '../../../daemon/config/secret.ts';
-import { effectsSection } from '../../../daemon/config/sections/effects.ts';
-import { createGiteaPlatform } from '../../../daemon/gitea/platform.ts';
+import { createGiteaPlatform } from '../../../daemon/adapters/forges/gitea/platform.ts';
+import { Secret } from '../../../daemon/node/config/secret.ts';
+import { effectsSection } from '../../../daemon/node/config/sections/effects.ts';
 import { GiteaCompleter } from '../../../roles/aggregator/gitea/completer.ts';
 import { prepareDelivery } from '../../../roles/aggregator/prepare-delivery.ts';
 import { getTrustLevel } from '../../../roles/policy/trust.ts';

@@ -1,6 +1,6 @@
 // The first half of docs/tutorials/build-a-mesh.md. test/tailnet/build-a-mesh.test.ts follows the second.
 import { test } from 'node:test';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { fillIn, openTutorial } from '../../journeys/manual.ts';
 import { followSteps, startModels } from '../../journeys/mesh-tutorial.ts';
 import { Shell } from '../../journeys/shell.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { after, test } from 'node:test';
-import { findPageDirectory } from '../../../daemon/dashboard/page-directory.ts';
+import { findPageDirectory } from '../../../daemon/web/dashboard/page-directory.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
 import { bundlePage } from '../../../scripts/bundle/page.ts';
 import { OrgNode } from '../../e2e/org-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type Agent, request } from 'node:http';
-import type { DevMesh } from '../../../daemon/dev/mesh.ts';
+import type { DevMesh } from '../../../daemon/commands/dev/mesh.ts';
 import { settledStory } from '../../e2e/mesh.ts';
 import { signatureOf } from '../../support/github.ts';
 import { nextUuid } from '../../support/seeded-data.ts';

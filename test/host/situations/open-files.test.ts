@@ -7,7 +7,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Level } from 'level';
-import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
+import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
 import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 import { testMesh } from '../../e2e/mesh.ts';
 import { waitFor } from '../../support/wait-for.ts';

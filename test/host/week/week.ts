@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DevNode } from '../../../daemon/dev/plan.ts';
+import type { DevNode } from '../../../daemon/commands/dev/plan.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import { IssueStory } from '../../e2e/issue-story.ts';

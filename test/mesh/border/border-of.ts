@@ -1,12 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SignedCredentials } from '../../../daemon/credentials/credentials.ts';
-import { signRevocations } from '../../../daemon/credentials/issue.ts';
-import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { type BorderNode, type BorderOptions, createBorder } from '../../../daemon/mesh/border/border.ts';
-import { createIdentity } from '../../../daemon/mesh/ed25519.ts';
-import { createRuntime } from '../../../daemon/runtime.ts';
+import { SignedCredentials } from '../../../daemon/adapters/credentials/credentials.ts';
+import { signRevocations } from '../../../daemon/adapters/credentials/issue.ts';
+import { CredentialRecord } from '../../../daemon/adapters/credentials/record.ts';
+import { type BorderNode, type BorderOptions, createBorder } from '../../../daemon/adapters/mesh/border/border.ts';
+import { createIdentity } from '../../../daemon/adapters/mesh/ed25519.ts';
+import { createRuntime } from '../../../daemon/adapters/runtime/runtime.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Credential } from '../../../protocols/orgs/credential.ts';
 import type { KnownOrg } from '../../../roles/ports/orgs/org-policy.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { pickPort } from '../../../daemon/dev/ports.ts';
-import { LIMITS } from '../../../daemon/mesh/border/limits.ts';
+import { LIMITS } from '../../../daemon/adapters/mesh/border/limits.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import { parsePeerId } from '../../../protocols/ids.ts';
 import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../protocols/orgs/border.ts';

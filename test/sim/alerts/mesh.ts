@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { loadGenerals } from '../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../daemon/adapters/templates/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../../agents/develop/ci/handler.ts';
-import { readDefinitions } from '../../../daemon/config/definition-files.ts';
+import { readDefinitions } from '../../../daemon/node/config/definition-files.ts';
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../../operator/notices/due/unanswered.ts';
 import { Notices } from '../../../operator/notices/notices.ts';
 import { NoticeSchema } from '../../../protocols/effects/notice.ts';

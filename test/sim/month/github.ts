@@ -1,5 +1,10 @@
-import { isBareRequest } from '../../../daemon/forge/bare-request.ts';
-import { ThreadActs, ThreadSchema, toFeedThread, toThreadState } from '../../../daemon/forge/polled-thread.ts';
+import { isBareRequest } from '../../../daemon/adapters/forges/shared/bare-request.ts';
+import {
+  ThreadActs,
+  ThreadSchema,
+  toFeedThread,
+  toThreadState,
+} from '../../../daemon/adapters/forges/shared/polled-thread.ts';
 import {
   type CheckBody,
   CheckBodySchema,

@@ -1,5 +1,5 @@
 import type { ReviewStateParts } from '../../../agents/review/queries/review-state.ts';
-import { loadGenerals } from '../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../daemon/adapters/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';

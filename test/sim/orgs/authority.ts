@@ -1,4 +1,4 @@
-import { issueCredential, signRevocations } from '../../../daemon/credentials/issue.ts';
+import { issueCredential, signRevocations } from '../../../daemon/adapters/credentials/issue.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Credential, NodeClaims, SignedRevocations } from '../../../protocols/orgs/credential.ts';
 import { type TestOrg, testOrg } from '../../fakes/orgs.ts';

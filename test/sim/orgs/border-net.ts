@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
-import type { OrgBorderParts } from '../../../daemon/mesh/border/border.ts';
-import type { BorderHostParts } from '../../../daemon/mesh/border/host.ts';
-import { PendingHandshakes } from '../../../daemon/mesh/border/pending-handshakes.ts';
+import type { OrgBorderParts } from '../../../daemon/adapters/mesh/border/border.ts';
+import type { BorderHostParts } from '../../../daemon/adapters/mesh/border/host.ts';
+import { PendingHandshakes } from '../../../daemon/adapters/mesh/border/pending-handshakes.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Chance } from '../whole/chance.ts';

@@ -1,4 +1,4 @@
-import { FrameSplitter, joinFrames } from '../../../daemon/mesh/frame-splitter.ts';
+import { FrameSplitter, joinFrames } from '../../../daemon/adapters/mesh/frame-splitter.ts';
 import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import {
   BORDER_LIMITS,

@@ -1,9 +1,9 @@
 import { processLentEvent } from '../../../agents/handlers.ts';
-import { OrgBorder } from '../../../daemon/mesh/border/border.ts';
-import { createDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
+import { OrgBorder } from '../../../daemon/adapters/mesh/border/border.ts';
+import { createDispatcher } from '../../../daemon/adapters/mesh/dispatch/dispatcher.ts';
+import { FilePolicy } from '../../../daemon/adapters/orgs/file-policy.ts';
 import { CAPABILITIES, PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkCore } from '../../../daemon/node/orgs/org-work.ts';
-import { FilePolicy } from '../../../daemon/orgs/file-policy.ts';
 import { sleep } from '../../../lib/sleep.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';

@@ -1,4 +1,4 @@
-import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
+import { readUnverifiedClaims } from '../../../daemon/adapters/credentials/signatures.ts';
 import { Approvals } from '../../../operator/people/approvals.ts';
 import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';

@@ -1,5 +1,5 @@
-import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
+import { CredentialRecord } from '../../../daemon/adapters/credentials/record.ts';
+import { readUnverifiedClaims } from '../../../daemon/adapters/credentials/signatures.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { Credentials } from '../../../roles/ports/orgs/credentials.ts';
 import type { OrgPolicy, ShareDecision } from '../../../roles/ports/orgs/org-policy.ts';

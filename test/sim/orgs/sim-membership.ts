@@ -1,7 +1,7 @@
-import { SignedCredentials } from '../../../daemon/credentials/credentials.ts';
-import { isRenewalDue } from '../../../daemon/credentials/issue.ts';
-import { CredentialRecord } from '../../../daemon/credentials/record.ts';
-import { readUnverifiedClaims } from '../../../daemon/credentials/signatures.ts';
+import { SignedCredentials } from '../../../daemon/adapters/credentials/credentials.ts';
+import { isRenewalDue } from '../../../daemon/adapters/credentials/issue.ts';
+import { CredentialRecord } from '../../../daemon/adapters/credentials/record.ts';
+import { readUnverifiedClaims } from '../../../daemon/adapters/credentials/signatures.ts';
 import type { Credential, SignedRevocations } from '../../../protocols/orgs/credential.ts';
 import type { OrgPolicy } from '../../../roles/ports/orgs/org-policy.ts';
 import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
@@ -38,7 +38,7 @@ export interface SimMembershipParts {
   readonly learnt: (record: CredentialRecord) => void;
 }
 
-/** As in daemon/credentials/membership.ts. */
+/** As in daemon/adapters/credentials/membership.ts. */
 const LOOK_MS = 2_000;
 const ASK_MS = 20_000;
 

@@ -1,4 +1,4 @@
-import { packGossip } from '../../../daemon/mesh/gossip/encoding.ts';
+import { packGossip } from '../../../daemon/adapters/mesh/gossip/encoding.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { Degrees } from './gossip-graph.ts';
 

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { GOSSIP_DEGREES, shouldFlood } from '../../../daemon/mesh/libp2p-settings.ts';
+import { GOSSIP_DEGREES, shouldFlood } from '../../../daemon/adapters/mesh/libp2p-settings.ts';
 import { withUsage } from '../../../scripts/with-usage.ts';
 import { gossipModel } from './gossip-model.ts';
 import { type ScaleResult, scaleRun } from './scale-run.ts';

@@ -26,7 +26,7 @@ const WAY_MS = { from: 10, to: 120 } as const;
 /** Delay of a request that arrives long after its sender has given up. */
 const SLOW_MS = { from: 500, to: 8_000 } as const;
 const PAGE = 100;
-/** As in daemon/github/octokit.ts. */
+/** As in daemon/adapters/forges/github/octokit.ts. */
 const TIMEOUT_MS = 30_000;
 
 /** Webhook of the only repository. */

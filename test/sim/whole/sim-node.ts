@@ -13,7 +13,7 @@ import { Reconciler } from '../../../agents/review/reconcile/reconciler.ts';
 import { RunController } from '../../../agents/runs/controller/controller.ts';
 import { RosterLeadership } from '../../../agents/runs/controller/roster-leadership.ts';
 import { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
-import { createDispatcher, type MeshDispatcher } from '../../../daemon/mesh/dispatch/dispatcher.ts';
+import { createDispatcher, type MeshDispatcher } from '../../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { CAPABILITIES, PROJECTIONS } from '../../../daemon/node/agents.ts';
 import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
 import { withdrawWhileStalled } from '../../../daemon/node/stalls.ts';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import type { DevMesh } from '../../../daemon/dev/mesh.ts';
-import { nodeFilePaths } from '../../../daemon/dev/plan.ts';
+import type { DevMesh } from '../../../daemon/commands/dev/mesh.ts';
+import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
 
 /** Changes sections of one node's configuration, before it starts. A section that is a mapping keeps its other keys. */
 export async function configureNode(mesh: DevMesh, name: string, sections: Record<string, object>): Promise<void> {

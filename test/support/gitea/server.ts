@@ -4,7 +4,7 @@ import { chown, copyFile, link, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { installGitea } from '../../../scripts/gitea/install.ts';
 import { waitFor } from '../wait-for.ts';
 

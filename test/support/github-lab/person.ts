@@ -1,4 +1,4 @@
-import type { GitHub, GitHubParameters } from '../../../daemon/github/client.ts';
+import type { GitHub, GitHubParameters } from '../../../daemon/adapters/forges/github/client.ts';
 import type { Account } from './accounts.ts';
 import { type Files, NO_SHA } from './bare-repository.ts';
 import { personOf } from './git-objects.ts';

@@ -1,7 +1,7 @@
-import type { Config } from '../../../daemon/config/config.ts';
-import { Secret } from '../../../daemon/config/secret.ts';
-import { modelSection } from '../../../daemon/config/sections/model.ts';
-import { withDefaultModels } from '../../../daemon/config/sections/model-defaults.ts';
+import type { Config } from '../../../daemon/node/config/config.ts';
+import { Secret } from '../../../daemon/node/config/secret.ts';
+import { modelSection } from '../../../daemon/node/config/sections/model.ts';
+import { withDefaultModels } from '../../../daemon/node/config/sections/model-defaults.ts';
 import { openProviders } from '../../../daemon/node/models/model.ts';
 import { buildModelPlan, listConfiguredProviders } from '../../../daemon/node/models/model-plan.ts';
 import { GovernedModel } from '../../../roles/models/governed-model.ts';

@@ -1,5 +1,5 @@
-import type { KubeRequest } from '../../../daemon/kube/client.ts';
-import { KubeClusterReader } from '../../../daemon/kube/cluster-reader.ts';
+import type { KubeRequest } from '../../../daemon/adapters/kube/client.ts';
+import { KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
 import { asObject, type JsonObject } from '../../../lib/json.ts';
 
 export const LOG_START = Date.parse('2026-01-02T03:00:00Z');

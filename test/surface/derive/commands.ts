@@ -1,6 +1,6 @@
-import type { Command, Operand, Option } from '../../../daemon/cli/command.ts';
-import { COMMANDS } from '../../../daemon/cli/commands.ts';
-import { loadOptions } from '../../../daemon/cli/parser/command-tree.ts';
+import type { Command, Operand, Option } from '../../../daemon/commands/cli/command.ts';
+import { COMMANDS } from '../../../daemon/commands/cli/commands.ts';
+import { loadOptions } from '../../../daemon/commands/cli/parser/command-tree.ts';
 import type { Area } from '../area.ts';
 import type { Shape } from '../shape.ts';
 

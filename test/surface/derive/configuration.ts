@@ -1,11 +1,11 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SECTIONS } from '../../../daemon/config/config.ts';
-import { ENVIRONMENT, OTHER_VARIABLES } from '../../../daemon/config/environment.ts';
-import { FLAGS } from '../../../daemon/config/flags.ts';
-import { loadSettings } from '../../../daemon/config/load.ts';
-import { buildConfigRows } from '../../../daemon/config/view.ts';
+import { SECTIONS } from '../../../daemon/node/config/config.ts';
+import { ENVIRONMENT, OTHER_VARIABLES } from '../../../daemon/node/config/environment.ts';
+import { FLAGS } from '../../../daemon/node/config/flags.ts';
+import { loadSettings } from '../../../daemon/node/config/load.ts';
+import { buildConfigRows } from '../../../daemon/node/config/view.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import type { Area } from '../area.ts';
 import type { Fact } from '../breaks.ts';

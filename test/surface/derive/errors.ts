@@ -1,4 +1,4 @@
-import { EXIT, toExitCode } from '../../../daemon/cli/exit-codes.ts';
+import { EXIT, toExitCode } from '../../../daemon/commands/cli/exit-codes.ts';
 import { ERRORS, type ErrorCode } from '../../../protocols/errors.ts';
 import type { Area } from '../area.ts';
 

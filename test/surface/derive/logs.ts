@@ -1,5 +1,5 @@
-import { MIGRATIONS, SCHEMA } from '../../../daemon/store/migrations.ts';
-import { SUBLEVELS } from '../../../daemon/store/tables.ts';
+import { MIGRATIONS, SCHEMA } from '../../../daemon/adapters/store/migrations.ts';
+import { SUBLEVELS } from '../../../daemon/adapters/store/tables.ts';
 import { BACKUP_FORMAT } from '../../../protocols/backup.ts';
 import { parseEpoch, parsePeerId } from '../../../protocols/ids.ts';
 import { chainHash, genesisHash, headBytes } from '../../../protocols/records/log-chain.ts';

@@ -1,5 +1,5 @@
 import { type RunSettings, renderRun } from '../../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import { runNamed } from '../../fakes/runs.ts';
 import type { Area } from '../area.ts';

@@ -1,6 +1,6 @@
+import { createRuntime } from '../../../daemon/adapters/runtime/runtime.ts';
+import { openStore } from '../../../daemon/adapters/store/level.ts';
 import { PROJECTIONS } from '../../../daemon/node/agents.ts';
-import { createRuntime } from '../../../daemon/runtime.ts';
-import { openStore } from '../../../daemon/store/level.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../protocols/ids.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { General } from '../../../roles/general/general.ts';

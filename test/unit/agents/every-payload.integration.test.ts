@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { renderPrompts } from '../../../agents/context/prompts/prompt.ts';
 import { analyseOffline } from '../../../agents/runtime/rules/offline-rules.ts';
-import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { buildEventId } from '../../../protocols/ids.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { READY_LABEL, UNCLEAR_LABEL } from '../../../agents/develop/tables/development-rule.ts';
-import { loadTemplates } from '../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';

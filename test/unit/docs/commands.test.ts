@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COMMANDS } from '../../../daemon/cli/commands.ts';
+import { COMMANDS } from '../../../daemon/commands/cli/commands.ts';
 import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, read } from './pages.ts';
 

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
-import { createApp, type Routes } from '../../../daemon/http/app.ts';
-import { enrolmentRoutes } from '../../../daemon/http/routes/enrolment.ts';
-import { mcpRoutes } from '../../../daemon/http/routes/mcp.ts';
-import { opsRoutes } from '../../../daemon/http/routes/ops.ts';
-import { pageRoutes } from '../../../daemon/http/routes/page.ts';
-import { signInRoutes } from '../../../daemon/http/routes/sign-in.ts';
-import { describeWebhook } from '../../../daemon/http/webhooks/description.ts';
-import { Metrics } from '../../../daemon/metrics.ts';
+import { Metrics } from '../../../daemon/adapters/runtime/metrics.ts';
+import { createApp, type Routes } from '../../../daemon/web/http/app.ts';
+import { enrolmentRoutes } from '../../../daemon/web/http/routes/enrolment.ts';
+import { mcpRoutes } from '../../../daemon/web/http/routes/mcp.ts';
+import { opsRoutes } from '../../../daemon/web/http/routes/ops.ts';
+import { pageRoutes } from '../../../daemon/web/http/routes/page.ts';
+import { signInRoutes } from '../../../daemon/web/http/routes/sign-in.ts';
+import { describeWebhook } from '../../../daemon/web/http/webhooks/description.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { loggedRuntime } from '../../support/http.ts';
@@ -22,18 +22,18 @@ const signIns = { createCode: fail, redeem: fail };
 
 /** By the file that declares them. */
 const GROUPS: Readonly<Record<string, Routes>> = {
-  'daemon/http/routes/enrolment.ts': enrolmentRoutes(fail),
-  'daemon/http/routes/mcp.ts': mcpRoutes({ mcp: fail }),
-  'daemon/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
-  'daemon/http/routes/page.ts': pageRoutes('unread'),
-  'daemon/http/routes/sign-in.ts': signInRoutes({
+  'daemon/web/http/routes/enrolment.ts': enrolmentRoutes(fail),
+  'daemon/web/http/routes/mcp.ts': mcpRoutes({ mcp: fail }),
+  'daemon/web/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
+  'daemon/web/http/routes/page.ts': pageRoutes('unread'),
+  'daemon/web/http/routes/sign-in.ts': signInRoutes({
     cookies: ['unread'],
     signIns,
     tokens: { signOut: fail },
     resolveToken: fail,
     page: fail,
   }),
-  'daemon/http/webhooks/description.ts': (app) => {
+  'daemon/web/http/webhooks/description.ts': (app) => {
     for (const source of SOURCES) describeWebhook(app, `/webhook/${source}`, source);
     describeWebhook(app, '/api/webhooks', 'github');
   },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explainRendering } from '../../../daemon/cli/commands/work/explain/event-view.ts';
+import { explainRendering } from '../../../daemon/commands/cli/commands/work/explain/event-view.ts';
 import { buildExplainView } from '../../../operator/events/explain-view.ts';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
 import { ExplainViewSchema } from '../../../protocols/api/operator.ts';

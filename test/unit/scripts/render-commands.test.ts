@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { COMMANDS } from '../../../daemon/cli/commands.ts';
-import { toMarkdown } from '../../../daemon/config/markdown.ts';
+import { COMMANDS } from '../../../daemon/commands/cli/commands.ts';
+import { toMarkdown } from '../../../daemon/node/config/markdown.ts';
 import { renderCommands } from '../../../scripts/render-commands.ts';
 
 const PAGE = renderCommands();

@@ -6,7 +6,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, test } from 'node:test';
-import { pickPort } from '../../../daemon/dev/ports.ts';
+import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
 const runner = resolve(import.meta.dirname, '../../../scripts/run-tests.ts');

@@ -114,7 +114,7 @@ Rejects an org.invite in which `mindmesh join` would find no invite. A node that
 {{- define "mindmesh.checkInvite" }}
   {{- $v := .Values.resolved }}
   {{- if and $v.org.invite (kindIs "string" $v.org.invite) }}
-    {{- /* Removes at least what daemon/credentials/pasted-invite.ts ignores. */}}
+    {{- /* Removes at least what daemon/adapters/credentials/pasted-invite.ts ignores. */}}
     {{- $unwrapped := regexReplaceAll `[\s\p{Z}\p{Cf}\\>|│]+` $v.org.invite "" }}
     {{- if not (regexMatch `(?i)https?://[^#]+(#|%23)[\w-]{43}\.[\w-]{43}` $unwrapped) }}
       {{- $problem := "org.invite is not a complete invite (URL#TOKEN.KEY). Copy it again from the output of `mindmesh org invite`." }}

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodeQuerySchema } from '../../../../agents/runtime/tools/code-tools.ts';
-import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
 import { formatDiagnosis } from '../../../../operator/notices/messages/alert-notice.ts';
 import { buildResultNotice } from '../../../../operator/notices/messages/result-notice.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { MAX_SHOWN_REPOSITORIES } from '../../../../agents/investigate/code/access.ts';
 import { NAMES_TTL_MS, PatternMatches } from '../../../../agents/investigate/code/pattern-matches.ts';
 import { MAX_SIMILAR_TAGS, readCode } from '../../../../agents/investigate/code/reader.ts';
-import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
 import type { SourceReply } from '../../../../protocols/wire/source-frames.ts';
 import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../../fakes/cards.ts';

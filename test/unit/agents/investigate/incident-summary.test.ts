@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
 import { distributionRecord } from '../../../fakes/records.ts';
 import { ANSWER, ScriptedModel } from '../../../fakes/scripted-model.ts';
 import { alertEvent } from '../../../support/alerting/alert-event.ts';

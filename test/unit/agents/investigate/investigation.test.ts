@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadGenerals } from '../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
 import { createReplayEvent } from '../../../../operator/events/replay.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';

@@ -4,7 +4,7 @@ import { checkFindings, MIN_CHECK_TIMEOUT_MS } from '../../../../agents/review/c
 import { computeCheckDeadline } from '../../../../agents/review/check/recorded-check.ts';
 import { loadJudgements } from '../../../../agents/review/queries/judgements.ts';
 import { collectRemarks } from '../../../../agents/review/remarks/remarks.ts';
-import { loadTemplates } from '../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../daemon/adapters/templates/templates.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { Finding } from '../../../../protocols/work/result.ts';
 import type { Model, TurnRequest } from '../../../../roles/ports/models/model.ts';

@@ -4,7 +4,7 @@ import { checkFindings } from '../../../../agents/review/check/check-findings.ts
 import { EVIDENCE_SIZES, MAX_CITATIONS } from '../../../../agents/review/check/evidence.ts';
 import { MAX_SHOWN_PLACES, withShownCode } from '../../../../agents/review/check/shown-code.ts';
 import { collectRemarks } from '../../../../agents/review/remarks/remarks.ts';
-import { loadTemplates } from '../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../daemon/adapters/templates/templates.ts';
 import type { ShownCode } from '../../../../protocols/work/code-place.ts';
 import type { Finding } from '../../../../protocols/work/result.ts';
 import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OperatorApi } from '../../../../daemon/http/routes/operator.ts';
 import { withResolvedNames } from '../../../../daemon/node/api/names.ts';
+import type { OperatorApi } from '../../../../daemon/web/http/routes/operator.ts';
 import { eventRecord } from '../../../fakes/records.ts';
 import { openTemporaryReplica } from '../../../support/temporary-replica.ts';
 

@@ -3,10 +3,10 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { renderAbilities } from '../../../../daemon/cli/commands/org/abilities-view.ts';
-import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
+import { renderAbilities } from '../../../../daemon/commands/cli/commands/org/abilities-view.ts';
+import { PLAIN } from '../../../../daemon/commands/cli/output/paint.ts';
 import { assessConfig, inspectEquipment } from '../../../../daemon/node/capabilities.ts';
-import { configOf } from '../config/loading.ts';
+import { configOf } from './config/loading.ts';
 
 const MODEL = { model: { baseUrl: 'http://127.0.0.1:1/v1' } };
 const GITEA = { gitea: { url: 'http://127.0.0.1:1', token: { env: 'TOKEN' } } };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ProbeReport } from '../../../../daemon/kube/probe-manifest.ts';
+import type { ProbeReport } from '../../../../daemon/adapters/kube/probe-manifest.ts';
 import { checkNetworkPolicies } from '../../../../daemon/node/api/doctor-jobs.ts';
 import { checkStoreVolume } from '../../../../daemon/node/api/doctor-volumes.ts';
 import { errorMessage } from '../../../../protocols/errors.ts';

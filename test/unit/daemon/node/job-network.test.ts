@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { checkJob } from '../../../../daemon/kube/job-invariants.ts';
-import { buildContentManifests, buildJobManifest } from '../../../../daemon/kube/job-manifest.ts';
-import { ProxyRouter } from '../../../../daemon/network/proxy-router.ts';
-import { type Environment, readNetwork } from '../../../../daemon/network/settings.ts';
+import { checkJob } from '../../../../daemon/adapters/kube/job-invariants.ts';
+import { buildContentManifests, buildJobManifest } from '../../../../daemon/adapters/kube/job-manifest.ts';
+import { ProxyRouter } from '../../../../daemon/adapters/network/proxy-router.ts';
+import { type Environment, readNetwork } from '../../../../daemon/adapters/network/settings.ts';
 import { withNetwork } from '../../../../daemon/node/runs/job-network.ts';
 import type { JobSpec } from '../../../../roles/ports/runs/jobs.ts';
 import { assertGolden } from '../../../support/golden.ts';
-import { JOB_SETTINGS, jobOrder } from '../kube/kube-orders.ts';
+import { JOB_SETTINGS, jobOrder } from '../adapters/kube/kube-orders.ts';
 
 const PROXY = 'http://proxy.corp.test:3128';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeChannels, listChannels } from '../../../../daemon/node/notice-channels.ts';
 import { reachesChat } from '../../../../roles/policy/definitions/chat.ts';
-import { configOf } from '../config/loading.ts';
+import { configOf } from './config/loading.ts';
 
 const RELEASED = 'git: { gitlens: { notify_to_discord: { enabled: true } } }\n';
 const load = async (yaml: string, env = {}) => (await configOf({ yaml, env })).config;

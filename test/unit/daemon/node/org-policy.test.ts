@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadConfig } from '../../../../daemon/config/load.ts';
+import { loadConfig } from '../../../../daemon/node/config/load.ts';
 import { composeNode } from '../../../../daemon/node/node.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { globexWith } from '../../roles/policy/orgs/policies.ts';
-import { temporaryFolder } from '../cli/operator-server.ts';
+import { temporaryFolder } from '../commands/cli/operator-server.ts';
 
 test('node / policy / one whose tests fail ends the start, before anything is opened', async (t) => {
   const cwd = await temporaryFolder(t);

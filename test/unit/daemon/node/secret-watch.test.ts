@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Secret } from '../../../../daemon/config/secret.ts';
+import { Secret } from '../../../../daemon/node/config/secret.ts';
 import { SecretWatch } from '../../../../daemon/node/secret-watch.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import { manualRuntime } from '../../../fakes/manual-runtime.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseLegacyRemedy } from '../../../../daemon/dashboard/page/parts/legacy.ts';
+import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
 import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
 import { findConcerns } from '../../../../operator/concerns/concerns.ts';
 import { listLocallyRouted } from '../../../../operator/concerns/work.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
-import { renderTask } from '../../../../daemon/cli/views/task.ts';
-import { MemoryLog } from '../../../../daemon/review/memory-log.ts';
+import { PLAIN } from '../../../../daemon/commands/cli/output/paint.ts';
+import { renderTask } from '../../../../daemon/commands/cli/views/task.ts';
+import { MemoryLog } from '../../../../daemon/commands/review/memory-log.ts';
 import { loadContextFull } from '../../../../operator/events/context-full.ts';
 import { buildExplainView } from '../../../../operator/events/explain-view.ts';
 import { ExplainViewSchema } from '../../../../protocols/api/operator.ts';

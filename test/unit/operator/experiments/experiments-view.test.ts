@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { experimentsRendering } from '../../../../daemon/cli/commands/generals/experiments-view.ts';
-import { PLAIN } from '../../../../daemon/cli/output/paint.ts';
+import { experimentsRendering } from '../../../../daemon/commands/cli/commands/generals/experiments-view.ts';
+import { PLAIN } from '../../../../daemon/commands/cli/output/paint.ts';
 import { loadExperimentsView } from '../../../../operator/experiments/experiments-view.ts';
 import type { ExperimentsView } from '../../../../protocols/api/experiments.ts';
 import type { ExposureEnd, Variant } from '../../../../protocols/records/experiment-records.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildMessage as buildDiscordMessage } from '../../../../daemon/discord/message.ts';
-import { buildMessage as buildSlackMessage } from '../../../../daemon/slack/message.ts';
+import { buildMessage as buildDiscordMessage } from '../../../../daemon/adapters/chat/discord/message.ts';
+import { buildMessage as buildSlackMessage } from '../../../../daemon/adapters/chat/slack/message.ts';
 import { buildCampaignNotice } from '../../../../operator/notices/messages/campaign-notice.ts';
 import { Notices } from '../../../../operator/notices/notices.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';

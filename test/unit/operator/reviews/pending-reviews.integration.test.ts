@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { parseLegacyRemedy } from '../../../../daemon/dashboard/page/parts/legacy.ts';
+import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
 import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
 import { checkReconciliation, checkStalledReviews } from '../../../../operator/concerns/reviews.ts';
 import { listStalledReviews } from '../../../../operator/reviews/review-view.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadTemplates } from '../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../daemon/adapters/templates/templates.ts';
 import { MAX_DEFINED_BUDGET } from '../../../../protocols/definitions/definitions.ts';
 import { hasTrait } from '../../../../protocols/generals.ts';
 import { isNodeTool } from '../../../../protocols/manifest.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DEFAULT_MODELS } from '../../../../daemon/config/sections/model-defaults.ts';
+import { DEFAULT_MODELS } from '../../../../daemon/node/config/sections/model-defaults.ts';
 import { CATALOG } from '../../../../roles/models/catalog.ts';
 import { type KnownModel, lookUpModel } from '../../../../roles/models/known-model.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listNamingPatterns } from '../../../../../agents/context/task/named-paths.ts';
 import { fetchChangedFiles, findSkipReason } from '../../../../../agents/repository/diff/changed-files.ts';
-import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import type { PatternLists } from '../../../../../roles/text/diff/naming.ts';

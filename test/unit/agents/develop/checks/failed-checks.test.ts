@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shortenFailedChecks } from '../../../../../agents/develop/checks/failed-checks.ts';
 import { excerptLog, identifyFailures } from '../../../../../agents/develop/checks/log-excerpt.ts';
-import { MAX_LOG_CHARS } from '../../../../../daemon/forge/job-log-limit.ts';
+import { MAX_LOG_CHARS } from '../../../../../daemon/adapters/forges/shared/job-log-limit.ts';
 import { sumBy } from '../../../../../lib/sum.ts';
 import { LOG_GAP } from '../../../../../roles/text/ci-log.ts';
 import { assertInPrompts, downloadLog, readFailedJobs } from '../../../../support/failed-jobs.ts';

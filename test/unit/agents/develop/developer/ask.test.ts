@@ -7,9 +7,9 @@ import { createStepContext } from '../../../../../agents/context/task/step-conte
 import { askModel } from '../../../../../agents/develop/developer/ask.ts';
 import { PLAN_FORM } from '../../../../../agents/develop/developer/form.ts';
 import { createDeveloperState } from '../../../../../agents/develop/developer/state.ts';
-import { Grammars } from '../../../../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../../../../daemon/retrieval/syntax.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { Grammars } from '../../../../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../../../../daemon/adapters/git/retrieval/syntax.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import type { Workspace } from '../../../../../roles/ports/code/workspace.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { RelayFacts } from '../../../../../agents/develop/tables/development-rule.ts';
 import { computePlanHash, parseSplit } from '../../../../../agents/develop/tables/issue-plan.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { IssueBodySchema, SubIssueBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import { parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';

@@ -3,7 +3,7 @@ import { mock, test } from 'node:test';
 import { readIssue } from '../../../../../agents/develop/product-owner/issue-snapshot.ts';
 import { computeEventTextHash } from '../../../../../agents/develop/tables/development-rule.ts';
 import { loadLinkedIssues } from '../../../../../agents/repository/briefing/linked-issues.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';

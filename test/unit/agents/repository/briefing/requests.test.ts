@@ -6,7 +6,7 @@ import { formatBriefing, listCaveats } from '../../../../../agents/repository/br
 import { loadRequests } from '../../../../../agents/repository/briefing/requests/load.ts';
 import { loadRecordedStatements } from '../../../../../agents/repository/briefing/requests/recorded.ts';
 import { formatRequests, MAX_REQUESTS_CHARS } from '../../../../../agents/repository/briefing/requests/text.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { Permission } from '../../../../../protocols/repositories/permission.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Callers, findCallers } from '../../../../../agents/repository/code/callers.ts';
-import { Grammars } from '../../../../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../../../../daemon/retrieval/syntax.ts';
+import { Grammars } from '../../../../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../../../../daemon/adapters/git/retrieval/syntax.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 
 const syntax = new GrammarSyntax({ grammars: new Grammars() });

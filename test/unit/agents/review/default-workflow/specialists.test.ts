@@ -13,7 +13,7 @@ import { narrowScope } from '../../../../../agents/review/default-workflow/narro
 import { judgeRelevance } from '../../../../../agents/review/default-workflow/relevance.ts';
 import type { EarlierRemark } from '../../../../../agents/review/remarks/earlier-remarks.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../../agents/runtime/loop/transcript.ts';
-import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { formReviewTeam } from '../../../../../protocols/work/review-team.ts';

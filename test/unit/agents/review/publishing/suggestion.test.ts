@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { validateSuggestion } from '../../../../../agents/review/publishing/suggestion.ts';
-import { Grammars } from '../../../../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../../../../daemon/retrieval/syntax.ts';
+import { Grammars } from '../../../../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../../../../daemon/adapters/git/retrieval/syntax.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
 const syntax = new GrammarSyntax({ grammars: new Grammars() });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { renderRun } from '../../../../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { runNamed } from '../../../../fakes/runs.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { suite, test } from 'node:test';
 import { type RunSettings, renderRun } from '../../../../../agents/runs/controller/render.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { runNamed } from '../../../../fakes/runs.ts';

@@ -7,7 +7,7 @@ import { buildEvalEvent, EvalEventSchema, EvalSetSchema } from '../../../../../a
 import { evaluate } from '../../../../../agents/runtime/eval/evaluate.ts';
 import { judgeAnswer } from '../../../../../agents/runtime/eval/judge.ts';
 import { analyseOffline } from '../../../../../agents/runtime/rules/offline-rules.ts';
-import { loadTemplates } from '../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../daemon/adapters/templates/templates.ts';
 import { GENERALS } from '../../../../../protocols/generals.ts';
 import type { Answer } from '../../../../../protocols/work/result.ts';
 

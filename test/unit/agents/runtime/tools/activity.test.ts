@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Secret } from '../../../../../daemon/config/secret.ts';
-import { GitHubForge } from '../../../../../daemon/github/forge.ts';
+import { GitHubForge } from '../../../../../daemon/adapters/forges/github/forge.ts';
+import { Secret } from '../../../../../daemon/node/config/secret.ts';
 import { parseGeneralFile } from '../../../../../protocols/definitions/general-file.ts';
 import { isActivityTool } from '../../../../../protocols/manifest.ts';
 import { isUnreadable } from '../../../../support/call-code-tool.ts';

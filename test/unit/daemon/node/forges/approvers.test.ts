@@ -7,7 +7,7 @@ import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 import { silentLogger } from '../../../../fakes/runtime-lite.ts';
-import { configOf } from '../../config/loading.ts';
+import { configOf } from '../config/loading.ts';
 
 const NEW = memberOf('new', { answersQuestions: true, level: NODE_LEVEL });
 

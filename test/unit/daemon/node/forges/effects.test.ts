@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CheckStatusEffect } from '../../../../../daemon/forge/effects/check-status.ts';
-import type { GitHub } from '../../../../../daemon/github/client.ts';
-import { createGitHubEffects } from '../../../../../daemon/github/effects/adapters.ts';
-import { CheckRunEffect } from '../../../../../daemon/github/effects/check-run.ts';
+import type { GitHub } from '../../../../../daemon/adapters/forges/github/client.ts';
+import { createGitHubEffects } from '../../../../../daemon/adapters/forges/github/effects/adapters.ts';
+import { CheckRunEffect } from '../../../../../daemon/adapters/forges/github/effects/check-run.ts';
+import { CheckStatusEffect } from '../../../../../daemon/adapters/forges/shared/effects/check-status.ts';
 import { EFFECT_CLASSES } from '../../../../../roles/ports/effects.ts';
-import { configOf, faultOf } from '../../config/loading.ts';
+import { configOf, faultOf } from '../config/loading.ts';
 
 const github: GitHub = { request: async () => assert.fail('nothing is asked for') };
 const parts = { github, self: async () => 'mesh-bot' };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createPlatform } from '../../../../support/platform.ts';
-import { configOf } from '../../config/loading.ts';
+import { configOf } from '../config/loading.ts';
 
 const yaml = 'github: {baseUrl: "http://127.0.0.1:9/api/v3"}\n';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { constants } from 'node:fs';
 import { test } from 'node:test';
-import type { ConfigFileSystem } from '../../../../../daemon/config/files.ts';
-import { loadConfig } from '../../../../../daemon/config/load.ts';
+import type { ConfigFileSystem } from '../../../../../daemon/node/config/files.ts';
+import { loadConfig } from '../../../../../daemon/node/config/load.ts';
 import { PollListWatch } from '../../../../../daemon/node/forges/poll-list.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 

@@ -7,7 +7,7 @@ import { cardOf, epochNumber } from '../../../../fakes/cards.ts';
 import { MemoryTables } from '../../../../fakes/journal.ts';
 import { createPlatform } from '../../../../support/platform.ts';
 import { drawPrivateKey } from '../../../../support/seeded-data.ts';
-import { configOf } from '../../config/loading.ts';
+import { configOf } from '../config/loading.ts';
 
 const KEY = drawPrivateKey('app', 'ed25519');
 const APP = 'github: {app: {id: 1, privateKey: {env: KEY}}}';

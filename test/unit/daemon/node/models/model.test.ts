@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Config } from '../../../../../daemon/config/config.ts';
-import { Secret } from '../../../../../daemon/config/secret.ts';
-import { modelSection } from '../../../../../daemon/config/sections/model.ts';
-import { withDefaultModels } from '../../../../../daemon/config/sections/model-defaults.ts';
+import type { Config } from '../../../../../daemon/node/config/config.ts';
+import { Secret } from '../../../../../daemon/node/config/secret.ts';
+import { modelSection } from '../../../../../daemon/node/config/sections/model.ts';
+import { withDefaultModels } from '../../../../../daemon/node/config/sections/model-defaults.ts';
 import { countSharers } from '../../../../../daemon/node/models/accounts.ts';
 import {
   buildModelPlan,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { parseDefinitions } from '../../../../../protocols/definitions/parse-definitions.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { Offer } from '../../../../../protocols/work/dispatch.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadGenerals } from '../../../../../daemon/templates/generals.ts';
+import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { isNodeTool } from '../../../../../protocols/manifest.ts';
 import { GENERAL_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../../../protocols/node-tools.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listNarrowedReviews } from '../../../../../agents/review/routing/narrowed-reviews.ts';
-import { buildSyntheticEvent } from '../../../../../daemon/cli/commands/work/synthetic-event.ts';
+import { buildSyntheticEvent } from '../../../../../daemon/commands/cli/commands/work/synthetic-event.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildRouteTable } from '../../../../../roles/orchestrator/routing/definitions/route-table.ts';
 import { listFailedConditions, matchesWhen } from '../../../../../roles/orchestrator/routing/definitions/when.ts';

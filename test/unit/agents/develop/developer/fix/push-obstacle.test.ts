@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findPushObstacle } from '../../../../../../agents/develop/developer/fix/obstacles.ts';
-import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
+import { loadTemplates } from '../../../../../../daemon/adapters/templates/templates.ts';
 import type { Permission } from '../../../../../../protocols/repositories/permission.ts';
 import type { ForgePullRequest } from '../../../../../../roles/ports/forge/forge.ts';
 import { defaultParts } from '../../../../../fakes/agent-parts.ts';

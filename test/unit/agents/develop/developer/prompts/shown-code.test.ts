@@ -6,9 +6,9 @@ import { createStateFromPull } from '../../../../../../agents/develop/developer/
 import { CHANGE_FORM } from '../../../../../../agents/develop/developer/form.ts';
 import type { DeveloperState } from '../../../../../../agents/develop/developer/state.ts';
 import { callWorkTools } from '../../../../../../agents/develop/developer/tools/call-tools.ts';
-import { Grammars } from '../../../../../../daemon/retrieval/grammars.ts';
-import { GrammarSyntax } from '../../../../../../daemon/retrieval/syntax.ts';
-import { loadTemplates } from '../../../../../../daemon/templates/templates.ts';
+import { Grammars } from '../../../../../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../../../../../daemon/adapters/git/retrieval/syntax.ts';
+import { loadTemplates } from '../../../../../../daemon/adapters/templates/templates.ts';
 import { ManifestSchema } from '../../../../../../protocols/manifest.ts';
 import type { Workspace } from '../../../../../../roles/ports/code/workspace.ts';
 import type { ChangedFile, Forge } from '../../../../../../roles/ports/forge/forge.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadConversation } from '../../../../../../agents/develop/developer/pull/conversation.ts';
-import { CommentSchema } from '../../../../../../daemon/github/forge-shapes.ts';
+import { CommentSchema } from '../../../../../../daemon/adapters/forges/github/forge-shapes.ts';
 import { meshEvent } from '../../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../../fakes/memory-forge.ts';
 

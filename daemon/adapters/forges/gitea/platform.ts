@@ -1,0 +1,12 @@
+import type { Platform } from '../../../../roles/ports/forge/platform.ts';
+import { createGiteaAddresses } from './addresses.ts';
+import type { GiteaPlatformOptions, GiteaPlatformParts } from './platform-client.ts';
+
+/** The client's modules are loaded only if a token is configured. */
+export async function createGiteaPlatform(options: GiteaPlatformOptions, parts: GiteaPlatformParts): Promise<Platform> {
+  const { url, token } = options.gitea;
+  const platform = { name: 'Gitea', addresses: createGiteaAddresses(url) };
+  if (token === undefined) return platform;
+  const { createPlatformClient } = await import('./platform-client.ts');
+  return { ...platform, client: createPlatformClient(options, token, parts) };
+}

@@ -1,0 +1,13 @@
+import type { Diffs } from '../../../../roles/ports/forge/diffs.ts';
+import type { GitAuth } from '../../../../roles/ports/forge/platform.ts';
+import type { Runtime } from '../../../../roles/ports/runtime.ts';
+
+export interface PlatformParts {
+  readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
+  /** The mindmesh version, for the user agent. */
+  readonly version: string;
+  /** Registers a token as a secret of this node, so that it is masked. Returns the token. */
+  readonly learnSecret: (secret: string) => string;
+  /** Creates the git reader for diffs that the API omits. */
+  readonly createDiffs: (siteUrl: string, git: GitAuth) => Diffs;
+}

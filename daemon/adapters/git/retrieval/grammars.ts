@@ -1,0 +1,91 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Language, Parser, type Tree } from 'web-tree-sitter';
+
+/** File extension → grammar of @vscode/tree-sitter-wasm. */
+const GRAMMARS: Readonly<Record<string, string>> = {
+  ts: 'typescript',
+  mts: 'typescript',
+  cts: 'typescript',
+  tsx: 'tsx',
+  js: 'javascript',
+  mjs: 'javascript',
+  cjs: 'javascript',
+  jsx: 'javascript',
+  es6: 'javascript',
+  py: 'python',
+  go: 'go',
+  rs: 'rust',
+  java: 'java',
+  rb: 'ruby',
+  php: 'php',
+  cs: 'c-sharp',
+  c: 'cpp',
+  h: 'cpp',
+  cc: 'cpp',
+  cpp: 'cpp',
+  hpp: 'cpp',
+  sh: 'bash',
+  bash: 'bash',
+  css: 'css',
+  ps1: 'powershell',
+};
+
+/** Directory of the grammars in a release. In a source checkout they are loaded from their package. */
+const RELEASE_GRAMMARS_DIR = fileURLToPath(new URL('../../../../grammars/', import.meta.url));
+
+function findGrammar(path: string): string | undefined {
+  const name = GRAMMARS[path.slice(path.lastIndexOf('.') + 1).toLowerCase()];
+  return path.includes('.') ? name : undefined;
+}
+
+/**
+ * The package keeps its WebAssembly module in a global variable. A second initialization at the same time would replace
+ * the module under the parsers of the first, which then misread files.
+ */
+let initialized: Promise<void> | undefined;
+
+/** Loads each parser when a file first needs it. */
+export class Grammars {
+  readonly #parsers = new Map<string, Promise<Parser>>();
+
+  /**
+   * Calls `use` with the syntax tree of a text; returns undefined if there is no grammar for the path. The tree is
+   * deleted afterwards, because WebAssembly does not free it automatically.
+   */
+  async parse<T>(path: string, text: string, use: (tree: Tree) => T): Promise<T | undefined> {
+    const grammar = findGrammar(path);
+    if (grammar === undefined) return undefined;
+    const tree = (await this.#getParser(grammar)).parse(text);
+    if (tree === null) return undefined;
+    try {
+      return use(tree);
+    } finally {
+      tree.delete();
+    }
+  }
+
+  #getParser(grammar: string): Promise<Parser> {
+    const cached = this.#parsers.get(grammar);
+    if (cached !== undefined) return cached;
+    const parser = this.#load(grammar);
+    this.#parsers.set(grammar, parser);
+    return parser;
+  }
+
+  async #load(grammar: string): Promise<Parser> {
+    initialized ??= Parser.init({ locateFile: () => resolveWasmPath('web-tree-sitter/web-tree-sitter.wasm') });
+    await initialized;
+    const parser = new Parser();
+    return parser.setLanguage(
+      await Language.load(resolveWasmPath(`@vscode/tree-sitter-wasm/wasm/tree-sitter-${grammar}.wasm`)),
+    );
+  }
+}
+
+function resolveWasmPath(specifier: string): string {
+  if (existsSync(RELEASE_GRAMMARS_DIR))
+    return join(RELEASE_GRAMMARS_DIR, specifier.slice(specifier.lastIndexOf('/') + 1));
+  return fileURLToPath(import.meta.resolve(specifier));
+}

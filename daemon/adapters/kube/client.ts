@@ -1,0 +1,240 @@
+import { setTimeout } from 'node:timers/promises';
+import * as z from 'zod';
+import type { ClusterKind, ClusterLocation } from '../../../roles/ports/node-tools.ts';
+import { deadlineSignal } from '../network/timers.ts';
+import type { PodProcess } from '../sandbox/shared/pods.ts';
+import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
+import {
+  type Connections,
+  createConfiguration,
+  type HttpResponse,
+  type KubeConfig,
+  RequestContext,
+} from './package.js';
+import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
+
+/** API path of each resource: https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-uris */
+const PATHS = {
+  configmaps: '/api/v1',
+  events: '/api/v1',
+  persistentvolumeclaims: '/api/v1',
+  pods: '/api/v1',
+  secrets: '/api/v1',
+  services: '/api/v1',
+  jobs: '/apis/batch/v1',
+  leases: '/apis/coordination.k8s.io/v1',
+  tokenreviews: '/apis/authentication.k8s.io/v1',
+  storageclasses: '/apis/storage.k8s.io/v1',
+  horizontalpodautoscalers: '/apis/autoscaling/v2',
+  // The discovery document of this API, which every account may read.
+  'metrics.k8s.io/v1beta1': '/apis',
+  docsruns: `/apis/${RUN_GROUP}/${RUN_VERSION}`,
+  coderuns: `/apis/${RUN_GROUP}/${RUN_VERSION}`,
+} as const;
+export type Resource = keyof typeof PATHS;
+
+/** Resources that belong to no namespace. */
+const CLUSTER_WIDE: ReadonlySet<Resource> = new Set(['tokenreviews', 'storageclasses', 'metrics.k8s.io/v1beta1']);
+
+export interface KubeRequest {
+  /** A path names a document of the discovery API. */
+  readonly resource: Resource | ClusterKind | `/api${string}`;
+  /** An empty string selects all namespaces. Defaults to the client's namespace. */
+  readonly namespace?: string;
+  readonly name?: string;
+  /** A subresource. */
+  readonly part?: 'status' | 'log' | 'exec';
+  readonly query?: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal;
+}
+
+interface ExecRequest {
+  readonly name: string;
+  readonly container: string;
+  readonly argv: readonly string[];
+  /** Closes the connection. */
+  readonly signal: AbortSignal;
+}
+
+type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
+
+interface RequestBody {
+  readonly type: string;
+  readonly object: unknown;
+}
+
+export interface KubeClientOptions {
+  /** Default namespace of requests. */
+  readonly namespace: string;
+}
+
+/** Deadline for a complete response. A busy API server takes seconds. */
+export const TIMEOUT_MS = 30_000;
+/** A read that gets 429 with Retry-After is repeated. Writes are not delayed: their callers retry, and hold leases. */
+export const MAX_THROTTLED_RETRIES = 3;
+const MAX_RETRY_AFTER_MS = 5_000;
+/** The library's name for the context of a service account. */
+const POD_CONTEXT = 'inClusterContext';
+
+/**
+ * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it, because the library's
+ * classes convert times to dates in lists but not in watches. Every method throws MeshError `cluster-unavailable` or
+ * `cluster-refused`.
+ */
+export class KubeClient {
+  readonly namespace: string;
+  readonly #config: KubeConfig;
+  readonly #http = createConfiguration().httpApi;
+  /** Connection pool for all requests. The library would open new connections for each one. */
+  #connections: Connections | undefined;
+
+  constructor({ namespace }: KubeClientOptions, { config }: { readonly config: KubeConfig }) {
+    this.namespace = namespace;
+    this.#config = config;
+  }
+
+  get location(): ClusterLocation {
+    const context = this.#config.getCurrentContext();
+    if (context === POD_CONTEXT) return 'pod';
+    return { context, host: URL.parse(this.#config.getCurrentCluster()?.server ?? '')?.host ?? 'an invalid URL' };
+  }
+
+  read(request: KubeRequest): Promise<unknown> {
+    return this.#request('GET', request);
+  }
+
+  async list<Item>(request: KubeRequest, schema: z.ZodType<Item>): Promise<Item[]> {
+    return z.object({ items: z.array(schema) }).parse(await this.read(request)).items;
+  }
+
+  create(request: KubeRequest, object: unknown): Promise<unknown> {
+    return this.#request('POST', request, { type: 'application/json', object });
+  }
+
+  /** Replaces an object. Fails with 409 if the object has changed since the given version. */
+  replace(request: KubeRequest, object: unknown): Promise<unknown> {
+    return this.#request('PUT', request, { type: 'application/json', object });
+  }
+
+  /** Changes the given fields and keeps the rest; lists are replaced as a whole. */
+  merge(request: KubeRequest, object: unknown): Promise<unknown> {
+    return this.#request('PATCH', request, { type: 'application/merge-patch+json', object });
+  }
+
+  /** Deletes an object. Kubernetes deletes the objects that it owns in the background. */
+  remove(request: KubeRequest): Promise<unknown> {
+    return this.#request('DELETE', { ...request, query: { propagationPolicy: 'Background', ...request.query } });
+  }
+
+  /** Starts a process in a container of the Pod with this name. */
+  async exec({ name, container, argv, signal }: ExecRequest): Promise<PodProcess> {
+    const request = { resource: 'pods', name, part: 'exec' } as const;
+    const url = new URL(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(request)}`);
+    const streams = ['stdin', 'stdout', 'stderr'].map((stream) => [stream, 'true']);
+    url.search = String(
+      new URLSearchParams([['container', container], ...streams, ...argv.map((arg) => ['command', arg])]),
+    );
+    const options = {};
+    await this.#config.applyToHTTPSOptions(options);
+    return (await import('./exec.ts')).openExec(url, options, describeRequest('GET', request), signal);
+  }
+
+  /** Yields the bytes of a response as they arrive, until the server ends it. */
+  async *stream(request: KubeRequest): AsyncGenerator<Uint8Array> {
+    const { body } = await this.#send('GET', request);
+    try {
+      // The log of a Pod without a node is a 204, which has no body.
+      yield* body.stream() ?? [];
+    } catch (error) {
+      throw clusterUnavailableError(describeRequest('GET', request), error);
+    }
+  }
+
+  /** Yields the lines of a log or a watch as they arrive. */
+  async *lines(request: KubeRequest): AsyncGenerator<string> {
+    const decoder = new TextDecoder();
+    let remainder = '';
+    for await (const chunk of this.stream(request)) {
+      const lines = (remainder + decoder.decode(chunk, { stream: true })).split('\n');
+      remainder = lines.pop() ?? '';
+      yield* lines;
+    }
+    if (remainder !== '') yield remainder;
+  }
+
+  async #request(method: Method, request: KubeRequest, body?: RequestBody): Promise<unknown> {
+    const signal = deadlineSignal(TIMEOUT_MS, request.signal);
+    const response = await this.#send(method, { ...request, signal }, body);
+    try {
+      return JSON.parse(await response.body.text());
+    } catch (error) {
+      throw clusterUnavailableError(describeRequest(method, request), error);
+    }
+  }
+
+  async #send(method: Method, request: KubeRequest, body?: RequestBody, retries = 0): Promise<HttpResponse> {
+    const response = await this.#fetch(method, request, body).catch((error: unknown) => {
+      // These connections may use a certificate that has been renewed since.
+      this.#connections = undefined;
+      throw clusterUnavailableError(describeRequest(method, request), error);
+    });
+    if (response.httpStatusCode < 300) return response;
+    const error = toClusterError(describeRequest(method, request), response.httpStatusCode, await response.body.text());
+    const waitMs = response.httpStatusCode === 429 ? Number(response.headers['retry-after']) * 1_000 : Number.NaN;
+    const canWait = method === 'GET' && retries < MAX_THROTTLED_RETRIES && waitMs >= 0 && waitMs <= MAX_RETRY_AFTER_MS;
+    if (!canWait) throw error;
+    await setTimeout(waitMs, undefined, { signal: request.signal }).catch(() => Promise.reject(error));
+    return await this.#send(method, request, body, retries + 1);
+  }
+
+  async #fetch(method: Method, { query = {}, signal, ...target }: KubeRequest, body?: RequestBody) {
+    const context = new RequestContext(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(target)}`, method);
+    for (const [name, value] of Object.entries(query)) context.setQueryParam(name, value);
+    if (signal) context.setSignal(signal);
+    if (body) {
+      context.setHeaderParam('Content-Type', body.type);
+      context.setBody(JSON.stringify(body.object));
+    }
+    await this.#config.applySecurityAuthentication(context);
+    this.#connections ??= context.getDispatcher();
+    if (this.#connections) context.setDispatcher(this.#connections);
+    return await this.#http.send(context).toPromise();
+  }
+
+  #buildPath({ resource, namespace = this.namespace, name, part }: KubeRequest): string {
+    if (isDiscoveryPath(resource)) return resource;
+    const { root, plural, isNamespaced } = locateResource(resource);
+    const scope = isNamespaced && namespace !== '' ? ['namespaces', encodeSegment(namespace)] : [];
+    return [root, ...scope, plural, name && encodeSegment(name), part].filter(Boolean).join('/');
+  }
+}
+
+function isDiscoveryPath(resource: KubeRequest['resource']): resource is `/api${string}` {
+  return typeof resource === 'string' && resource.startsWith('/');
+}
+
+function locateResource(resource: Resource | ClusterKind) {
+  if (typeof resource === 'object') return { ...resource, root: formatApiPath(resource) };
+  return { root: PATHS[resource], plural: resource, isNamespaced: !CLUSTER_WIDE.has(resource) };
+}
+
+/** URLs resolve `.` and `..` even if they are percent-encoded. */
+function encodeSegment(name: string): string {
+  if (name === '.' || name === '..') throw new Error(`"${name}" is not a valid name`);
+  return encodeURIComponent(name);
+}
+
+function describeRequest(method: Method, { resource, name, part }: KubeRequest): string {
+  const plural = typeof resource === 'object' ? resource.plural : resource;
+  return `${method} ${[plural, name, part].filter(Boolean).join('/')}`;
+}
+
+export function formatApiPath({
+  group,
+  version,
+}: {
+  readonly group: string;
+  readonly version: string;
+}): `/api${string}` {
+  return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+}

@@ -1,0 +1,75 @@
+import * as z from 'zod';
+import { parseJson } from '../../../lib/json.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import type { PrometheusReader } from '../../../roles/ports/node-tools.ts';
+import type { Secret } from '../../node/config/secret.ts';
+import { deadlineSignal } from '../network/timers.ts';
+
+export interface PrometheusOptions {
+  /** Without `/api/v1`. */
+  readonly url: string;
+  /** With a username, the token is its password. */
+  readonly username?: string;
+  readonly token?: Secret;
+  readonly headers: Readonly<Record<string, string>>;
+}
+
+const ResponseSchema = z.union([
+  z.object({
+    status: z.literal('success'),
+    data: z.record(z.string(), z.unknown()),
+    warnings: z.array(z.string()).default([]),
+  }),
+  z.object({ status: z.literal('error'), error: z.string() }),
+]);
+
+/** Shorter than the client's timeout, so that the server can report the reason. */
+const QUERY_TIMEOUT = '15s';
+export const TIMEOUT_MS = 20_000;
+const MAX_RESPONSE_BYTES = 8_000_000;
+
+/** Reads from a server with the HTTP API of Prometheus. */
+export function createPrometheusReader(options: PrometheusOptions): PrometheusReader {
+  return {
+    get: async (endpoint, parameters, signal) => {
+      const url = new URL(options.url);
+      url.pathname = `${url.pathname.replace(/\/+$/, '')}/api/v1/${endpoint}`;
+      const query = endpoint === 'rules' ? parameters : { ...parameters, timeout: QUERY_TIMEOUT };
+      for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
+      try {
+        const response = await fetch(url, {
+          headers: { ...options.headers, ...buildAuthorization(options) },
+          // A redirect usually leads to a login page, which must not receive the headers.
+          redirect: 'manual',
+          signal: deadlineSignal(TIMEOUT_MS, signal),
+        });
+        const body = ResponseSchema.safeParse(await readJson(response)).data;
+        if (body === undefined) throw new Error(`HTTP ${response.status}, not a Prometheus API response`);
+        if (body.status === 'error') throw new Error(body.error);
+        return body;
+      } catch (cause) {
+        // The error of fetch only says that it failed.
+        const problem = errorMessage(cause instanceof TypeError ? (cause.cause ?? cause) : cause);
+        throw new MeshError('tool-failed', { service: 'Prometheus', key: 'tools.prometheus', problem }, { cause });
+      }
+    },
+  };
+}
+
+function buildAuthorization({ username, token }: PrometheusOptions): Record<string, string> {
+  if (token === undefined) return {};
+  if (username === undefined) return { authorization: `Bearer ${token.reveal()}` };
+  return { authorization: `Basic ${Buffer.from(`${username}:${token.reveal()}`).toString('base64')}` };
+}
+
+/** Returns undefined if the body is not JSON. */
+async function readJson({ body }: Response): Promise<unknown> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
+    if (bytes > MAX_RESPONSE_BYTES) throw new Error('the result exceeds 8 MB: select fewer series, or aggregate them');
+    chunks.push(chunk);
+  }
+  return parseJson(Buffer.concat(chunks).toString());
+}

@@ -1,0 +1,218 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { getOrCreate } from '../../../../../lib/get-or-create.ts';
+import { sumBy } from '../../../../../lib/sum.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
+import type { SandboxCommand, SandboxResult } from '../../../../../roles/ports/code/workspace.ts';
+import { splitSafePath } from '../../../git/safe-path.ts';
+import { Bubblewrap } from '../../shared/bubblewrap.ts';
+import { listRootOnlyDirs, type SandboxPaths } from '../../shared/bubblewrap-args.ts';
+import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../../shared/runtimes.ts';
+import { resolveSandboxPaths } from '../../shared/sandbox-paths.ts';
+import { explainSetupFailure } from '../../shared/setup-failure.ts';
+import { Tail } from '../../shared/tail.ts';
+import { findToolchains, STANDARD_BIN_DIRS } from '../../shared/toolchains.ts';
+import { buildChangeScripts, readCollected } from '../changed-files.ts';
+import {
+  type InstallationPlan,
+  type Installed,
+  type Sandbox,
+  type SandboxContent,
+  type Sandboxes,
+  type SendStep,
+  toUnpackError,
+} from '../sandbox.ts';
+import {
+  buildSandboxArgs,
+  buildSandboxCommand,
+  DEFAULT_OUTPUT_TAIL_BYTES,
+  DEFAULT_SANDBOX_LIMITS,
+  MAX_REPORT_BYTES,
+  PACK,
+  PACKAGE_ROOM_BYTES,
+  type SandboxLimits,
+} from '../sandbox-args.ts';
+import { estimateTmpfsBytes, packInput } from '../sandbox-input.ts';
+import { BRIDGE_SCRIPT } from './bridge.ts';
+import { type BridgeSockets, runBridgeSession } from './bridge-session.ts';
+
+export interface SandboxOptions {
+  readonly limits?: Partial<SandboxLimits>;
+  /** The node's data and any other paths that no command of a repository may see. */
+  readonly hidden: readonly string[];
+  /** Colon-separated directories to search for bubblewrap, choom, prlimit and setpriv. Default: the system's. */
+  readonly programs?: string;
+}
+
+/** Extra access for a sandbox that installs packages. */
+interface InstallationAccess {
+  readonly sockets: BridgeSockets;
+  onArchive(chunk: Buffer): void;
+}
+
+/** Above the ids that systems assign to users (65 535) and to containers (systemd: up to 1 879 048 191). */
+const FIRST_UID = 2_000_000_000;
+/** Number of user ids for each process of the daemon. */
+const UIDS_PER_PROCESS = 64;
+/** Timeout of the sandbox self-test; long enough for a loaded machine. */
+const SELF_TEST_TIMEOUT_MS = 30_000;
+const CHANGES = buildChangeScripts('/tmp/.listing');
+
+/** Runs each command in a new bubblewrap, so all workspaces can share one. https://github.com/containers/bubblewrap */
+export class BubblewrapSandbox implements Sandbox, Sandboxes {
+  readonly hasImages = false;
+  readonly #limits: SandboxLimits;
+  readonly #hidden: readonly string[];
+  readonly #programs: string | undefined;
+  readonly #runtimes = new Map<RuntimeKind, Promise<readonly InstalledRuntime[]>>();
+  #runs = 0;
+  #paths: Promise<SandboxPaths> | undefined;
+
+  constructor({ limits, hidden, programs }: SandboxOptions) {
+    const fileBytes = Math.max(DEFAULT_SANDBOX_LIMITS.fileBytes, Math.floor((limits?.diskBytes ?? 0) / 2));
+    this.#limits = { ...DEFAULT_SANDBOX_LIMITS, fileBytes, ...limits };
+    this.#hidden = hidden;
+    this.#programs = programs;
+  }
+
+  get packageRoomBytes(): number {
+    return Math.max(PACKAGE_ROOM_BYTES, this.#limits.diskBytes);
+  }
+
+  open(): Sandbox {
+    return this;
+  }
+
+  async start(): Promise<void> {}
+
+  async close(): Promise<void> {}
+
+  async check(): Promise<void> {
+    const tree = await mkdtemp(join(tmpdir(), 'mindmesh-probe-'));
+    try {
+      const selfTest = await this.run(
+        tree,
+        { argv: ['true'], timeoutMs: SELF_TEST_TIMEOUT_MS },
+        AbortSignal.timeout(SELF_TEST_TIMEOUT_MS),
+      );
+      if (selfTest.exitCode === 0) return;
+      throw new MeshError('sandbox-missing', { problem: selfTest.output.trim() || 'the self-test timed out' });
+    } finally {
+      await rm(tree, { recursive: true, force: true });
+    }
+  }
+
+  install<T>(
+    { tree, content, gate, signal, onArchive }: InstallationPlan,
+    work: (send: SendStep) => Promise<T>,
+  ): Promise<Installed<T>> {
+    const command = { argv: ['node', '--no-warnings', '-e', BRIDGE_SCRIPT] };
+    return runBridgeSession(gate, (sockets) => this.run(tree, command, signal, content, { sockets, onArchive }), work);
+  }
+
+  async run(
+    tree: string | undefined,
+    command: SandboxCommand,
+    signal: AbortSignal,
+    { archives = [], folders = [], overlay, env = {}, toolchains = [] }: SandboxContent = {},
+    installation?: InstallationAccess,
+  ): Promise<SandboxResult> {
+    const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
+    const limits = this.#limits;
+    const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
+    const standard = await this.#getPaths();
+    const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
+    const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
+    const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers, limits.timeMs));
+    const packageBytes = sumBy(archives, (each) => each.packageBytes);
+    const hasPackages = archives.length > 0 || installation !== undefined;
+    const { sockets, onArchive } = installation ?? {};
+    const user = this.#nextUser();
+    if (user !== undefined) await sockets?.grant(user);
+    const tail = new Tail(command.keepBytes ?? DEFAULT_OUTPUT_TAIL_BYTES, command.keepStartBytes);
+    const reports = new Tail(MAX_REPORT_BYTES);
+    const bubblewrap = new Bubblewrap(
+      {
+        args: buildSandboxArgs({
+          treeBytes,
+          ...(hasPackages && { packageBytes }),
+          roomBytes: installation && this.packageRoomBytes,
+          sockets: sockets?.paths,
+          env,
+          limits,
+          places,
+        }),
+        command: buildSandboxCommand(
+          limits,
+          {
+            argv: command.returnsChanges
+              ? ['sh', '-c', `${CHANGES.listBefore}; exec "$@"`, 'sh', ...command.argv]
+              : command.argv,
+            ...(folder && { folder }),
+            timeoutMs,
+          },
+          user,
+          listRootOnlyDirs(places.toolchains),
+          command.returnsChanges ? CHANGES.collect : installation && `${PACK} || exit 1`,
+        ),
+        limits,
+        programs: this.#programs,
+        input: packInput(
+          archives.map(({ file }) => file),
+          layers,
+        ),
+      },
+      {
+        onOutput: (chunk) => tail.add(chunk),
+        onReport: onArchive ?? ((chunk) => reports.add(chunk)),
+      },
+    );
+    let timedOut = false;
+    const deadline = setTimeout(() => {
+      timedOut = true;
+      bubblewrap.kill();
+    }, timeoutMs);
+    const abort = () => bubblewrap.kill();
+    signal.addEventListener('abort', abort, { once: true });
+    if (signal.aborted) abort();
+    try {
+      const { exitCode, hasRun, isPrepared, over } = await bubblewrap.ended;
+      const output = tail.text();
+      const wasKilled = timedOut || signal.aborted || over !== undefined;
+      if (!hasRun && !wasKilled) throw await explainSetupFailure(output);
+      if (!isPrepared && !wasKilled && archives.length > 0) throw toUnpackError(output);
+      const end = { exitCode, timedOut, output, ...(over && { over }), ...(tail.isTruncated && { isTruncated: true }) };
+      return { ...end, ...readCollected(command, reports.text()) };
+    } finally {
+      clearTimeout(deadline);
+      signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** Returns the `PATH` of commands in the sandbox. */
+  async identify(): Promise<string> {
+    const { toolchains = [] } = await this.#getPaths();
+    return [...toolchains.map(({ bin }) => bin), ...STANDARD_BIN_DIRS].join(':');
+  }
+
+  listRuntimes(kind: RuntimeKind): Promise<readonly InstalledRuntime[]> {
+    return getOrCreate(this.#runtimes, kind, async () =>
+      findRuntimes(kind, (await this.#getPaths()).hidden, { path: await this.identify(), home: homedir() }),
+    );
+  }
+
+  #getPaths(): Promise<SandboxPaths> {
+    this.#paths ??= Promise.all([resolveSandboxPaths(this.#hidden), findToolchains(this.#hidden)]).then(
+      ([places, toolchains]) => ({ ...places, toolchains }),
+    );
+    return this.#paths;
+  }
+
+  /** Returns an unused user id for each run if this process is root, so that runs cannot see or disturb one another. */
+  #nextUser(): number | undefined {
+    if (process.getuid?.() !== 0) return undefined;
+    this.#runs += 1;
+    return FIRST_UID + process.pid * UIDS_PER_PROCESS + (this.#runs % UIDS_PER_PROCESS);
+  }
+}

@@ -1,0 +1,265 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
+import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import type { GrepQuery, GrepResult } from '../../../../roles/ports/code/git-reader.ts';
+import type {
+  AddedPackages,
+  BaseFile,
+  CommitSpec,
+  SandboxCommand,
+  SandboxResult,
+  Workspace,
+} from '../../../../roles/ports/code/workspace.ts';
+import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
+import { computeChanges } from '../../git/diffs/changes.ts';
+import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
+import type { Git, GitCredential } from '../../git/git.ts';
+import { findReplacedPointer, selectLfsPaths } from '../../git/origin/lfs.ts';
+import { grepCommit } from '../../git/reader/grep.ts';
+import { toBranchRef, validateSha } from '../../git/refs.ts';
+import { listCommitFiles } from '../../git/shallow-clone.ts';
+import { Snapshots } from '../../git/snapshots.ts';
+import type { WorkspaceBounds } from '../../git/workspace-bounds.ts';
+import type { Installer, WorkspaceState } from './packages/installer.ts';
+import type { Sandbox } from './sandbox.ts';
+import { explainResult, type Unsupported } from './sandbox-notes.ts';
+import { Tree } from './tree.ts';
+import { WorkspaceStates, type WorkspaceStatesParts } from './workspace-states.ts';
+
+export interface GitWorkspaceOptions {
+  readonly dir: string;
+  readonly url: string;
+  readonly repository: string;
+  readonly baseSha: string;
+  readonly bounds: WorkspaceBounds;
+  /** What the repository asks for, and this kind of sandbox does not have. */
+  readonly unsupported: Unsupported;
+}
+
+export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots'> {
+  readonly git: Git;
+  readonly installer: Installer;
+  readonly sandbox: Sandbox;
+  credential(signal: AbortSignal): Promise<GitCredential | undefined>;
+}
+
+const SANDBOX_ATTEMPTS = 3;
+
+export class GitWorkspace implements Workspace {
+  readonly baseSha: string;
+  readonly #options: GitWorkspaceOptions;
+  readonly #parts: GitWorkspaceParts;
+  readonly #tree: Tree;
+  readonly #snapshots: Snapshots;
+  readonly #states: WorkspaceStates;
+  readonly #mutex = new KeyedMutex();
+
+  constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
+    this.baseSha = options.baseSha;
+    this.#options = options;
+    this.#parts = parts;
+    this.#snapshots = new Snapshots(options.dir, parts.git);
+    this.#states = new WorkspaceStates(options.baseSha, { ...parts, snapshots: this.#snapshots });
+    this.#tree = new Tree({ dir: join(options.dir, 'tree'), repository: options.repository, bounds: options.bounds });
+  }
+
+  async files(): Promise<readonly string[]> {
+    const list = (...flags: string[]) => this.#listNames('ls-files', '-z', ...flags);
+    const deleted = new Set(await list('--deleted'));
+    return (await list('--cached', '--others', '--exclude-standard')).filter((path) => !deleted.has(path)).sort();
+  }
+
+  async baseFiles(): Promise<readonly BaseFile[]> {
+    const { git } = this.#parts;
+    const files = await listCommitFiles(this.baseSha, git);
+    return files.map((file) => ({ ...file, read: () => git.run(['cat-file', 'blob', file.hash]) }));
+  }
+
+  read(path: string): Promise<string | undefined> {
+    return this.#tree.read(path);
+  }
+
+  write(path: string, text: string): Promise<void> {
+    return this.#tree.write(path, text);
+  }
+
+  remove(path: string): Promise<void> {
+    return this.#tree.remove(path);
+  }
+
+  async reset(): Promise<void> {
+    await this.#parts.git.run(['read-tree', '--reset', '-u', this.baseSha]);
+    await this.#parts.git.run(['clean', '-f', '-f', '-d', '-x', '--quiet']);
+  }
+
+  async run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult> {
+    const outcome = await this.#withState(signal, async (state) => {
+      const { run, ...missing } = await this.#parts.installer.prepare(state);
+      const result = await this.#keepCommittable(
+        (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
+      );
+      return explainResult({ ...result, ...missing }, this.#parts.sandbox.image, this.#options.unsupported);
+    });
+    return { exitCode: null, timedOut: false, output: '', ...outcome };
+  }
+
+  /** Drops changes inside submodules, and LFS content, which would be committed in place of its pointer. */
+  async #keepCommittable(result: SandboxResult): Promise<SandboxResult> {
+    if (result.changes === undefined) return result;
+    const entries = await this.#listNames('ls-tree', '-r', '-z', this.baseSha);
+    const folders = entries.flatMap((entry) => /^160000 [^\t]+\t(.+)$/s.exec(entry)?.[1] ?? []);
+    const own = result.changes.files.filter(({ path }) => !folders.some((folder) => path.startsWith(`${folder}/`)));
+    const written = own.flatMap(({ path, text }) => (text === null ? [] : [path]));
+    const inLfs = await selectLfsPaths(this.#parts.git, written);
+    const files = own.filter(({ path }) => !inLfs.has(path));
+    return { ...result, changes: { files, unreadable: [...result.changes.unreadable, ...inLfs] } };
+  }
+
+  grep(query: GrepQuery, signal: AbortSignal): Promise<GrepResult> {
+    return this.#enqueue(async () => {
+      const current = await this.#snapshots.take(this.baseSha);
+      return grepCommit({ git: this.#parts.git, sha: current.id }, query, signal);
+    });
+  }
+
+  listChanges(originals: ReadonlyMap<string, string | null>): Promise<Listing<ChangedFile>> {
+    return this.#enqueue(async () => {
+      const current = await this.#snapshots.take(this.baseSha);
+      const base = await this.#snapshots.writeTree(this.baseSha, originals);
+      const request = { repository: this.#options.repository, base, head: current.id, isWanted: () => true };
+      return computeChanges(
+        { run: (args, input) => this.#parts.git.run(args, { input }) },
+        request,
+        DEFAULT_DIFF_BOUNDS,
+      );
+    });
+  }
+
+  async install(signal: AbortSignal): Promise<AddedPackages> {
+    const outcome = await this.#withState(signal, async (state): Promise<AddedPackages> => {
+      const result = await this.#parts.installer.renew(state);
+      const { fileBytes } = this.#options.bounds;
+      const large = result.lockFiles.find(({ text }) => Buffer.byteLength(text) > fileBytes);
+      if (large !== undefined)
+        return {
+          ...result,
+          lockFiles: [],
+          problem: `${large.path} cannot be updated: it exceeds the limit of ${fileBytes} bytes.`,
+        };
+      for (const { path, text } of result.lockFiles) await this.write(path, text);
+      return result;
+    });
+    return 'unavailable' in outcome ? { lockFiles: [], added: [], problem: outcome.unavailable } : outcome;
+  }
+
+  /** Repeats the work if its sandbox was lost, or an archive was damaged. */
+  #withState<T>(
+    signal: AbortSignal,
+    work: (state: WorkspaceState) => Promise<T>,
+  ): Promise<T | { readonly unavailable: string }> {
+    return this.#enqueue(async () => {
+      for (let attempt = 1; ; attempt++) {
+        signal.throwIfAborted();
+        try {
+          return await work(await this.#states.take(signal));
+        } catch (error) {
+          if (!hasCode(error, 'sandbox-unavailable')) throw error;
+          const { reason } = error.facts;
+          if (reason === 'unpack') await this.#parts.installer.discard();
+          if ((reason !== 'lost' && reason !== 'unpack') || attempt === SANDBOX_ATTEMPTS)
+            return { unavailable: `${error.message}. ${error.fix}` };
+        }
+      }
+    });
+  }
+
+  /** Runs one at a time, because installations and snapshots replace one another's files. */
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    return this.#mutex.run(this.#options.dir, work);
+  }
+
+  async diff(): Promise<string> {
+    await this.#parts.git.run(['add', '--all']);
+    return this.#parts.git.run(['diff', '--cached', '--no-ext-diff', '--no-textconv', '--no-color', this.baseSha]);
+  }
+
+  async push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }> {
+    const ref = toBranchRef(commit.branch);
+    const expected = commit.expected === undefined ? '' : validateSha(commit.expected);
+    const sha = await this.#commit(commit, signal);
+    if ((await this.#readRemoteTip(ref, signal)) === sha) return { sha };
+    const credential = await this.#parts.credential(signal);
+    const lease = [
+      `--force-with-lease=${ref}:${expected}`,
+      '--no-recurse-submodules',
+      this.#options.url,
+      `${sha}:${ref}`,
+    ];
+    const { code, problem } = await this.#parts.git.attempt(['push', '--quiet', ...lease], { credential, signal });
+    if (code === 0) return { sha };
+    // Either the push was refused or its response was lost: the tip of the branch tells which.
+    const tip = await this.#readRemoteTip(ref, signal);
+    if (tip === sha) return { sha };
+    if ((tip ?? '') === expected)
+      throw new MeshError(
+        'git-failed',
+        { what: 'push', problem },
+        {
+          fix: 'Check that this node’s token has write access to the repository, and that no branch protection rule or hook rejects the push.',
+        },
+      );
+    throw new MeshError('git-conflict', { branch: commit.branch, expected: expected || 'nothing' });
+  }
+
+  async close(): Promise<void> {
+    await this.#parts.sandbox.close();
+    await rm(this.#options.dir, { recursive: true, force: true });
+  }
+
+  /** Creates a commit whose sha depends only on its content, not on when, where or by whom it is created. */
+  async #commit({ message, author, at }: CommitSpec, signal: AbortSignal): Promise<string> {
+    const { git } = this.#parts;
+    await git.run(['add', '--all'], { signal });
+    const tree = (await git.run(['write-tree'], { signal })).trim();
+    if (tree === (await git.run(['rev-parse', `${this.baseSha}^{tree}`], { signal })).trim()) {
+      throw new MeshError(
+        'git-failed',
+        { what: 'commit', problem: 'there are no changes to commit' },
+        { fix: 'Check whether the branch already contains the change.' },
+      );
+    }
+    const path = await findReplacedPointer(git, { base: this.baseSha, tree }, signal);
+    if (path !== undefined)
+      throw new MeshError(
+        'edit-refused',
+        { path, problem: 'it is stored in Git LFS' },
+        { fix: 'Change this file manually.' },
+      );
+    const date = `${Math.floor(at / 1_000)} +0000`;
+    const env = {
+      GIT_AUTHOR_NAME: author.name,
+      GIT_AUTHOR_EMAIL: author.email,
+      GIT_AUTHOR_DATE: date,
+      GIT_COMMITTER_NAME: author.name,
+      GIT_COMMITTER_EMAIL: author.email,
+      GIT_COMMITTER_DATE: date,
+    };
+    return (
+      await git.run(['commit-tree', tree, '-p', this.baseSha], { env, input: `${message.trim()}\n`, signal })
+    ).trim();
+  }
+
+  async #readRemoteTip(ref: string, signal: AbortSignal): Promise<string | undefined> {
+    const credential = await this.#parts.credential(signal);
+    const listed = await this.#parts.git.run(['ls-remote', '--refs', this.#options.url, ref], { credential, signal });
+    return listed
+      .split('\n')
+      .find((line) => line.endsWith(`\t${ref}`))
+      ?.split('\t')[0];
+  }
+
+  async #listNames(...args: readonly [string, ...string[]]): Promise<string[]> {
+    return (await this.#parts.git.run(args)).split('\0').filter((name) => name !== '');
+  }
+}

@@ -1,0 +1,155 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import * as z from 'zod';
+import { BlobKindSchema, type BlobName, BlobNameSchema, countParts, splitBlob } from '../../../protocols/blob.ts';
+import { computeBlobName } from '../../../protocols/blob-name.ts';
+import type { MeshError } from '../../../protocols/errors.ts';
+import { EventIdSchema } from '../../../protocols/ids.ts';
+import type { BlobMetadata, BlobPart, BlobStore } from '../../../roles/ports/store/blobs.ts';
+import type { WriteWatch } from '../../../roles/ports/store/disk.ts';
+import { toReadError, toWriteError } from './failures.ts';
+import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
+import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
+
+/** How long `erase` waits for readers of a file. A slower reader, such as a backup, delays the file's deletion. */
+const MAX_ERASE_ATTEMPTS = 25;
+const ERASE_RETRY_MS = 200;
+
+const NoteSchema = z.object({
+  at: z.int(),
+  bytes: z.int().nonnegative(),
+  eventId: EventIdSchema,
+  kind: BlobKindSchema.optional(),
+});
+
+type Batch = ReturnType<Database['batch']>;
+
+export interface LevelBlobsParts {
+  readonly db: Database;
+  readonly sublevels: Sublevels;
+  readonly stalls?: WriteWatch;
+  /** Must be called after a failed write, which affects the whole database (L8). */
+  readonly failed: (failure: MeshError) => void;
+}
+
+/** Stores blobs in LevelDB, one row for each part. */
+export class LevelBlobs implements BlobStore {
+  readonly #dir: string;
+  readonly #parts: LevelBlobsParts;
+
+  constructor(dir: string, parts: LevelBlobsParts) {
+    this.#dir = dir;
+    this.#parts = parts;
+  }
+
+  async put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void> {
+    const { db, sublevels } = this.#parts;
+    const existing = sublevels.blobNotes.getSync(name);
+    if (existing !== undefined && NoteSchema.parse(existing).eventId === note.eventId) return;
+    const batch = db.batch();
+    for (const [i, part] of existing === undefined ? splitBlob(bytes).entries() : []) {
+      batch.put(partKey(name, i), Buffer.from(part), { sublevel: sublevels.blobs });
+    }
+    await this.#write(batch.put<string, unknown>(name, note, { sublevel: sublevels.blobNotes }));
+  }
+
+  async get(name: BlobName): Promise<Uint8Array | undefined> {
+    try {
+      const parts = await this.#parts.sublevels.blobs
+        .values({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) })
+        .all();
+      const body = Buffer.concat(parts);
+      return parts.length > 0 && computeBlobName(body) === name ? body : undefined;
+    } catch (error) {
+      throw toReadError(error, this.#dir);
+    }
+  }
+
+  async getPart(name: BlobName, index: number): Promise<BlobPart | undefined> {
+    const { blobs, blobNotes } = this.#parts.sublevels;
+    try {
+      const [note, bytes] = await Promise.all([blobNotes.get(name), blobs.get(partKey(name, index))]);
+      return bytes && note !== undefined ? { bytes, count: countParts(NoteSchema.parse(note).bytes) } : undefined;
+    } catch (error) {
+      throw toReadError(error, this.#dir);
+    }
+  }
+
+  async notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]> {
+    try {
+      const rows = await this.#parts.sublevels.blobNotes.iterator().all();
+      return rows.map(([key, value]) => [BlobNameSchema.parse(key), NoteSchema.parse(value)]);
+    } catch (error) {
+      throw toReadError(error, this.#dir);
+    }
+  }
+
+  async remove(names: readonly BlobName[]): Promise<void> {
+    const { db, sublevels } = this.#parts;
+    const batch = db.batch();
+    for (const name of names) {
+      batch.del(name, { sublevel: sublevels.blobNotes });
+      for (const key of await this.#partKeys(name)) batch.del(key, { sublevel: sublevels.blobs });
+    }
+    await this.#write(batch);
+  }
+
+  async erase(names: readonly BlobName[]): Promise<void> {
+    const { db } = this.#parts;
+    const keys = (await Promise.all(names.map((name) => this.#partKeys(name)))).flat();
+    await this.remove(names);
+    if (!isFileBacked(db)) return;
+    // Deleted rows stay in LevelDB's files until they are merged with a newer file. The first pass writes rows that were
+    // still in memory to a file of their own, and the second merges that with new deletions of the same rows.
+    const before = listTableFiles(db);
+    await this.#compact(db, keys);
+    const between = listTableFiles(db);
+    await this.#compact(db, keys);
+    const merged = [...before.union(between).difference(listTableFiles(db))];
+    // A file that was being read meanwhile is deleted only with the next compaction, which may be days away.
+    for (
+      let attempts = 0;
+      attempts < MAX_ERASE_ATTEMPTS && merged.some((file) => existsSync(join(this.#dir, file)));
+      attempts++
+    ) {
+      await delay(ERASE_RETRY_MS);
+      await this.#compact(db, keys);
+    }
+  }
+
+  async #compact(files: FileBackedDatabase, keys: readonly string[]): Promise<void> {
+    const { db } = this.#parts;
+    const { blobs } = this.#parts.sublevels;
+    const batch = db.batch();
+    for (const key of keys) batch.del(key, { sublevel: blobs });
+    await this.#write(batch);
+    for (const key of keys) {
+      const row = blobs.prefixKey(key, 'utf8', false);
+      await files.compactRange(row, row);
+    }
+  }
+
+  async #partKeys(name: BlobName): Promise<readonly string[]> {
+    try {
+      return await this.#parts.sublevels.blobs.keys({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) }).all();
+    } catch (error) {
+      throw toReadError(error, this.#dir);
+    }
+  }
+
+  async #write(batch: Batch): Promise<void> {
+    try {
+      const written = batch.write({ sync: true });
+      await (this.#parts.stalls?.track(written) ?? written);
+    } catch (error) {
+      const failure = toWriteError(error, this.#dir);
+      if (this.#parts.db.status === 'open') this.#parts.failed(failure);
+      throw failure;
+    }
+  }
+}
+
+function partKey(name: BlobName, index: number): string {
+  return `${name}/${String(index).padStart(4, '0')}`;
+}

@@ -1,0 +1,126 @@
+import { formatDuration, parseDuration } from '../../../../../protocols/settings/units.ts';
+import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
+import type { Settings } from '../../../../node/config/config.ts';
+import { readFlags } from '../../../../node/config/flags.ts';
+import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';
+import { MAX_POLLED_REPOSITORIES } from '../../../../node/config/sections/poll.ts';
+import { type Args, getString, isOn, usageError } from '../../args.ts';
+import type { CommandHandler } from '../../command.ts';
+import { toLoadOptions } from '../../config-flags.ts';
+import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
+import { useNetwork } from '../../network.ts';
+import { sanitize } from '../../output/sanitize.ts';
+import { Checklist } from './checklist.ts';
+import type { InitContext } from './context.ts';
+import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
+import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
+import { type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
+import { connectApp } from './github-app.ts';
+import { setUpModel } from './model.ts';
+import { NodeFiles } from './node-files.ts';
+import { optInToOwnSets } from './opt-in.ts';
+import { Questions } from './questions.ts';
+import { askToken, connectToken } from './token.ts';
+import { listDisabledRoutes } from './unused-routes.ts';
+
+/** Each step saves its result, so that the next run continues where this one stopped. */
+export const run: CommandHandler = async (args, terminal) => {
+  if (getString(args, 'token-file') === '-' && getString(args, 'model-key-file') === '-' && !terminal.stdin.isTTY)
+    throw usageError('only one of --token-file and --model-key-file can read standard input');
+  useNetwork(terminal);
+  const interruption = new AbortController();
+  const { signal } = interruption;
+  terminal.interrupted().addEventListener('abort', () => interruption.abort());
+  const questions = new Questions(args, terminal, interruption);
+  const checklist = new Checklist(terminal, readTimeout(args) ?? (questions.isInteractive ? HOUR_MS : 0), signal);
+  try {
+    await setUp({ args, terminal, questions, checklist, signal, files: await NodeFiles.open(args, terminal) });
+    return checklist.isComplete ? EXIT.ok : EXIT.failed;
+  } catch (error) {
+    // Most answers can be saved only together with a credential.
+    const typed =
+      questions.typedArguments && `To reuse your answers, add these arguments: ${sanitize(questions.typedArguments)}\n`;
+    terminal.stderr.write(
+      `${signal.aborted ? '\nInterrupted. Run the command again; completed steps are skipped.\n' : ''}${typed}`,
+    );
+    if (!signal.aborted) throw error;
+    return REVIEW_EXIT.interrupted;
+  }
+};
+
+async function setUp(context: InitContext): Promise<void> {
+  const { args, terminal, files, checklist } = context;
+  const startedAt = terminal.now();
+  const loaded = await files.load();
+  const connected = listConnectedForges(loaded, files.service !== undefined);
+  const wanted = await planForges(context, loaded.settings, connected);
+  const effects = await chooseEffects(context, loaded.settings, connected.length > 0);
+  // Model flags are saved only after the model has responded.
+  const flags = readFlags(toLoadOptions(args, terminal).flags ?? {}, terminal).filter(
+    ({ key }) => !key.startsWith('model.'),
+  );
+  await files.save(Object.fromEntries(flags.map(({ key, value }) => [key, value])));
+  const interval = getString(args, 'poll-interval');
+  if (interval !== undefined) await files.save({ 'ingest.poll.interval': interval });
+  const adopted = await setUpModel(context, connected.length > 0);
+  const plans: ForgePlan[] = [];
+  try {
+    for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
+  } finally {
+    // Also after a failure: once a credential is saved, the next run no longer takes the node for a new one.
+    if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
+  }
+
+  for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
+    checklist.warn(
+      `${name} overrides ${key} in the file`,
+      'If the values differ, start the node without this variable.',
+    );
+  const isChanged = files.hasChanged || checklist.hasChanges;
+  const { settings } = await files.load();
+  const writes = listEnabledWrites(settings.effects).join(', ') || 'none';
+  checklist.tick(`${isChanged ? 'Saved' : 'No changes to'} ${files.file} (effects: ${writes})`);
+
+  if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
+  else checklist.show(await checkNode(context));
+  if (checklist.isComplete) checklist.note('Next:', ...listNextSteps(context, settings));
+}
+
+function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
+  const off = listDisabledRoutes(settings);
+  return [
+    `Run \`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` to open the dashboard.`,
+    'Comment `/mindmesh review` on any open pull request to start a review.',
+    ...(settings.effects.checks === 'on'
+      ? ['To block merges, require the `mindmesh` check in branch protection.']
+      : []),
+    ...(off.length > 0
+      ? [`These routes are disabled: ${off.join(', ')}. The configuration file explains how to enable them.`]
+      : []),
+  ];
+}
+
+async function connectForge(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
+  const { github } = (await context.files.load()).settings;
+  const token = await askToken(context, plan);
+  const isApp = plan.forge === 'github' && (github.app !== undefined || (token === undefined && !plan.isConnected));
+  if (isApp && token !== undefined) throw usageError('this node has a GitHub App, so it would ignore a token');
+  const connected = await (isApp ? connectApp(context, plan, effects) : connectToken(context, plan, effects, token));
+  const interval = formatDuration((await context.files.load()).settings.ingest.poll.interval);
+  if (plan.polls)
+    context.checklist.tick(`Polling is configured, every ${interval}: ${toMeshNames(connected).join(', ')}`);
+  else if (plan.forge === 'gitea')
+    context.checklist.warn(
+      'Gitea sends each webhook only once, so without polling the node loses any that it misses',
+      `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: mindmesh init ${plan.siteUrl}/OWNER/NAME`,
+    );
+  return connected;
+}
+
+function readTimeout(args: Args): number | undefined {
+  const text = getString(args, 'timeout');
+  if (text === undefined) return undefined;
+  const ms = parseDuration(text);
+  if (ms === undefined || ms > DAY_MS) throw usageError('--timeout takes a duration like 90s or 10m, at most 24h');
+  return ms;
+}

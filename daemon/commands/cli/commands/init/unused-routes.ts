@@ -1,0 +1,66 @@
+import { isDeepStrictEqual } from 'node:util';
+import type { Settings } from '../../../../node/config/config.ts';
+import { findRouteKind } from '../../../offline/setup.ts';
+import { type Changes, ListEdit } from './edit-yaml.ts';
+
+type Switches = Readonly<Record<string, string>>;
+
+/** Built-in routes to generals that call a model, with the effect that their answers need. */
+const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string; readonly effect?: string }[] = [
+  // Only an App's check run could show these; a commit status is too short.
+  { name: 'commit-graph', about: 'statistics of each push, for the dashboard' },
+  { name: 'issue-sorted', about: 'triage and priority of issues', effect: 'labels' },
+  { name: 'pr-merged', about: 'documentation of merges', effect: 'pullRequests' },
+  { name: 'pull-request-closed', about: 'outcome of the developer agent’s pull requests', effect: 'pullRequests' },
+  ...['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'].map((name) => ({
+    name,
+    about: 'the product owner',
+    effect: 'comments',
+  })),
+];
+
+const COMMENT =
+  'Built-in routes that are disabled, because their results would rarely be visible. Delete a line to enable its route.';
+
+/** Returns the routes of a new configuration. */
+export function planRoutes(effects: Switches): Changes {
+  return toChanges(listUnused(effects), []);
+}
+
+/** Updates the routes that `init` wrote after a change of effects. A configuration without any is left unchanged. */
+export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switches, after: Switches): Changes {
+  const off = listDisabledRoutes({ routes });
+  if (off.length === 0) return {};
+  const [old, now] = [listUnused(before), listUnused(after)];
+  return toChanges(
+    now.filter((name) => !old.includes(name)),
+    old.filter((name) => !now.includes(name) && off.includes(name)),
+  );
+}
+
+/** Returns the names of the routes that are still as `init` wrote them. */
+export function listDisabledRoutes({ routes }: Pick<Settings, 'routes'>): string[] {
+  const isOff = (name: string) =>
+    routes.some(
+      (route) =>
+        route.name === name &&
+        route.generals.length === 0 &&
+        isDeepStrictEqual(route.match, { kind: [findRouteKind(name)].flat() }),
+    );
+  return OPTIONAL_ROUTES.map(({ name }) => name).filter(isOff);
+}
+
+function listUnused(effects: Switches): string[] {
+  return OPTIONAL_ROUTES.filter(({ effect }) => effect === undefined || effects[effect] === 'off').map(
+    ({ name }) => name,
+  );
+}
+
+/** With `enabled: false` the events would be unrouted, and go to the general-purpose general. */
+function toChanges(added: readonly string[], removed: readonly string[]): Changes {
+  const items = OPTIONAL_ROUTES.filter(({ name }) => added.includes(name)).map(({ name, about, effect }) => ({
+    value: { name, match: { kind: findRouteKind(name) }, generals: [] },
+    comment: effect === undefined ? about : `${about}; requires effects.${effect}`,
+  }));
+  return items.length + removed.length === 0 ? {} : { routes: new ListEdit(COMMENT, items, removed) };
+}

@@ -1,0 +1,127 @@
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import { DEFAULT_ASKED_GENERAL } from '../../../../../protocols/api/ask.ts';
+import { NODE_REVOKED, type PeerView } from '../../../../../protocols/api/operator.ts';
+import { MeshError } from '../../../../../protocols/errors.ts';
+import { computeKeyId } from '../../../../../protocols/orgs/credential.ts';
+import { ENROLMENT_PATH, toEnrolmentPort } from '../../../../../protocols/orgs/enrolment.ts';
+import { parseDuration } from '../../../../../protocols/settings/units.ts';
+import { slug } from '../../../../../protocols/settings/values.ts';
+import { createInvite, formatInvite } from '../../../../adapters/credentials/invites.ts';
+import { loadValidIssuer } from '../../../../adapters/credentials/org-folder.ts';
+import type { Settings } from '../../../../node/config/config.ts';
+import { getList, getString, usageError } from '../../args.ts';
+import { OperatorClient } from '../../client/client.ts';
+import type { CommandHandler } from '../../command.ts';
+import { EXIT } from '../../exit-codes.ts';
+import { parseFormat, print } from '../../format.ts';
+import type { Terminal } from '../../terminal.ts';
+import { buildInstallCommands } from './install-commands.ts';
+import { loadOrgContext, parseRights, warnOfOrgMismatch } from './location.ts';
+import { inviteRendering } from './org-view.ts';
+
+/** An issuer checks every 10 seconds, and after a restart it must replicate first. */
+const REQUIREMENT_TIMEOUT_MS = 60_000;
+const POLL_MS = 1_000;
+
+const UNLISTED_WARNING = `
+warning: this mesh has no secret, so its nodes refuse the new node until they list it.
+  fix: Add the peer id that \`mindmesh join\` prints to mesh.peers on every node, and restart them. Or set the same mesh.secret on all nodes, and restart them before you use the invite.
+`;
+
+/** Writes an invite where the running issuer finds it. */
+export const run: CommandHandler = async (args, terminal) => {
+  const given = parseRights(args);
+  const [issue] = slug('cluster').safeParse(given.cluster).error?.issues ?? [];
+  if (issue !== undefined) throw usageError(`${given.cluster} ${issue.message}`);
+  const ttl = getString(args, 'ttl') ?? '1h';
+  const ms = parseDuration(ttl);
+  if (ms === undefined) throw usageError(`--ttl takes a duration like 30m or 1h, not ${ttl}`);
+  const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
+  const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
+  const url = parseIssuerUrl(getString(args, 'url') ?? resolveIssuerUrl(settings));
+  const nodes = settings.mesh.expose && (await awaitCredentialsRequired(settings, terminal));
+  // compat: 0.2.0. Without mesh.expose, the default stays `local`.
+  const cluster = getString(args, 'cluster') ?? (nodes ? settings.node.cluster : given.cluster);
+  const isForGenerals = given.roles.every((role) => role === 'general');
+  const addsCluster =
+    isForGenerals && nodes?.every((node) => node.cluster !== cluster || !node.roles.includes('orchestrator'));
+  // That cluster has no forge credential, and would still get its share of the reviews.
+  const isLimited = addsCluster && getList(args, 'generals').length === 0;
+  const rights = { ...given, cluster, ...(isLimited && { generals: [DEFAULT_ASKED_GENERAL] }) };
+  const token = await createInvite(dir, rights, now + ms / 1_000);
+  const invite = formatInvite({ url, token, root: computeKeyId(keys[0] ?? '') });
+  const install = addsCluster && buildInstallCommands({ org, cluster, invite }, settings.jobs.image);
+  const commands = { server: `mindmesh join ${invite}`, ...install };
+  await print({ org, invite, ...rights, endsAt: terminal.now() + ms, commands }, inviteRendering, args, terminal);
+  if (nodes && isForGenerals && !addsCluster)
+    terminal.stderr.write(`\nThis adds a node to the home cluster ${cluster}. For another one, pass --cluster NAME.\n`);
+  if (parseFormat(args) === 'table' && getString(args, 'cluster') === undefined && cluster !== settings.node.cluster)
+    terminal.stderr.write(
+      `\nThis adds a node to the cluster ${cluster}. For this node's cluster, pass --cluster ${settings.node.cluster}.\n`,
+    );
+  if (settings.mesh.secret === undefined && settings.mesh.peers.length > 0) terminal.stderr.write(UNLISTED_WARNING);
+  warnOfOrgMismatch(org, issuerFile, settings, terminal);
+  return EXIT.ok;
+};
+
+/** Returns the nodes once the setting is in effect, which is when every node has a credential. */
+async function awaitCredentialsRequired({ node }: Settings, terminal: Terminal): Promise<readonly PeerView[]> {
+  const client = new OperatorClient(node.socket);
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
+    const nodes = await client.peers({ all: true });
+    if (nodes.some(({ credential }) => credential?.required)) return nodes;
+    const lacking = nodes.filter(({ credential }) => credential?.problem && credential.problem !== NODE_REVOKED);
+    // Waiting does not give an offline node a credential.
+    if (waitedMs >= REQUIREMENT_TIMEOUT_MS || lacking.some(({ live }) => !live)) {
+      const problem = 'org.requireCredentials is not in effect yet, so an invited node could claim any role';
+      const fix =
+        lacking.length > 0
+          ? `Give a credential to ${lacking.map(({ name }) => name).join(', ')}, or revoke what is gone for good: see \`mindmesh org nodes\`.`
+          : 'Run `mindmesh status`: this node must be ready. Its log says what the setting waits for.';
+      throw new MeshError('usage', { problem }, { fix });
+    }
+    if (waitedMs === 0)
+      terminal.stderr.write(
+        `Waiting up to ${REQUIREMENT_TIMEOUT_MS / 1_000} s for org.requireCredentials to take effect…\n`,
+      );
+    await delay(POLL_MS);
+  }
+}
+
+function parseIssuerUrl(text: string): string {
+  const url = /^https?:\/\/[^#]+$/.test(text) ? URL.parse(text) : null;
+  if (url === null)
+    throw usageError(`${text} is not a valid issuer URL: expected a URL like http://10.0.0.5:8090${ENROLMENT_PATH}`);
+  if (url.pathname === '/') url.pathname = ENROLMENT_PATH;
+  return url.href;
+}
+
+/** Returns the URL at which other machines reach this issuer. */
+function resolveIssuerUrl({ node, mesh, http, overlay }: Settings): string {
+  if (mesh.expose !== undefined) return `http://${mesh.expose.host}:${toEnrolmentPort(mesh.expose.port)}`;
+  const { port } = http.orchestrator;
+  if (port === 0 || !node.roles.includes('orchestrator')) {
+    throw usageError(
+      'cannot determine the issuer URL, because this node is not an orchestrator with a fixed port: pass --url',
+    );
+  }
+  const isWildcard = http.host === '0.0.0.0' || http.host === '::';
+  const host = isWildcard ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;
+  return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/** Nodes that meet on a tailnet may share no other network, so its address is preferred. */
+function findOwnAddress({ tailscaled, headscale }: Settings['overlay']): string | undefined {
+  const all = Object.entries(networkInterfaces());
+  const usesTailnet = tailscaled !== undefined || headscale !== undefined;
+  const preferred = usesTailnet ? all.filter(([name, addresses = []]) => isTailnetInterface(name, addresses)) : [];
+  return [...preferred, ...all]
+    .flatMap(([, addresses = []]) => addresses)
+    .find(({ internal, family }) => !internal && family === 'IPv4')?.address;
+}
+
+/** The IPv4 range is not conclusive: providers and Pod networks use it too. The name covers machines without IPv6. */
+function isTailnetInterface(name: string, addresses: readonly NetworkInterfaceInfo[]): boolean {
+  return name.startsWith('tailscale') || addresses.some(({ address }) => address.startsWith('fd7a:115c:a1e0:'));
+}

@@ -1,0 +1,35 @@
+import type { LentText } from '../../../../../../protocols/api/lent.ts';
+import type { ExplainView } from '../../../../../../protocols/api/operator.ts';
+import { errorMessage } from '../../../../../../protocols/errors.ts';
+import type { OperatorClient } from '../../../client/client.ts';
+
+/** The view, with the reason why another org's texts are withheld. */
+export interface ExplainViewWithText extends ExplainView {
+  readonly withheld?: string;
+  /** Everything that the other org sent. */
+  readonly sent?: LentText['data'];
+}
+
+/**
+ * Returns a function that explains an event. If another org sent it, the texts are fetched separately, because not
+ * everybody may read them. Each such request is audited, so `--watch` repeats it only after a new answer.
+ */
+export function createExplainer(): (client: OperatorClient, id: string) => Promise<ExplainViewWithText> {
+  let cached: { readonly answers: number; readonly text: LentText | string } | undefined;
+  return async (client, id) => {
+    const view = await client.explain(id);
+    if (view.askedBy === undefined) return view;
+    const answers = view.tasks.filter(({ result }) => result !== undefined).length;
+    if (cached?.answers !== answers)
+      cached = { answers, text: await client.readPartnerText(view.eventId).catch(errorMessage) };
+    return typeof cached.text === 'string' ? { ...view, withheld: cached.text } : withText(view, cached.text);
+  };
+}
+
+function withText(view: ExplainView, { title, data, answers }: LentText): ExplainViewWithText {
+  const tasks = view.tasks.map((task) => {
+    const answer = answers.find(({ slot }) => slot === task.slot)?.answer;
+    return answer === undefined || task.result === undefined ? task : { ...task, result: { ...task.result, answer } };
+  });
+  return { ...view, title, sent: data, tasks };
+}

@@ -1,0 +1,141 @@
+import { plural } from '../../../../../../lib/plural.ts';
+import type {
+  Cost,
+  ReviewLine,
+  SubjectFinding,
+  SubjectView,
+  TimelineEntry,
+  TimelineTask,
+} from '../../../../../../protocols/api/results.ts';
+import {
+  describeDismissal,
+  describeHeadOverride,
+  formatDismissed,
+} from '../../../../../../protocols/display/dismissal-text.ts';
+import {
+  countBySeverity,
+  describeProof,
+  formatSeverityCounts,
+  isUnfixed,
+  REVIEW_STATE_LABELS,
+} from '../../../../../../protocols/display/results-text.ts';
+import { formatAmount, formatNanoUsd } from '../../../../../../protocols/work/cost.ts';
+import { REVIEW_CAUSES } from '../../../../../../protocols/work/review-state.ts';
+import { renderFacts } from '../../../output/facts.ts';
+import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
+import type { Display, Rendering } from '../../../output/rendering.ts';
+import { sanitize } from '../../../output/sanitize.ts';
+import { textWidth, wrap } from '../../../output/wrap.ts';
+import { listTreeLines } from '../../../views/asked-tree.ts';
+import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
+import { listReviewFacts } from '../../../views/review-state.ts';
+import { effectLine, paintState } from '../../../views/task.ts';
+import { explainRendering } from './event-view.ts';
+import type { ExplainViewWithText } from './explain-text.ts';
+
+const PAUSED = 'the applied routes.yaml pauses this repository, so its events go to no general';
+
+/** Renders what `explain` has found: an event, or a subject. */
+export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectView> = {
+  names: (view) => ('timeline' in view ? view.timeline.map(({ eventId }) => eventId) : explainRendering.names(view)),
+  table: (view, display) => ('timeline' in view ? renderSubject(view, display) : explainRendering.table(view, display)),
+};
+
+function renderSubject(view: SubjectView, display: Display): string {
+  const {
+    subject,
+    title,
+    type,
+    status,
+    author,
+    state = 'none',
+    findings,
+    links,
+    tokens,
+    costUsd,
+    isUnpriced = false,
+  } = view;
+  const open = formatSeverityCounts(countBySeverity(findings.filter(isUnfixed)));
+  const facts: [string, string][] = [
+    ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
+    ['work', state],
+    ...(view.isPaused ? [['paused', PAUSED] satisfies [string, string]] : []),
+    ...listReviewFacts(view.review, display),
+    ['findings', open === '' ? 'none open' : status === 'merged' ? `${open}, merged unfixed` : open],
+    ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
+    ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
+    ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
+    ...(view.reviews ?? []).map((line): [string, string] => [
+      'review of',
+      `${line.head.slice(0, 7)}: ${formatReviewState(line, view.review)}, ${formatCost(line.cost)}`,
+    ]),
+    ...links.map(({ name, url }): [string, string] => [name, url]),
+  ];
+  const blocks = [
+    ...findings.map((finding) => formatFinding(finding, display)),
+    ...view.timeline.map((entry) => formatEntry(entry, display)),
+    formatOmissions(view),
+  ];
+  const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}`;
+  return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+}
+
+/** The tasks of a head may be done while its review still waits for a model. */
+function formatReviewState({ head, state }: ReviewLine, review: SubjectView['review']): string {
+  const cause = review?.head === head ? review.cause : undefined;
+  const isByRules = cause === REVIEW_CAUSES.rules || cause === REVIEW_CAUSES.unequipped;
+  return state === 'done' && isByRules ? 'only fixed rules checked it' : REVIEW_STATE_LABELS[state ?? 'none'];
+}
+
+function formatCost(cost: Cost): string {
+  const tokens = plural(cost.tokens, 'token');
+  if (cost.nanoUsd === 0 && !cost.isUnpriced) return tokens;
+  return `${formatAmount(cost, formatNanoUsd)}, ${tokens}`;
+}
+
+function formatFinding(finding: SubjectFinding, display: Display): string[] {
+  const { paint } = display;
+  const { id, severity, state, title, detail, generals, codeProblem, proof, dismissal } = finding;
+  const head = `${severity}  ${sanitize(title)} (${dismissal ? sanitize(describeDismissal(dismissal)) : state})`;
+  if (!isUnfixed(finding)) return [paint.dim(head)];
+  const origin = sanitize([formatLocation(finding), generals.join(', '), id].filter(Boolean).join(' · '));
+  const code = codeProblem ? [paint.dim(`code unavailable: ${sanitize(codeProblem)}`)] : formatCode(finding, paint);
+  const width = textWidth(display);
+  const proved = proof === undefined ? [] : wrap(sanitize(describeProof(proof)), width);
+  return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, width), ...proved])];
+}
+
+function formatEntry(
+  { at, kind, label = kind, actor, text, eventId, tasks, effects }: TimelineEntry,
+  display: Display,
+): string[] {
+  const { bold, dim } = display.paint;
+  const head = `${formatTimestamp(at)}  ${bold(sanitize(label))}${actor && ` by ${sanitize(actor)}`}  ${dim(eventId)}`;
+  const written = effects.map((effect) => effectLine({ ...effect, intended: [], doneBy: undefined }, {}));
+  const said = text ? wrap(sanitize(text), textWidth(display, 4)).map((line) => `> ${line}`) : [];
+  return [head, ...indentLines([...said, ...tasks.flatMap((task) => formatTask(task, display)), ...written])];
+}
+
+function formatTask(task: TimelineTask, display: Display): string[] {
+  const { general, state, node, startedAt, endedAt, attempts, problem, summary, tree } = task;
+  const width = textWidth(display, 4);
+  const took =
+    startedAt === undefined || endedAt === undefined ? '' : ` in ${formatElapsed(Math.max(0, endedAt - startedAt))}`;
+  const tried = attempts === undefined ? '' : `, ${attempts} attempts`;
+  const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}${tried}`;
+  const texts = [problem, summary].flatMap((text) => (text ? wrap(sanitize(text), width) : []));
+  return [head, ...indentLines([...texts, ...(tree ? listTreeLines(tree, display, width) : [])])];
+}
+
+function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
+  const parts = [
+    ...(hidden > 0 ? [`${plural(hidden, 'event')} from housekeeping or caused by the mesh itself`] : []),
+    ...(omitted > 0 ? [plural(omitted, 'older event')] : []),
+  ];
+  if (parts.length === 0) return [];
+  return [`Not shown: ${parts.join(', and ')}. List all: mindmesh events --subject ${sanitize(subject)}`];
+}
+
+function indentLines(lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${line}`.trimEnd());
+}

@@ -1,0 +1,91 @@
+import { plural } from '../../../../lib/plural.ts';
+import type { SessionLine, SessionOrderResult, SessionView } from '../../../../protocols/api/people.ts';
+import { optionalRow, renderFacts } from '../output/facts.ts';
+import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
+import type { Paint } from '../output/paint.ts';
+import type { Rendering } from '../output/rendering.ts';
+import { sanitize } from '../output/sanitize.ts';
+import { type Column, renderTable } from '../output/table.ts';
+
+const COLUMNS: readonly Column<SessionLine>[] = [
+  { head: 'AGE', right: true, cell: ({ since }, { now }) => formatAge(since, now) },
+  { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
+  { head: 'STATE', cell: formatState, paint: ({ state }, paint) => pickColour(state, paint) },
+  { head: 'SLOT', cell: ({ slot }) => slot },
+  { head: 'SUBJECT', flexible: true, cell: ({ subject }) => subject },
+  { head: 'NEXT STEP', cell: ({ step }) => step ?? '' },
+  { head: 'STEPS', right: true, cell: ({ turn }) => (turn === undefined ? '' : String(turn)) },
+  { head: 'MESSAGES', wide: true, right: true, cell: ({ said }) => String(said) },
+  { head: 'ATTEMPTS', wide: true, right: true, cell: ({ attempts }) => String(attempts) },
+  { head: 'NODE', cell: formatNode },
+  { head: 'SESSION', wide: true, cell: ({ sessionId }) => sessionId ?? '' },
+  { head: 'EVENT', id: true, cell: ({ eventId }) => eventId },
+];
+
+/** `-o name` prints event and slot, which the other `sessions` commands take. */
+export const sessionsRendering: Rendering<readonly SessionLine[]> = {
+  names: (lines) => lines.map(formatName),
+  table: (lines, display) => renderTable(lines, COLUMNS, display),
+};
+
+export const sessionRendering: Rendering<SessionView> = {
+  names: (view) => [formatName(view)],
+  table: (view, display) => {
+    const { conversation, words } = view;
+    const rows: [string, string][] = [
+      ['event', view.eventId],
+      ['slot', view.slot],
+      [
+        'state',
+        `${pickColour(view.state, display.paint)(sanitize(formatState(view)))} since ${formatTimestamp(view.since)}`,
+      ],
+      ...optionalRow('next step', view.step && `${sanitize(view.step)}, after ${plural(view.turn ?? 0, 'step')}`),
+      ...optionalRow('session', view.sessionId),
+      ['executions', String(view.attempts)],
+      ['node', formatNode(view)],
+      ...optionalRow('issue', conversation && `${conversation.status}, text ${conversation.textHash.slice(0, 12)}`),
+    ];
+    const messages = words.map(({ at, by, text }) => `${formatTimestamp(at)} ${sanitize(by)}: ${sanitize(text)}\n`);
+    return `${display.paint.bold(sanitize(view.subject))}\n${renderFacts(rows, display)}${messages.join('')}`;
+  },
+};
+
+const ORDER_EFFECTS: Readonly<Record<SessionOrderResult['order'], string>> = {
+  pause: 'will pause after its current step',
+  resume: 'resumed',
+  cancel: 'cancelled permanently',
+  steer: 'will read the message in its next turn',
+};
+
+/** An order, and the sessions that received it. */
+export const orderedRendering = createOrderRendering(ORDER_EFFECTS);
+
+export const runOrderedRendering = createOrderRendering({
+  ...ORDER_EFFECTS,
+  pause: 'will be suspended now, which aborts the current step of its agent',
+});
+
+function createOrderRendering(effects: typeof ORDER_EFFECTS): Rendering<SessionOrderResult> {
+  return {
+    names: ({ eventId, slots }) => slots.map((slot) => `${eventId} ${slot}`),
+    table: ({ order, eventId, slots }) =>
+      slots.map((slot) => `${slot} of ${sanitize(eventId)}: ${effects[order]}\n`).join(''),
+  };
+}
+
+function formatName({ eventId, slot }: SessionLine): string {
+  return `${eventId} ${slot}`;
+}
+
+function formatState({ state, by }: SessionLine): string {
+  return by === undefined || by === '' ? state : `${state} by ${by}`;
+}
+
+function formatNode({ node, nodeName }: SessionLine): string {
+  return nodeName ?? (node === undefined ? '' : shortPeer(node));
+}
+
+function pickColour(state: string, paint: Paint): (text: string) => string {
+  if (state === 'running') return paint.green;
+  return state === 'failed' || state === 'cancelled' ? paint.red : paint.yellow;
+}

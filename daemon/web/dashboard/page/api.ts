@@ -1,0 +1,123 @@
+import type * as z from 'zod';
+import type { OPERATOR_API } from '../../../../protocols/api/operator-api.ts';
+import type { NEXT_CURSOR } from '../../../../protocols/api/page.ts';
+import { PAGE_HEADER } from '../../../../protocols/api/page-header.ts';
+import { ROOT } from './root.ts';
+
+type Api = typeof OPERATOR_API;
+
+/** Endpoints of the operator API that the page uses. Schemas would triple its size, so only their types are used. */
+const ENDPOINTS = {
+  status: ['GET', '/v1/status'],
+  config: ['GET', '/v1/config'],
+  doctor: ['GET', '/v1/doctor'],
+  peers: ['GET', '/v1/peers'],
+  generals: ['GET', '/v1/generals'],
+  events: ['GET', '/v1/events'],
+  overview: ['GET', '/v1/overview'],
+  repositories: ['GET', '/v1/repositories'],
+  subjects: ['GET', '/v1/subjects'],
+  subject: ['GET', '/v1/subjects/show'],
+  explain: ['GET', '/v1/explain'],
+  replay: ['POST', '/v1/replay'],
+  tasks: ['GET', '/v1/tasks'],
+  deadLetters: ['GET', '/v1/dlq'],
+  retry: ['POST', '/v1/dlq/retry'],
+  drop: ['POST', '/v1/dlq/drop'],
+  retryAll: ['POST', '/v1/dlq/retry-all'],
+  dropAll: ['POST', '/v1/dlq/drop-all'],
+  stalledReviews: ['GET', '/v1/reviews/stalled'],
+  retryReview: ['POST', '/v1/reviews/retry'],
+  sessions: ['GET', '/v1/sessions'],
+  session: ['GET', '/v1/sessions/show'],
+  orderSession: ['POST', '/v1/sessions/order'],
+  approvals: ['GET', '/v1/approvals'],
+  approve: ['POST', '/v1/approvals/say'],
+  conversations: ['GET', '/v1/conversations'],
+  runs: ['GET', '/v1/runs'],
+  effects: ['GET', '/v1/effects'],
+  schedule: ['POST', '/v1/schedule'],
+  usage: ['GET', '/v1/usage'],
+  partners: ['GET', '/v1/partners'],
+  outcomes: ['GET', '/v1/outcomes'],
+  experiments: ['GET', '/v1/experiments'],
+  lessons: ['GET', '/v1/lessons'],
+  forgetLesson: ['POST', '/v1/lessons/forget'],
+  audit: ['GET', '/v1/audit'],
+} as const satisfies { readonly [N in keyof Api]?: readonly [Api[N]['method'], Api[N]['path']] };
+
+export type EndpointName = keyof typeof ENDPOINTS;
+export type ApiResponse<N extends EndpointName> = z.output<Api[N]['response']>;
+export type ApiRequest<N extends EndpointName> = Api[N] extends { readonly request: infer S extends z.ZodType }
+  ? z.input<S>
+  : Readonly<Record<string, never>>;
+
+/** An error response of the node, with its message and fix. */
+export class ApiError extends Error {
+  readonly status: number;
+  readonly fix: string;
+
+  constructor(status: number, { detail = '', fix = '' }: { readonly detail?: string; readonly fix?: string }) {
+    super(detail || `the node returned HTTP ${status}`);
+    this.status = status;
+    this.fix = fix;
+  }
+}
+
+/** Calls an endpoint. @throws ApiError */
+export function call<N extends EndpointName>(name: N, request: ApiRequest<N>): Promise<ApiResponse<N>> {
+  const [method, path] = ENDPOINTS[name];
+  return method === 'GET' ? send(method, `${path}${toQueryString(request ?? {})}`) : send(method, path, request);
+}
+
+/** Repeated here, because importing `protocols/api/page.ts` would bundle its schemas. */
+const NEXT_CURSOR_HEADER: typeof NEXT_CURSOR = 'x-mindmesh-next-cursor';
+
+export interface PagedResponse<T> {
+  readonly answer: T;
+  /** Cursor of the next page, if the response is a truncated list. */
+  readonly next?: string;
+}
+
+/** Calls a GET endpoint. For a list, concatenates up to `pages` pages. @throws ApiError */
+export async function read<N extends EndpointName>(
+  name: N,
+  request?: ApiRequest<N>,
+  { pages = 1, signal }: { readonly pages?: number; readonly signal?: AbortSignal } = {},
+): Promise<PagedResponse<ApiResponse<N>>> {
+  const response = await open(`${ENDPOINTS[name][1]}${toQueryString(request ?? {})}`, { signal });
+  const [answer, next] = [await response.json(), response.headers.get(NEXT_CURSOR_HEADER)];
+  if (next === null) return { answer };
+  if (pages <= 1) return { answer, next };
+  const remaining = await read(name, Object.assign({}, request, { cursor: next }), {
+    pages: pages - 1,
+    signal,
+  });
+  return { ...remaining, answer: answer.concat(remaining.answer) };
+}
+
+function toQueryString(request: object): string {
+  const params = Object.entries(request).filter(([, value]) => value !== undefined && value !== '');
+  return params.length === 0 ? '' : `?${new URLSearchParams(params.map(([name, value]) => [name, String(value)]))}`;
+}
+
+/** @throws ApiError */
+export async function send<T>(method: string, path: string, body?: unknown): Promise<T> {
+  const response = await open(path, {
+    method,
+    ...(body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
+  });
+  return response.status === 204 ? (undefined as T) : response.json();
+}
+
+/** @throws ApiError */
+export async function open(path: string, init: RequestInit): Promise<Response> {
+  const headers = new Headers(init.headers);
+  headers.set(PAGE_HEADER, '1');
+  const response = await fetch(`${ROOT}${path}`, { ...init, headers }).catch((error: unknown) => {
+    if (init.signal?.aborted) throw error;
+    throw new ApiError(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
+  });
+  if (response.ok) return response;
+  throw new ApiError(response.status, await response.json().catch(() => ({})));
+}

@@ -1,0 +1,37 @@
+import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
+import { formatNanoUsd } from '../../../../../protocols/work/cost.ts';
+
+const UNITS = [
+  ['d', DAY_MS],
+  ['h', HOUR_MS],
+  ['min', 60_000],
+  ['s', 1_000],
+] as const;
+
+/** `4 s`, `2 min`, `3 h`, `2 d`. */
+export function formatElapsed(ms: number): string {
+  const [unit, size] = UNITS.find(([, unitMs]) => ms >= unitMs) ?? ['ms', 1];
+  return `${Math.max(0, Math.floor(ms / size))} ${unit}`;
+}
+
+export function count(number: number, one: string, many = `${one}s`): string {
+  return `${number.toLocaleString('en')} ${number === 1 ? one : many}`;
+}
+
+/** Rounds only for display; amounts are kept in billionths of a dollar. */
+export function formatDollars(nanoUsd: number): string {
+  return formatNanoUsd(nanoUsd, nanoUsd > 0 && nanoUsd < 1e9 ? 4 : 2);
+}
+
+/** Label of a kind of event: `pr_created` → `PR created`. */
+export function formatKind(kind: string): string {
+  return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
+}
+
+// biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find
+const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
+
+/** Replaces control and bidi characters, with which untrusted text could spoof what is displayed. */
+export function sanitizeText(text: string): string {
+  return text.replace(CONTROL_CHARACTERS, '\u{fffd}').toWellFormed();
+}

@@ -1,0 +1,57 @@
+import type { TaskLine } from '../../../../../protocols/api/work.ts';
+import { buildHref } from '../router.ts';
+import { useQuery } from '../use-query.ts';
+import { count } from './format.ts';
+import { LongList } from './long-list.tsx';
+import { OfflineNote } from './offline-note.tsx';
+import { Empty, QueryResult } from './query-result.tsx';
+import { State } from './state.tsx';
+import { Text } from './text.tsx';
+import { Ago, Due } from './time.tsx';
+
+/** All open tasks, or those of one general or node. */
+export function OpenTasks({ general, peer }: { readonly general?: string; readonly peer?: string }) {
+  const query = useQuery('tasks', { limit: 1_000, general });
+  const tasks = (query.answer ?? []).filter(({ node }) => peer === undefined || node === peer);
+  return (
+    <QueryResult asked={query}>
+      {() =>
+        tasks.length === 0 ? (
+          <Empty title={query.more ? 'No match among the oldest open tasks.' : 'No open tasks.'}>
+            Tasks are created when events arrive.
+          </Empty>
+        ) : (
+          <>
+            <p class="quiet">{count(tasks.length, 'open task')}, oldest event first</p>
+            <LongList items={tasks} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderTaskRow} />
+          </>
+        )
+      }
+    </QueryResult>
+  );
+}
+
+function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, offline, nextAttemptAt }: TaskLine) {
+  return (
+    <a class="row" href={buildHref('events', eventId)}>
+      <span class="title">
+        {slot} · <Text>{subject}</Text>
+      </span>
+      <State is={state} />
+      <span class="about">
+        {offline ? (
+          <OfflineNote holder={offline} />
+        ) : (
+          <Text>{note ?? (nodeName ? `on ${nodeName}` : 'unassigned')}</Text>
+        )}
+        {nextAttemptAt !== undefined && (
+          <>
+            {' · next attempt '}
+            <Due at={nextAttemptAt} />
+          </>
+        )}
+      </span>
+      <Ago at={since} />
+    </a>
+  );
+}

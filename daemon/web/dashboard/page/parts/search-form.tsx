@@ -1,0 +1,68 @@
+import type { ComponentChildren } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
+import { HOUR_MS } from '../../../../../protocols/time.ts';
+import { route } from '../router.ts';
+import { Choice, Search, Switch } from './filters.tsx';
+
+const HOURS: Readonly<Record<string, string>> = {
+  1: 'Last hour',
+  24: 'Last 24 hours',
+  72: 'Last 3 days',
+  168: 'Last 7 days',
+};
+const DEBOUNCE_MS = 200;
+
+interface SearchFormProps {
+  /** Further choices. */
+  readonly children?: ComponentChildren;
+  readonly switches?: ComponentChildren;
+}
+
+/** The fields of a search on the node. */
+export function SearchForm({ children, switches }: SearchFormProps) {
+  return (
+    <search>
+      <div class="filters">
+        <Search label="Search titles, texts and findings" />
+        <Search label="Repository" name="repository" />
+        <Search label="Person" name="person" />
+      </div>
+      <div class="filters">
+        {children}
+        <Choice
+          label="Any severity"
+          name="severity"
+          choices={SEVERITIES.toReversed()}
+          format={(name) => `${name} or worse`}
+        />
+        <Choice label="Any time" name="hours" choices={Object.keys(HOURS)} format={(hours) => HOURS[hours] ?? hours} />
+        {switches}
+        <RoutineSwitch />
+      </div>
+    </search>
+  );
+}
+
+export function RoutineSwitch() {
+  return <Switch label="Show routine events" name="all" />;
+}
+
+/** Returns the filters in the URL as a request, once typing pauses. The node validates them. */
+export function useSearchRequest(): Readonly<Record<string, string>> {
+  const current = route.value.query;
+  const [settled, setSettled] = useState(current);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(current), DEBOUNCE_MS);
+    return () => clearTimeout(timer);
+  }, [current]);
+  return useMemo(() => {
+    const { q, hours, ...rest } = settled;
+    return {
+      all: 'false',
+      ...rest,
+      ...(q && { search: q }),
+      ...(hours && { since: String(Date.now() - Number(hours) * HOUR_MS) }),
+    };
+  }, [settled]);
+}

@@ -1,0 +1,213 @@
+import type { TaskView } from '../../../../../protocols/api/operator.ts';
+import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
+import { describeOtherNodes, formatNeeds } from '../../../../../protocols/display/capability-text.ts';
+import { describeContextFull } from '../../../../../protocols/display/context-text.ts';
+import { describeTeamwork } from '../../../../../protocols/display/specialist-text.ts';
+import { formatCause, formatUnreadFiles, toTaskDisplayState } from '../../../../../protocols/work/incomplete.ts';
+import type { Finding, Result } from '../../../../../protocols/work/result.ts';
+import { runAction } from '../actions.ts';
+import { ActionButton } from '../parts/action-button.tsx';
+import { AskedQuestions } from '../parts/asked-questions.tsx';
+import { DeadLetterActions } from '../parts/dead-letters.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { Fix } from '../parts/fix.tsx';
+import { count, formatElapsed } from '../parts/format.ts';
+import { Markdown } from '../parts/markdown.tsx';
+import { OfflineNote } from '../parts/offline-note.tsx';
+import { SeverityTag } from '../parts/severity.tsx';
+import { State } from '../parts/state.tsx';
+import { Table } from '../parts/table.tsx';
+import { Text } from '../parts/text.tsx';
+import { Ago } from '../parts/time.tsx';
+import { buildHref } from '../router.ts';
+
+interface EventTaskProps {
+  readonly eventId: string;
+  readonly task: TaskView;
+  /** Peer id → name. */
+  readonly names: Readonly<Record<string, string>>;
+}
+
+/** One task of an event: its candidates, who accepted it, and its outcome. */
+export function EventTask({ eventId, task, names }: EventTaskProps) {
+  const { slot, state, rule, attempts, run, effects, result, dead, fix, waitsFor, awaits } = task;
+  const nodeName = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
+  return (
+    <section class="card">
+      <h3>
+        {slot} <State is={toTaskDisplayState(state, result)} />
+      </h3>
+      {rule && (
+        <p class="quiet">
+          Rule: <Text>{rule}</Text>
+        </p>
+      )}
+      <ul class="plain">
+        {attempts.map(({ number, by, startedAt, error }) => (
+          <li key={number}>
+            Attempt {number} on {nodeName(by)}, <Ago at={startedAt} />
+            {error && (
+              <>
+                {': '}
+                <Text>{error}</Text>
+              </>
+            )}
+          </li>
+        ))}
+        {task.acceptedBy && (attempts.length === 0 || state === 'accepted') && (
+          <li>Accepted by {nodeName(task.acceptedBy)}</li>
+        )}
+        {run && (
+          <li>
+            Coding agent <a href={buildHref('runs', run.run)}>{run.run}</a> <State is={run.phase} />
+          </li>
+        )}
+        {task.offline && (
+          <li>
+            <OfflineNote holder={task.offline} />
+          </li>
+        )}
+        {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}
+        {awaits && (
+          <li>
+            Waiting for approval: <a href={buildHref('waiting')}>review it</a>
+          </li>
+        )}
+        {task.contextFull && (
+          <li>
+            <Text>{describeContextFull(task.contextFull)}</Text>
+          </li>
+        )}
+        {dead && (
+          <li>
+            Dead letter: <Text>{dead}</Text>
+          </li>
+        )}
+        {fix && (
+          <li>
+            <Fix>{fix}</Fix>
+          </li>
+        )}
+      </ul>
+      {result && <TaskResult result={result} />}
+      {task.tree && <AskedQuestions tree={task.tree} />}
+      {effects && <Effects effects={effects} />}
+      <details>
+        <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>
+        <Table>
+          <thead>
+            <tr>
+              <th>Node</th>
+              <th>Cluster</th>
+              <th>Rank</th>
+              <th>Reason</th>
+            </tr>
+          </thead>
+          <tbody>
+            {task.candidates.map(({ peer, cluster, rank, reason }) => (
+              <tr key={peer}>
+                <td>{nodeName(peer)}</td>
+                <td>{cluster}</td>
+                <td>{rank === undefined ? 'skipped' : rank + 1}</td>
+                <td>{reason}</td>
+              </tr>
+            ))}
+          </tbody>
+        </Table>
+        {task.needs?.length ? <p class="quiet">The task needs {formatNeeds(task.needs)}.</p> : undefined}
+        {describeOtherNodes(task, nodeName).map((line) => (
+          <p key={line} class="quiet">
+            <Text>{line}</Text>
+          </p>
+        ))}
+      </details>
+      <TaskActions eventId={eventId} task={task} />
+    </section>
+  );
+}
+
+function TaskResult({ result }: { readonly result: Result }) {
+  const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
+  const engineName = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
+  return (
+    <div class="answer">
+      {incomplete && (
+        <p>
+          <strong>Incomplete</strong>, because {formatCause(incomplete)}.{' '}
+          {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
+        </p>
+      )}
+      <Markdown>{answer.summary}</Markdown>
+      {answer.findings.length > 0 && (
+        <ul class="findings">
+          {answer.findings.map((finding) => (
+            <FindingLine key={`${finding.title}${finding.where}${finding.line}`} finding={finding} />
+          ))}
+        </ul>
+      )}
+      {answer.recommendations.map((text) => (
+        <Markdown key={text}>{`→ ${text}`}</Markdown>
+      ))}
+      {describeTeamwork(result).map((text) => (
+        <p key={text} class="quiet">
+          <Text>{text}</Text>
+        </p>
+      ))}
+      <p class="quiet">
+        {result.passed === undefined || engine === 'model'
+          ? `Answered by ${engineName}`
+          : 'Skipped without a model call'}
+        {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
+        {degraded && ` (${degraded})`}
+        {result.definitions && <Text>{`, with the instructions of ${formatSetStamp(result.definitions)}`}</Text>}
+      </p>
+    </div>
+  );
+}
+
+function FindingLine({ finding: { severity, title, detail, where, line } }: { readonly finding: Finding }) {
+  return (
+    <li>
+      <SeverityTag is={severity} />{' '}
+      <strong>
+        <Text>{title}</Text>
+      </strong>
+      {where && (
+        <code>
+          <Text>{line === undefined ? where : `${where}:${line}`}</Text>
+        </code>
+      )}
+      <Markdown>{detail}</Markdown>
+    </li>
+  );
+}
+
+const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
+
+function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+  const target = { id: eventId, slot };
+  if (state === 'dead') return <DeadLetterActions {...target} isMain />;
+  if (FINAL_STATES.has(state)) return null;
+  const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
+    runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);
+  return (
+    <div class="acts">
+      <ActionButton
+        asks="Message to the agent"
+        run={(text) =>
+          runAction('orderSession', { ...target, order: 'steer', text }, `${slot} reads the message on its next turn.`)
+        }
+      >
+        Steer
+      </ActionButton>
+      <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
+      <ActionButton run={order('resume', 'resumes')}>Resume</ActionButton>
+      <ActionButton
+        confirm="A cancelled task cannot be resumed. Anything it has already published is kept."
+        run={order('cancel', 'is cancelled')}
+      >
+        Cancel
+      </ActionButton>
+    </div>
+  );
+}

@@ -1,0 +1,41 @@
+import type { PeerView } from '../../../../../../protocols/api/operator.ts';
+import { Search } from '../../parts/filters.tsx';
+import { count } from '../../parts/format.ts';
+import { QueryResult } from '../../parts/query-result.tsx';
+import { route } from '../../router.ts';
+import { useQuery } from '../../use-query.ts';
+import { Generals } from './generals.tsx';
+import { getPeerState, POLLED } from './peers.ts';
+import { Topology } from './topology.tsx';
+
+/** Organisations, clusters and nodes, their links and their load. */
+export function Mesh() {
+  const search = (route.value.query.q ?? '').trim().toLowerCase();
+  const includes = (...texts: readonly string[]) => texts.some((text) => text.toLowerCase().includes(search));
+  const matches = (peer: PeerView) =>
+    includes(peer.name, peer.cluster, getPeerState(peer), ...peer.roles, ...peer.generals);
+  const { answer: status } = useQuery('status', undefined, POLLED);
+  return (
+    <>
+      <h1>Mesh</h1>
+      <div class="filters">
+        <Search label="Search node, cluster, role, general, state" />
+      </div>
+      <QueryResult asked={useQuery('peers', undefined, POLLED)}>
+        {(peers) => (
+          <>
+            <p class="quiet">
+              {count(peers.length, 'node')}, {peers.filter(({ live }) => live).length} live
+              {search && `, ${peers.filter(matches).length} found`}
+            </p>
+            <Topology peers={peers} partners={status?.orgs ?? []} matches={matches} />
+          </>
+        )}
+      </QueryResult>
+      <h2>Generals</h2>
+      <QueryResult asked={useQuery('generals', undefined, POLLED)}>
+        {(generals) => <Generals generals={generals} />}
+      </QueryResult>
+    </>
+  );
+}

@@ -1,0 +1,92 @@
+import { sumBy } from '../../../../../../lib/sum.ts';
+import { countSerious } from '../../../../../../protocols/display/results-text.ts';
+import { SERIOUS_PLACES } from '../../../../../../protocols/display/statuses.ts';
+import { count } from '../../parts/format.ts';
+import { QueryResult } from '../../parts/query-result.tsx';
+import { ReviewCard } from '../../parts/review-card.tsx';
+import { SERIOUS } from '../../parts/severity.tsx';
+import { buildHref } from '../../router.ts';
+import { SCANNING, useQuery } from '../../use-query.ts';
+import { useWaitingLists } from '../../use-waiting-lists.ts';
+
+const REFRESH_MS = 15_000;
+const MAX_SHOWN_REVIEWS = 3;
+
+interface Item {
+  readonly href: string;
+  readonly name: string;
+  /** Follows the name. */
+  readonly place?: string;
+  readonly number: number;
+  readonly isCut?: boolean;
+}
+
+/** Everything that needs attention. Shows the all-clear only when every list has loaded. */
+export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
+  const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
+  const lists = useWaitingLists();
+  const findings = SERIOUS_PLACES.map(useSeriousFindings);
+  const queries = [status, ...findings.map(({ query }) => query), ...Object.values(lists)];
+  const problem = queries.find((query) => query.problem)?.problem;
+  const { concerns = [], unreported = [] } = status.answer ?? {};
+  const errors = concerns.filter(({ level }) => level === 'error').length;
+  // Reviews are counted by their list.
+  const warnings = concerns.filter(({ level, about }) => level !== 'error' && about !== 'reviews').length;
+  const reviews = lists['unfinished review'].answer ?? [];
+  const health = buildHref('health');
+  const all: readonly Item[] = [
+    { href: health, name: 'error', number: errors },
+    ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
+      href: buildHref('waiting'),
+      name,
+      number: answer.length,
+      isCut: more !== undefined,
+    })),
+    ...findings.map(({ item }) => item),
+    { href: health, name: 'warning', number: warnings },
+    { href: health, name: 'unchecked node', number: unreported.length },
+  ];
+  const items = all.filter(({ number }) => number > 0);
+  const heading = isFiltered ? 'Needs attention, in all repositories' : 'Needs attention';
+  const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
+  return (
+    <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
+      {() => (
+        <>
+          <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
+            <strong>{items.length > 0 ? heading : 'Nothing needs attention, and no node reports a problem.'}</strong>
+            {items.map(({ href, name, place = '', number, isCut }) => (
+              <a key={name + place} href={href}>
+                {isCut && 'at least '}
+                {count(number, name)}
+                {place}
+              </a>
+            ))}
+          </p>
+          {reviews.slice(0, MAX_SHOWN_REVIEWS).map((review) => (
+            <ReviewCard key={review.subject} review={review} />
+          ))}
+          {reviews.length > MAX_SHOWN_REVIEWS && (
+            <p>
+              <a href={buildHref('waiting')}>All unfinished reviews</a>
+            </p>
+          )}
+        </>
+      )}
+    </QueryResult>
+  );
+}
+
+/** Counts the open findings of high or critical severity on the pull requests with this status. */
+function useSeriousFindings([status, place]: (typeof SERIOUS_PLACES)[number]) {
+  const filters = { ...SERIOUS, status };
+  const query = useQuery('subjects', { ...filters, limit: 200 }, SCANNING);
+  const item: Item = {
+    href: buildHref('results', '', filters),
+    name: 'serious finding',
+    place: ` ${place}`,
+    number: sumBy(query.answer ?? [], ({ findings }) => countSerious(findings)),
+    isCut: query.more !== undefined,
+  };
+  return { query, item };
+}

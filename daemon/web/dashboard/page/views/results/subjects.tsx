@@ -1,0 +1,85 @@
+import type { SubjectLine, SubjectType } from '../../../../../../protocols/api/results.ts';
+import { formatReviewState, REVIEW_STATES } from '../../../../../../protocols/display/repository-text.ts';
+import { SUBJECT_STATUSES } from '../../../../../../protocols/display/statuses.ts';
+import type { ApiRequest } from '../../api.ts';
+import { Choice, Switch } from '../../parts/filters.tsx';
+import { Empty, QueryResult } from '../../parts/query-result.tsx';
+import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
+import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
+import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
+import { Ago } from '../../parts/time.tsx';
+import { buildHref } from '../../router.ts';
+import { SCANNING, useQuery } from '../../use-query.ts';
+
+const TYPES: readonly SubjectType[] = ['pull-request', 'issue', 'alert', 'other'];
+
+/** Pull requests, issues and alerts, with their results. */
+export function Subjects() {
+  const request = useSearchRequest();
+  return (
+    <>
+      <h1>Results</h1>
+      <SearchForm switches={<Switch label="With open findings" name="unfixed" />}>
+        <Choice label="Any type" name="type" choices={TYPES} format={formatType} />
+        <Choice label="Any status" name="status" choices={SUBJECT_STATUSES} format={String} />
+        <Choice label="Any review state" name="review" choices={REVIEW_STATES} format={formatReviewState} />
+      </SearchForm>
+      <SubjectList key={JSON.stringify(request)} request={request} />
+    </>
+  );
+}
+
+function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
+  return (
+    <QueryResult asked={useQuery('subjects', request, SCANNING)}>
+      {(lines) =>
+        lines.length === 0 ? (
+          <Empty title="No matching results.">
+            All retained events were searched. Change or clear the filters above.
+          </Empty>
+        ) : (
+          <SubjectRows lines={lines} />
+        )
+      }
+    </QueryResult>
+  );
+}
+
+export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] }) {
+  return (
+    <ul class="rows">
+      {lines.map((line) => (
+        <li key={line.subject}>
+          <a class="row" href={buildHref('results', line.subject)}>
+            <span class="title">
+              <Text>{line.title || line.subject}</Text>
+            </span>
+            <span>
+              {line.severity ? <SeverityTag is={line.severity} /> : <WorstFindings counts={line.findings} />}{' '}
+              {line.state && (line.state !== 'done' || Object.keys(line.findings).length === 0) && (
+                <State is={line.state} />
+              )}
+            </span>
+            <span class="about named">
+              {line.type !== 'other' && <Text>{`${describeSubject(line)} · `}</Text>}
+              <span class="name">
+                <Text>{line.subject}</Text>
+              </span>
+            </span>
+            <Ago at={line.at} />
+          </a>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** `merged pull request`; empty for other subjects. */
+export function describeSubject({ type, status = '' }: Pick<SubjectLine, 'type' | 'status'>): string {
+  return type === 'other' ? '' : `${status} ${formatType(type)}`.trim();
+}
+
+function formatType(type: string): string {
+  return type.replace('-', ' ');
+}

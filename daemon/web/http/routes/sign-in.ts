@@ -1,0 +1,104 @@
+import type { IncomingMessage } from 'node:http';
+import {
+  LinkRequestSchema,
+  LinkSchema,
+  SessionQuerySchema,
+  SessionSchema,
+  SIGN_IN_PATHS,
+  SignInRequestSchema,
+} from '../../../../protocols/api/sign-in.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
+import type { Routes } from '../app.ts';
+import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
+import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
+import { BROWSER_TOKEN_TTL_MS } from '../auth/browser-tokens.ts';
+import { assertRole, type Caller, requireAccessRole, requireCaller } from '../auth/caller.ts';
+import { type CookieNames, formatSetCookie, readCookies } from '../auth/cookies.ts';
+import { isSameOrigin } from '../auth/same-origin.ts';
+import type { SignIns } from '../auth/sign-ins.ts';
+import { PAGE_PATH } from './page.ts';
+
+export interface SignInApi {
+  readonly cookies: CookieNames;
+  readonly signIns: Pick<SignIns, 'createCode' | 'redeem'>;
+  readonly tokens: Pick<AcceptedTokens, 'signOut'>;
+  /** Returns the caller that a token belongs to. */
+  readonly resolveToken: (token: string) => Caller | undefined;
+  /** URL of the dashboard. @throws MeshError `run-elsewhere` if this node has none */
+  readonly page: () => string;
+}
+
+/** Routes for browser sign-in. */
+export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: SignInApi): Routes {
+  const obtainToken = async (body: { token: string } | { code: string }): Promise<string | undefined> => {
+    if ('code' in body) return signIns.redeem('link', body.code);
+    // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
+    const caller = resolveToken(body.token);
+    if (caller !== undefined) requireAccessRole(caller);
+    return caller === FIRST_TOKEN_CALLER || caller?.isBrowser ? body.token : signIns.redeem('token', body.token);
+  };
+  return (app) => {
+    const session = { response: { 200: SessionSchema } };
+    app.get(
+      SIGN_IN_PATHS.session,
+      { schema: { summary: 'Name and role of the caller', ...session }, config: { access: 'viewer' } },
+      async (request) => {
+        const caller = requireCaller(request);
+        const isSignedIn = readCookies(request.raw, cookies).length > 0;
+        return { name: caller.name, role: requireAccessRole(caller), isSignedIn };
+      },
+    );
+    const signIn = {
+      summary: 'Sign a browser in with a token or the code of a sign-in link',
+      body: SignInRequestSchema,
+    };
+    app.post(
+      SIGN_IN_PATHS.session,
+      { schema: { ...signIn, ...session, querystring: SessionQuerySchema }, config: { open: true } },
+      async ({ body, query, raw }, reply) => {
+        const token = isSameOrigin(raw) ? await obtainToken(body) : undefined;
+        const caller = token === undefined ? undefined : resolveToken(token);
+        if (token === undefined || caller === undefined) {
+          throw new MeshError('sign-in-refused', { what: 'token' in body ? 'token' : 'link' });
+        }
+        const seconds = BROWSER_TOKEN_TTL_MS / 1_000;
+        reply.header(
+          'set-cookie',
+          formatSetCookie(cookies[0], token, { seconds, secure: isSecure(raw), path: query.prefix }),
+        );
+        return { name: caller.name, role: requireAccessRole(caller), isSignedIn: true };
+      },
+    );
+    app.delete(
+      SIGN_IN_PATHS.session,
+      { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
+      async ({ query, raw }, reply) => {
+        for (const { name, value } of isSameOrigin(raw) ? readCookies(raw, cookies) : []) {
+          await tokens.signOut(value);
+          reply.header(
+            'set-cookie',
+            formatSetCookie(name, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
+          );
+        }
+        return reply.code(204).send();
+      },
+    );
+    const link = {
+      summary: 'Create a single-use sign-in link',
+      body: LinkRequestSchema,
+      response: { 200: LinkSchema },
+    };
+    app.post(SIGN_IN_PATHS.link, { schema: link, config: { access: 'viewer', reveals: true } }, async (request) => {
+      const caller = requireCaller(request);
+      const { role = requireAccessRole(caller) } = request.body;
+      assertRole(caller, role);
+      const { code, expiresAt } = signIns.createCode({ name: caller.name, role });
+      return { url: `${page()}${PAGE_PATH}/#code=${code}`, expiresAt };
+    });
+  };
+}
+
+/** Also true behind a TLS-terminating proxy, with or without X-Forwarded-Proto. */
+function isSecure({ socket, headers }: IncomingMessage): boolean {
+  return 'encrypted' in socket || headers['x-forwarded-proto'] === 'https' || /^https:/.test(headers.origin ?? '');
+}

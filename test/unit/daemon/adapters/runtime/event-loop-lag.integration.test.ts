@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EventLoopLag } from '../../../../../daemon/adapters/runtime/event-loop-lag.ts';
+import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { waitFor } from '../../../../support/wait-for.ts';
+
+test('event loop lag / is sampled for a minute after the start, and for ten after each reading', async () => {
+  const clock = manualRuntime();
+  const lag = new EventLoopLag(clock);
+  const samplesAfter = async (ms: number) => {
+    await clock.advance(ms);
+    return lag.isSampling;
+  };
+  assert.deepEqual([await samplesAfter(59_000), await samplesAfter(1_000)], [true, false]);
+  lag.take();
+  assert.deepEqual([await samplesAfter(599_000), await samplesAfter(1_000)], [true, false]);
+});
+
+test('event loop lag / shows a stall, also after a pause in sampling', async () => {
+  const clock = manualRuntime();
+  const lag = new EventLoopLag(clock);
+  await clock.advance(60_000);
+  lag.take();
+  let stalls = 0;
+  await waitFor('a stall to be seen', () => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+    // The first sample after a reading only sets the clock.
+    return ++stalls % 4 === 0 && lag.take().p99 >= 0.15;
+  });
+  await clock.advance(600_000);
+});

@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Snapshot } from '../../../../../../daemon/adapters/git/snapshots.ts';
+import { resolveImage } from '../../../../../../daemon/adapters/sandbox/workspace/jobs/images.ts';
+import { selectOfficialImage } from '../../../../../../daemon/adapters/sandbox/workspace/packages/official-image.ts';
+import { readRepositorySettings } from '../../../../../../protocols/repositories/read-repository-settings.ts';
+
+const DIGEST = `@sha256:${'a'.repeat(64)}`;
+const ALLOWED = [
+  ['docker.io/library/*', 'node:22', true],
+  ['docker.io/library/*', `index.docker.io/library/node${DIGEST}`, true],
+  ['docker.io/library/*', 'acme/node', false],
+  ['docker.io/library/*', 'docker.io.evil.test/library/node', false],
+  ['postgres', 'postgres:18-alpine', true],
+  ['postgres', 'postgres-evil', false],
+  ['postgres:18', 'postgres:18.1', false],
+  ['postgres:18*', `postgres:18.1${DIGEST}`, true],
+  ['ghcr.io/acme/*', 'ghcr.io/acme/a/b:1', true],
+  ['ghcr.io/acme/*', 'ghcr.io/acme-evil/a', false],
+  ['*.acme.test/*', 'registry.acme.test/tests', true],
+  ['*.acme.test/*', 'evil.test/a.acme.test/tests', false],
+  ['localhost:5000/*', 'localhost:5000/tests', true],
+  ['*', 'evil.test/a', true],
+] as const;
+for (const [pattern, image, isAllowed] of ALLOWED) {
+  test(`sandbox / images / ${pattern} ${isAllowed ? 'allows' : 'denies'} ${image}`, () => {
+    const resolve = () => resolveImage(image, { images: [pattern] });
+    if (isAllowed) assert.doesNotThrow(resolve);
+    else assert.throws(resolve, { code: 'sandbox-unavailable' });
+  });
+}
+
+test('sandbox / images / a mirror replaces only Docker Hub', () => {
+  const resolve = (image: string) => resolveImage(image, { images: ['*'], mirror: 'mirror.test/hub' });
+  assert.deepEqual(['node:22', 'acme/a', 'ghcr.io/acme/a'].map(resolve), [
+    'mirror.test/hub/library/node:22',
+    'mirror.test/hub/acme/a',
+    'ghcr.io/acme/a',
+  ]);
+});
+
+const DJANGO = { 'requirements.txt': '', 'a.py': '', 'web/package.json': '{}', 'web/a.js': '', 'web/b.js': '' };
+const OFFICIAL: readonly (readonly [image: string, files: Record<string, string>, focus?: string])[] = [
+  ['node:26', { 'package.json': '{"engines":{"node":">=18"}}', 'a.js': '' }],
+  ['node:20', { '.nvmrc': 'v20.11.0\n', 'a.ts': '' }],
+  ['python:3.13', DJANGO],
+  ['node:26', DJANGO, 'web/a.js'],
+  ['python:3.11', { '.python-version': '3.11.4\n', 'a.py': '' }],
+  ['python:3.14', { 'pyproject.toml': '[project]\nrequires-python = ">=3.14"\n', 'a.py': '' }],
+  ['golang:1.24', { 'go.mod': 'module a\ngo 1.23.1\ntoolchain go1.24.2\n', 'a.go': '', 'package.json': '{}' }],
+  ['golang:1.21', { 'go.mod': 'module a\ngo 1.16\n', 'a.go': '' }],
+  ['rust:1.85', { 'Cargo.toml': '', 'rust-toolchain.toml': '[toolchain]\nchannel = "1.85"\n', 'a.rs': '' }],
+  ['rust:1', { 'Cargo.toml': '', 'rust-toolchain': 'stable\n', 'a.rs': '' }],
+  ['maven:3-eclipse-temurin-17', { 'pom.xml': '<project/>', '.java-version': '17\n', 'A.java': '' }],
+  ['gradle:jdk21', { 'build.gradle': '', 'A.java': '' }],
+  ['buildpack-deps:bookworm', { Gemfile: '', 'a.rb': '' }],
+];
+for (const [image, texts, focus] of OFFICIAL) {
+  test(`sandbox / images / ${Object.keys(texts)}${focus ? ` for ${focus}` : ''} gets ${image}`, async () => {
+    const read: Snapshot['read'] = async (files) => new Map(files.map(({ path }) => [path, texts[path] ?? '']));
+    const snapshot = { files: Object.keys(texts).map((path) => ({ path })), read } as unknown as Snapshot;
+    assert.equal(await selectOfficialImage(snapshot, focus), image);
+  });
+}
+
+test('sandbox / images / services are read as a list, alone or by name, and a password excludes no file', () => {
+  const service = '{ image: postgres:18, port: 5432, env: { POSTGRES_PASSWORD: "!a", N: 1 } }';
+  for (const value of [`[${service}]`, service, `{ db: ${service} }`]) {
+    const { settings, ...rest } = readRepositorySettings(`services: ${value}\n`);
+    const env = { POSTGRES_PASSWORD: '!a', N: '1' };
+    assert.deepEqual(
+      [settings.services, rest],
+      [[{ image: 'postgres:18', port: 5432, env, args: [], user: 999 }], { problems: [] }],
+    );
+  }
+});
+
+test('sandbox / images / a mistake in an image or a service is named', () => {
+  const { problems } = readRepositorySettings('image: Ruby 3\nservices:\n  - image: redis\n    user: 0\n');
+  assert.deepEqual(problems.map((each) => /image|port|user/.exec(each)?.[0]).sort(), ['image', 'port', 'user']);
+});

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parse } from 'yaml';
+import { editYaml } from '../../../../../../../daemon/commands/cli/commands/init/edit-yaml.ts';
+import {
+  listDisabledRoutes,
+  planRoutes,
+  replanRoutes,
+} from '../../../../../../../daemon/commands/cli/commands/init/unused-routes.ts';
+import { routesSection } from '../../../../../../../daemon/node/config/sections/routes.ts';
+import type { Kind } from '../../../../../../../protocols/events/event.ts';
+import { KINDS } from '../../../../../../../protocols/events/event-constants.ts';
+import { UNROUTED_GENERAL } from '../../../../../../../protocols/generals.ts';
+import { mergeRoutes, routeEvent } from '../../../../../../../roles/orchestrator/routing/routes.ts';
+import { eventOf } from '../../../../../roles/orchestrator/samples.ts';
+
+const DEFAULTS = { comments: 'on', reviews: 'on', checks: 'on', labels: 'off', pullRequests: 'off' };
+const ALL = { ...DEFAULTS, labels: 'on', pullRequests: 'on' };
+
+const load = (text: string) => ({ routes: routesSection.schema.parse(parse(text)?.routes) });
+
+function route(text: string, kind: Kind): string[] {
+  const { demands } = routeEvent(eventOf({ kind }), mergeRoutes(load(text).routes), UNROUTED_GENERAL);
+  return demands.map(({ general }) => general);
+}
+
+const MERGES = { pr_merged: [], pr_closed: [] };
+const ISSUES = { issue_opened: [], issue_labeled: [], issue_commented: [], issue_updated: [], issue_closed: [] };
+const CASES = [
+  ['the default effects', DEFAULTS, { commit_graph: [], issue_opened: ['product-owner-general'], ...MERGES }],
+  ['all effects', ALL, { commit_graph: [] }],
+  ['no comments', { ...DEFAULTS, comments: 'off' }, { commit_graph: [], ...MERGES, ...ISSUES }],
+] as const;
+
+for (const [name, effects, expected] of CASES)
+  test(`cli / init / with ${name}, only events whose answers cannot be shown lose generals`, () => {
+    const text = editYaml('', planRoutes(effects));
+    const changed = KINDS.filter((kind) => route(text, kind).join() !== route('', kind).join());
+    assert.deepEqual(Object.fromEntries(changed.map((kind) => [kind, route(text, kind)])), expected);
+  });
+
+test('cli / init / deleting one line turns one route on', () => {
+  const text = editYaml('# mine\n', planRoutes(DEFAULTS));
+  assert.equal(editYaml(text, planRoutes(DEFAULTS)), text);
+  const without = text.replace(/.*issue-sorted.*\n/, '');
+  assert.deepEqual(route(without, 'issue_opened'), route('', 'issue_opened'));
+  assert.deepEqual(listDisabledRoutes(load(without)), ['commit-graph', 'pr-merged', 'pull-request-closed']);
+});
+
+test('cli / init / routes follow later effects, except those that the user wrote or deleted', () => {
+  const own = '  - { name: pr-merged, match: { kind: pr_merged }, generals: [security] } # mine\n';
+  const first = editYaml('', planRoutes(DEFAULTS)).replace(/.*pr-merged.*\n/, own);
+  const more = editYaml(first, replanRoutes(load(first), DEFAULTS, ALL));
+  assert.deepEqual(listDisabledRoutes(load(more)), ['commit-graph']);
+  const fewer = editYaml(more, replanRoutes(load(more), ALL, DEFAULTS));
+  assert.deepEqual(listDisabledRoutes(load(fewer)), ['commit-graph', 'issue-sorted', 'pull-request-closed']);
+  assert.deepEqual(route(fewer, 'pr_merged'), ['security-general']);
+  assert.match(fewer, /# mine/);
+
+  const deleted = fewer.replace(/.*issue-sorted.*\n/, '');
+  assert.deepEqual(replanRoutes(load(deleted), DEFAULTS, { ...DEFAULTS, checks: 'off' }), {});
+  assert.deepEqual(replanRoutes(load(''), ALL, DEFAULTS), {});
+});

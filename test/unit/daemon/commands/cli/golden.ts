@@ -1,0 +1,20 @@
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+const FOLDER = resolve(import.meta.dirname, '../../../../golden/cli');
+
+/** Holds a text to its file; `UPDATE=1` renews the file, and the diff shows what changed. */
+export function assertGolden(name: string, text: string): void {
+  const file = join(FOLDER, name);
+  if (process.env.UPDATE === '1') writeFileSync(file, text);
+  assert.equal(text, readFileSync(file, 'utf8'), `${name} differs; UPDATE=1 renews it`);
+}
+
+/** Like `assertGolden`, but without a text the file must not exist. */
+export function assertOptionalGolden(name: string, text: string | undefined): void {
+  const file = join(FOLDER, name);
+  if (text !== undefined) assertGolden(name, text);
+  else if (process.env.UPDATE === '1') rmSync(file, { force: true });
+  else assert.ok(!existsSync(file), `${name} is no longer produced; UPDATE=1 removes it`);
+}

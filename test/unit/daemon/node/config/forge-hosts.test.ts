@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findSettingsConcerns } from '../../../../../daemon/node/config/concerns.ts';
+import { configOf } from './loading.ts';
+
+const yaml = `gitea: { url: "https://git.example" }
+approvals:
+  always: [eli, git.example/ada.l]
+  autoMerge: [acme/*, git.example/acme/app, "https://git.example/acme/site", "*"]
+`;
+
+test('config / forge hosts / with Gitea alone, a grant without its host is named', async () => {
+  const listFixes = async (env: Record<string, string>) =>
+    findSettingsConcerns((await configOf({ yaml, env })).settings).map(({ fix }) => fix);
+  assert.deepEqual(await listFixes({}), ['Change it to git.example/eli.', 'Change it to git.example/acme/*.']);
+  assert.deepEqual(await listFixes({ GITHUB_TOKEN: 'a-token' }), []);
+});
+
+test('config / forge hosts / webhooks of Gitea without its token are named', async () => {
+  const { settings } = await configOf({
+    yaml: 'ingest: { gitea: { secrets: [{ env: HOOK }] } }',
+    env: { HOOK: 'secret' },
+  });
+  assert.deepEqual(
+    findSettingsConcerns(settings).map(({ fix }) => fix),
+    ['Set gitea.url and gitea.token on this node.'],
+  );
+});
+
+test('config / forge hosts / a token for Gitea without its URL is named', async () => {
+  const listProblems = async (yaml: string) =>
+    findSettingsConcerns((await configOf({ yaml, env: { TOKEN: 'a-token' } })).settings).map(({ problem }) => problem);
+  assert.deepEqual(await listProblems('gitea: { token: { env: TOKEN } }'), ['gitea.token has no effect without a URL']);
+  assert.deepEqual(await listProblems('gitea: { url: "https://git.example", token: { env: TOKEN } }'), []);
+});
