@@ -29,12 +29,12 @@ import { loadContextFull } from './events/context-full.ts';
 import { buildExplainView, type ExplainFacts, type OfferNote } from './events/explain-view.ts';
 import { type EventsFilter, listEvents } from './events/list.ts';
 import { EventWatch } from './events/watch.ts';
-import { buildGeneralViews } from './general-views.ts';
-import { buildMindosStatus, toDistributionLine } from './mindos-view.ts';
 import { paginate } from './paging.ts';
-import { buildPeerViews } from './peer-views.ts';
 import { isUnfinished, loadReviewView } from './reviews/review-view.ts';
 import { describeRuns, type RunInspector } from './runs/run-lines.ts';
+import { buildGeneralViews } from './views/general-views.ts';
+import { buildMindosStatus, toDistributionLine } from './views/mindos-view.ts';
+import { buildPeerViews } from './views/peer-views.ts';
 import { findOfflineHolder } from './work/offline-holder.ts';
 import { type DescribeQueue, loadQueues } from './work/queued-tasks.ts';
 

@@ -1,5 +1,5 @@
 import { channel } from 'node:diagnostics_channel';
-import { DAMAGE_FIX } from '../../operator/concerns/store.ts';
+import { DAMAGE_FIX } from '../../operator/health/concerns/store.ts';
 import { errorMessage } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { applyNetwork } from '../adapters/network/process-wide.ts';

@@ -1,4 +1,4 @@
-import type { MissingSandbox } from '../../operator/concerns/concern.ts';
+import type { MissingSandbox } from '../../operator/health/concerns/concern.ts';
 import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { isPod } from '../adapters/kube/is-pod.ts';

@@ -4,7 +4,7 @@ import { formatSet, shortenSetId } from '../../protocols/display/set-text.ts';
 import { hasFeature, type NodeCard, type Presence } from '../../protocols/presence.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import type { AppliedSets, KnownSet } from '../../roles/replica/definitions/applied-sets.ts';
-import { warning } from '../concerns/concern.ts';
+import { warning } from '../health/concerns/concern.ts';
 import { describeRecovery, findRival } from './audit.ts';
 import { checkChat } from './checks.ts';
 import { affectsRouting } from './rollout.ts';

@@ -4,7 +4,7 @@ import type { Variant } from '../../protocols/records/experiment-records.ts';
 import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { toUtcDay } from '../../roles/replica/tables/usage.ts';
-import { computeDefaultSince } from '../usage-view.ts';
+import { computeDefaultSince } from '../views/usage-view.ts';
 import { computeFigures } from './figures.ts';
 import { listMeshNotes, listModelNotes, listSubjectNotes } from './notes.ts';
 import { MIN_SUBJECTS } from './statistics.ts';

@@ -4,7 +4,7 @@ import { computeDigest } from '../../protocols/ids.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import type { Logger, Runtime, WorkFailure } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { warning, withSubject } from '../concerns/concern.ts';
+import { warning, withSubject } from './concerns/concern.ts';
 
 /** Consecutive failures of one piece of work. Times are monotonic milliseconds. */
 interface Streak {

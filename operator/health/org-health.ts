@@ -4,7 +4,7 @@ import type { Concern, StatusView } from '../../protocols/api/operator.ts';
 import type { Health, NodeCard } from '../../protocols/presence.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
-import { sortErrorsFirst, warning } from '../concerns/concern.ts';
+import { sortErrorsFirst, warning } from './concerns/concern.ts';
 
 export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported' | 'olderNodes'>;
 

@@ -5,7 +5,7 @@ import type { Health, PollReport } from '../../protocols/presence.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { error } from '../concerns/concern.ts';
+import { error } from './concerns/concern.ts';
 
 export interface HealthReportParts {
   /** Returns the concerns of this node, the most severe first. */

@@ -16,7 +16,7 @@ import {
 import type { Mesh } from '../../roles/ports/mesh/links.ts';
 import { type RequestParts, requestOnce, respondOnce } from '../../roles/ports/mesh/request-reply.ts';
 import type { Member, Roster } from '../../roles/ports/mesh/roster.ts';
-import { warning } from '../concerns/concern.ts';
+import { warning } from '../health/concerns/concern.ts';
 
 export interface RoutesInForceOptions {
   readonly self: Pick<NodeCard, 'peer' | 'name' | 'org'>;

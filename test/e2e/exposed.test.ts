@@ -13,7 +13,7 @@ import { readIssuer, readMember, writeOrgFile } from '../../daemon/adapters/cred
 import { createOrg, issueMemberFile } from '../../daemon/adapters/credentials/org-folder.ts';
 import type { InviteView, JoinedView } from '../../daemon/commands/cli/commands/org/org-view.ts';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { STARTUP_GRACE_MS } from '../../operator/concerns/concern.ts';
+import { STARTUP_GRACE_MS } from '../../operator/health/concerns/concern.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatOverrideCommand } from '../../agents/review/overrides/overrides.ts';
 import { listAuditLines } from '../../operator/audit/audit.ts';
-import { loadRepositoriesView, searchDismissedPulls } from '../../operator/repositories-view.ts';
+import { loadRepositoriesView, searchDismissedPulls } from '../../operator/views/repositories-view.ts';
 import { formatDismissed } from '../../protocols/display/dismissal-text.ts';
 import { listMergedDecisions } from '../../protocols/display/repository-text.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';

@@ -4,8 +4,8 @@ import { buildForgetRecord, loadLessons } from '../../agents/repository/lessons/
 import { listOverrides } from '../../agents/review/overrides/overrides.ts';
 import { expireOutcomes } from '../../agents/review/tables/retain-outcomes.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
-import { loadOutcomesView } from '../../operator/outcomes-view.ts';
-import { loadUsageView } from '../../operator/usage-view.ts';
+import { loadOutcomesView } from '../../operator/views/outcomes-view.ts';
+import { loadUsageView } from '../../operator/views/usage-view.ts';
 import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';

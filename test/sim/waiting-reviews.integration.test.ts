@@ -5,11 +5,11 @@ import { repositoriesRendering } from '../../daemon/commands/cli/commands/node/r
 import { eventOrSubjectRendering } from '../../daemon/commands/cli/commands/work/explain/subject-view.ts';
 import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
 import { Queries } from '../../operator/queries.ts';
-import { loadRepositoriesView } from '../../operator/repositories-view.ts';
 import { createResultsApi } from '../../operator/results/results.ts';
 import { Summaries } from '../../operator/results/summaries.ts';
 import { listReviewLines } from '../../operator/reviews/review-lines.ts';
 import { listStalledReviews } from '../../operator/reviews/review-view.ts';
+import { loadRepositoriesView } from '../../operator/views/repositories-view.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';

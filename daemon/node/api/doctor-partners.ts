@@ -1,6 +1,6 @@
-import type { PartnerFacts } from '../../../operator/concerns/concern.ts';
-import { diagnosePartner, isConnectedElsewhere } from '../../../operator/concerns/partners.ts';
 import { CheckFailure, type DoctorCheck } from '../../../operator/doctor.ts';
+import type { PartnerFacts } from '../../../operator/health/concerns/concern.ts';
+import { diagnosePartner, isConnectedElsewhere } from '../../../operator/health/concerns/partners.ts';
 import type { Member } from '../../../roles/ports/mesh/roster.ts';
 
 /** Returns one check per partner. */

@@ -1,10 +1,10 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../lib/plural.ts';
-import { checkOverdueRenewal, checkReplacedKeys } from '../../../operator/concerns/credential.ts';
-import { checkRejections } from '../../../operator/concerns/mesh.ts';
-import { DAMAGE_FIX } from '../../../operator/concerns/store.ts';
 import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operator/doctor.ts';
+import { checkOverdueRenewal, checkReplacedKeys } from '../../../operator/health/concerns/credential.ts';
+import { checkRejections } from '../../../operator/health/concerns/mesh.ts';
+import { DAMAGE_FIX } from '../../../operator/health/concerns/store.ts';
 import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';

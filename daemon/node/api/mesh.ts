@@ -1,4 +1,4 @@
-import { attachSets } from '../../../operator/general-views.ts';
+import { attachSets } from '../../../operator/views/general-views.ts';
 import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';

@@ -6,15 +6,19 @@ import { loadEventBody } from '../../../operator/events/body.ts';
 import { LiveFeed } from '../../../operator/events/live-feed.ts';
 import { loadExperimentsView } from '../../../operator/experiments/experiments-view.ts';
 import { createPartnerTextApi } from '../../../operator/lent-text.ts';
-import { loadOutcomesView } from '../../../operator/outcomes-view.ts';
-import { loadPartnersView } from '../../../operator/partners-view.ts';
 import { recordOperatorAction } from '../../../operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../../operator/people/people.ts';
-import { loadRepositoriesView, searchDismissedPulls, searchUnfixedPulls } from '../../../operator/repositories-view.ts';
 import { createResultsApi } from '../../../operator/results/results.ts';
 import type { Summaries } from '../../../operator/results/summaries.ts';
-import { loadUsageView } from '../../../operator/usage-view.ts';
-import { buildStatusView, type SelfFacts } from '../../../operator/views.ts';
+import { loadOutcomesView } from '../../../operator/views/outcomes-view.ts';
+import { loadPartnersView } from '../../../operator/views/partners-view.ts';
+import {
+  loadRepositoriesView,
+  searchDismissedPulls,
+  searchUnfixedPulls,
+} from '../../../operator/views/repositories-view.ts';
+import { loadUsageView } from '../../../operator/views/usage-view.ts';
+import { buildStatusView, type SelfFacts } from '../../../operator/views/views.ts';
 import { RoutingService } from '../../../operator/work/routing.ts';
 import { schedule } from '../../../operator/work/schedule.ts';
 import { createWorkApi } from '../../../operator/work/work.ts';

@@ -1,7 +1,7 @@
-import { isMissingRevocations } from '../../../operator/concerns/revocations.ts';
 import { forgetNode } from '../../../operator/forget-node.ts';
-import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../operator/peer-views.ts';
+import { isMissingRevocations } from '../../../operator/health/concerns/revocations.ts';
 import { pingPeer } from '../../../operator/ping.ts';
+import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../operator/views/peer-views.ts';
 import type { PeerView } from '../../../protocols/api/operator.ts';
 import { parseHostPort, withoutPeer } from '../../adapters/mesh/addresses.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';

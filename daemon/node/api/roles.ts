@@ -7,8 +7,8 @@ import {
   eventFromSource,
 } from '../../../operator/events/api-event.ts';
 import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../operator/events/process.ts';
-import { toDistributeResult } from '../../../operator/mindos-view.ts';
 import type { Queries } from '../../../operator/queries.ts';
+import { toDistributeResult } from '../../../operator/views/mindos-view.ts';
 import { MeshError, restoreError } from '../../../protocols/errors.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Aggregator } from '../../../roles/aggregator/aggregator.ts';

@@ -1,6 +1,6 @@
 import { countMatches } from '../../../operator/routes/matches.ts';
 import { type OwnRoutes, RoutesInForce } from '../../../operator/routes/routes-in-force.ts';
-import { buildRouteViews, type RouteFacts } from '../../../operator/views.ts';
+import { buildRouteViews, type RouteFacts } from '../../../operator/views/views.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import type { Variant } from '../../../protocols/records/experiment-records.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { ExpiringKey } from '../../../operator/concerns/concern.ts';
-import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '../../../operator/concerns/keys.ts';
+import type { ExpiringKey } from '../../../operator/health/concerns/concern.ts';
+import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '../../../operator/health/concerns/keys.ts';
 import type { TokenLine } from '../../../protocols/api/token.ts';
 import type { HealthParts } from './parts.ts';
 

@@ -1,6 +1,6 @@
 import { getAlertDecision, listLimitedAlerts } from '../../../agents/investigate/incidents/queries.ts';
-import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
-import { listLocallyRouted, STRANDED_RUN_MS } from '../../../operator/concerns/work.ts';
+import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
+import { listLocallyRouted, STRANDED_RUN_MS } from '../../../operator/health/concerns/work.ts';
 import { listStalledReviews } from '../../../operator/reviews/review-view.ts';
 import { countDeadLetters } from '../../../operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '../../../operator/work/lock-lines.ts';

@@ -1,7 +1,7 @@
-import { checkAbsentNodes, listAbsentNodes } from '../../../operator/concerns/absent-nodes.ts';
-import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
-import { findConcerns, findNodeConcerns } from '../../../operator/concerns/concerns.ts';
-import { checkStall } from '../../../operator/concerns/store.ts';
+import { checkAbsentNodes, listAbsentNodes } from '../../../operator/health/concerns/absent-nodes.ts';
+import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
+import { findConcerns, findNodeConcerns } from '../../../operator/health/concerns/concerns.ts';
+import { checkStall } from '../../../operator/health/concerns/store.ts';
 import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../operator/health/org-health.ts';
 import { HealthReport } from '../../../operator/health/report.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';

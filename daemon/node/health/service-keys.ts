@@ -1,4 +1,4 @@
-import type { RefusedKey } from '../../../operator/concerns/concern.ts';
+import type { RefusedKey } from '../../../operator/health/concerns/concern.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import { fetchModelIds } from '../../adapters/model/fetch-models.ts';

@@ -1,4 +1,4 @@
-import type { PartnerFacts } from '../../../operator/concerns/concern.ts';
+import type { PartnerFacts } from '../../../operator/health/concerns/concern.ts';
 import { RevocationWatch } from '../../../roles/border/ending/revocation-watch.ts';
 import { LentCodes } from '../../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../../roles/border/offer-counter.ts';

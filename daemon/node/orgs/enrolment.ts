@@ -1,5 +1,5 @@
 import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { STARTUP_GRACE_MS } from '../../../operator/concerns/concern.ts';
+import { STARTUP_GRACE_MS } from '../../../operator/health/concerns/concern.ts';
 import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../../protocols/api/ask.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';

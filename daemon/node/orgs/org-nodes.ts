@@ -1,4 +1,4 @@
-import type { RevocationFacts } from '../../../operator/concerns/concern.ts';
+import type { RevocationFacts } from '../../../operator/health/concerns/concern.ts';
 import { NODE_REVOKED, type PeerView } from '../../../protocols/api/operator.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import { compareText, type LogId, type PeerId } from '../../../protocols/ids.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { skipRedundantReviews } from '../../../agents/review/routing/redundant-review.ts';
 import { loadLentRunEnd } from '../../../agents/runs/queries/lent-run-end.ts';
-import type { PartnerQuotas } from '../../../operator/concerns/concern.ts';
+import type { PartnerQuotas } from '../../../operator/health/concerns/concern.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';

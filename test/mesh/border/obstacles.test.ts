@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { diagnosePartner } from '../../../operator/concerns/partners.ts';
+import { diagnosePartner } from '../../../operator/health/concerns/partners.ts';
 import { type TestOrg, testOrg } from '../../fakes/orgs.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { stopEverything } from '../mesh-of.ts';

@@ -1,4 +1,4 @@
-import { buildRouteViews } from '../../../operator/views.ts';
+import { buildRouteViews } from '../../../operator/views/views.ts';
 import { UNROUTED_GENERAL } from '../../../protocols/generals.ts';
 import { GITHUB_EVENTS, type KindRule } from '../../../roles/aggregator/github/events.ts';
 import type { Area } from '../area.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { buildGeneralViews } from '../../../operator/general-views.ts';
+import { buildGeneralViews } from '../../../operator/views/general-views.ts';
 import { type GeneralView, GeneralViewSchema } from '../../../protocols/api/operator.ts';
 import type { Presence } from '../../../protocols/presence.ts';
 import type { Member } from '../../../roles/ports/mesh/roster.ts';

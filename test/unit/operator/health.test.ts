@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { error, warning } from '../../../operator/concerns/concern.ts';
+import { error, warning } from '../../../operator/health/concerns/concern.ts';
 import { mergeOrgHealth } from '../../../operator/health/org-health.ts';
 import { HealthReport } from '../../../operator/health/report.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';

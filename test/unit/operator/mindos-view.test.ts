@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { buildGeneralViews } from '../../../operator/general-views.ts';
-import { buildMindosStatus, toDistributeResult, toDistributionLine } from '../../../operator/mindos-view.ts';
+import { buildGeneralViews } from '../../../operator/views/general-views.ts';
+import { buildMindosStatus, toDistributeResult, toDistributionLine } from '../../../operator/views/mindos-view.ts';
 import { DistributeResultSchema, DistributionLineSchema, MindosStatusSchema } from '../../../protocols/api/mindos.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, planOf } from '../../fakes/facts.ts';

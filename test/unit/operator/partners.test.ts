@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConcernFacts } from '../../../operator/concerns/concern.ts';
-import { checkNameCollisions } from '../../../operator/concerns/concerns.ts';
-import { checkAbsentPartners, diagnosePartner } from '../../../operator/concerns/partners.ts';
+import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
+import { checkNameCollisions } from '../../../operator/health/concerns/concerns.ts';
+import { checkAbsentPartners, diagnosePartner } from '../../../operator/health/concerns/partners.ts';
 import type { Member } from '../../../roles/ports/mesh/roster.ts';
 import type { ConnectionProblem, PartnerState } from '../../../roles/ports/orgs/border.ts';
 import { memberOf } from '../../fakes/members.ts';

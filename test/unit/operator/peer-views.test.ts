@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { attachLinks, buildForeignViews, buildPeerViews } from '../../../operator/peer-views.ts';
+import { attachLinks, buildForeignViews, buildPeerViews } from '../../../operator/views/peer-views.ts';
 import { PeerViewSchema } from '../../../protocols/api/operator.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { memberOf } from '../../fakes/members.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadRepositoriesView } from '../../../operator/repositories-view.ts';
+import { loadRepositoriesView } from '../../../operator/views/repositories-view.ts';
 import type { Page } from '../../../protocols/api/page.ts';
 import type { SubjectLine } from '../../../protocols/api/results.ts';
 import type { NodeCard, PollReport } from '../../../protocols/presence.ts';

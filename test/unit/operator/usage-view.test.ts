@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadUsageView } from '../../../operator/usage-view.ts';
+import { loadUsageView } from '../../../operator/views/usage-view.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';

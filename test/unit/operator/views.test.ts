@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { buildRouteViews, buildStatusView, type SelfFacts } from '../../../operator/views.ts';
+import { buildRouteViews, buildStatusView, type SelfFacts } from '../../../operator/views/views.ts';
 import { RouteViewSchema, StatusViewSchema } from '../../../protocols/api/operator.ts';
 import { cardOf, idleLoad } from '../../fakes/cards.ts';
 import { memberOf } from '../../fakes/members.ts';

@@ -5,7 +5,7 @@ import { loadRemarkStates } from '../../../../agents/review/outcomes/remark-stat
 import { recordProof } from '../../../../agents/review/remarks/proofs.ts';
 import { listRemarkIds } from '../../../../agents/review/remarks/remarks.ts';
 import { recordJudgement, withdrawRemark } from '../../../../agents/review/remarks/verdicts.ts';
-import { loadOutcomesView } from '../../../../operator/outcomes-view.ts';
+import { loadOutcomesView } from '../../../../operator/views/outcomes-view.ts';
 import type { OutcomeGroup } from '../../../../protocols/api/outcomes.ts';
 import { describeProof } from '../../../../protocols/display/results-text.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';

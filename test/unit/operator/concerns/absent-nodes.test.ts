@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
-import { checkAbsentNodes, MAX_ABSENT_NODES } from '../../../../operator/concerns/absent-nodes.ts';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
 import { forgetNode } from '../../../../operator/forget-node.ts';
+import { checkAbsentNodes, MAX_ABSENT_NODES } from '../../../../operator/health/concerns/absent-nodes.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
 import { type Epoch, parseEpoch } from '../../../../protocols/ids.ts';
 import { NODE_LEVEL, type NodeCard, type Presence } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
-import { findConcerns } from '../../../../operator/concerns/concerns.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { findConcerns } from '../../../../operator/health/concerns/concerns.ts';
 import { mergeOrgHealth } from '../../../../operator/health/org-health.ts';
 import { CONCERN_IDS } from '../../../../protocols/api/concern-ids.ts';
 import { cardOf, epochNumber } from '../../../fakes/cards.ts';

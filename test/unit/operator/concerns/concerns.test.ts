@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
-import { findConcerns } from '../../../../operator/concerns/concerns.ts';
-import { listLocallyRouted } from '../../../../operator/concerns/work.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { findConcerns } from '../../../../operator/health/concerns/concerns.ts';
+import { listLocallyRouted } from '../../../../operator/health/concerns/work.ts';
 import { ConcernSchema } from '../../../../protocols/api/operator.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { loadKnownNodes } from '../../../../roles/replica/queries/nodes/known-nodes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
-import { checkSandbox } from '../../../../operator/concerns/sandbox.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { checkSandbox } from '../../../../operator/health/concerns/sandbox.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 
 const missingSandbox = { problem: 'it is broken', fix: 'Repair it.' };

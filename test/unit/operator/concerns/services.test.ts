@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
-import { checkMissingModel, checkSplitReviewers } from '../../../../operator/concerns/services.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { checkMissingModel, checkSplitReviewers } from '../../../../operator/health/concerns/services.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';

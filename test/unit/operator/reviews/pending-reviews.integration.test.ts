@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
-import type { ConcernFacts } from '../../../../operator/concerns/concern.ts';
-import { checkReconciliation, checkStalledReviews } from '../../../../operator/concerns/reviews.ts';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { checkReconciliation, checkStalledReviews } from '../../../../operator/health/concerns/reviews.ts';
 import { listStalledReviews } from '../../../../operator/reviews/review-view.ts';
 import type { ExplainView } from '../../../../protocols/api/operator.ts';
 import type { SubjectView } from '../../../../protocols/api/results.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type OwnRoutes, RoutesInForce } from '../../../../operator/routes/routes-in-force.ts';
-import { buildRouteViews } from '../../../../operator/views.ts';
+import { buildRouteViews } from '../../../../operator/views/views.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../../protocols/presence.ts';
 import type { FollowedSet } from '../../../../protocols/wire/routes-frames.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';

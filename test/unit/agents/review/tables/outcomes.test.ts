@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadOutcomesView } from '../../../../../operator/outcomes-view.ts';
+import { loadOutcomesView } from '../../../../../operator/views/outcomes-view.ts';
 import { REMARK_OUTCOMES } from '../../../../../protocols/records/outcome-records.ts';
 import { DAY_MS } from '../../../../../protocols/time.ts';
 import { put, remove } from '../../../../../roles/replica/tables/projection.ts';

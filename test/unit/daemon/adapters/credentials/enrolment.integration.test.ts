@@ -26,7 +26,7 @@ import { CredentialRecord } from '../../../../../daemon/adapters/credentials/rec
 import { RefusedJoins } from '../../../../../daemon/adapters/credentials/refused-joins.ts';
 import { pickPort } from '../../../../../daemon/commands/dev/ports.ts';
 import { enrolmentRoutes } from '../../../../../daemon/web/http/routes/enrolment.ts';
-import { checkReplacedKeys } from '../../../../../operator/concerns/credential.ts';
+import { checkReplacedKeys } from '../../../../../operator/health/concerns/credential.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { type PeerId, parsePeerId } from '../../../../../protocols/ids.ts';
 import { CREDENTIAL_TIMES, computeKeyId } from '../../../../../protocols/orgs/credential.ts';

@@ -9,7 +9,7 @@ import { runCli } from '../../../../../../../daemon/commands/cli/cli.ts';
 import { loadSettings } from '../../../../../../../daemon/node/config/load.ts';
 import { defaultNodePaths } from '../../../../../../../daemon/node/config/node-paths.ts';
 import { readNodeFiles } from '../../../../../../../daemon/node/node-files.ts';
-import { loadUsageView } from '../../../../../../../operator/usage-view.ts';
+import { loadUsageView } from '../../../../../../../operator/views/usage-view.ts';
 import type { BackupFile } from '../../../../../../../protocols/backup.ts';
 import { tableKey } from '../../../../../../../roles/ports/store/tables.ts';
 import { streamBackup } from '../../../../../../../roles/replica/backup/backup.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ruleOnSets } from '../../../../../../../daemon/commands/cli/commands/org/set-rulings.ts';
-import { buildPeerViews } from '../../../../../../../operator/peer-views.ts';
+import { buildPeerViews } from '../../../../../../../operator/views/peer-views.ts';
 import { peerNamed } from '../../../../../../fakes/cards.ts';
 import { memberOf } from '../../../../../../fakes/members.ts';
 

@@ -1,9 +1,9 @@
-import { plural } from '../../lib/plural.ts';
-import { sumBy } from '../../lib/sum.ts';
-import type { Concern } from '../../protocols/api/operator.ts';
-import { borrowedName } from '../../protocols/orgs/lent-work.ts';
-import type { CircuitStatus } from '../../protocols/presence.ts';
-import { serviceName } from '../../roles/policy/failure.ts';
+import { plural } from '../../../lib/plural.ts';
+import { sumBy } from '../../../lib/sum.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
+import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
+import type { CircuitStatus } from '../../../protocols/presence.ts';
+import { serviceName } from '../../../roles/policy/failure.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /** An event that is still open after this time deserves attention. */

@@ -1,8 +1,8 @@
-import { omitUndefined } from '../lib/omit-undefined.ts';
-import type { RouteView, StatusView } from '../protocols/api/operator.ts';
-import type { GeneralLoad, NodeCard } from '../protocols/presence.ts';
-import type { Member } from '../roles/ports/mesh/roster.ts';
-import type { OrgHealth } from './health/org-health.ts';
+import { omitUndefined } from '../../lib/omit-undefined.ts';
+import type { RouteView, StatusView } from '../../protocols/api/operator.ts';
+import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
+import type { Member } from '../../roles/ports/mesh/roster.ts';
+import type { OrgHealth } from '../health/org-health.ts';
 
 /** What a node knows about itself: everything that `status` shows and the roster does not have. */
 export interface SelfFacts extends Pick<StatusView, 'pid' | 'uptimeMs' | 'ready' | 'dataDir' | 'addresses' | 'http'> {

@@ -1,17 +1,17 @@
-import type { Concern, Remedy } from '../../protocols/api/operator.ts';
-import type { EventId, PeerId } from '../../protocols/ids.ts';
-import type { QuotaState } from '../../protocols/orgs/border.ts';
-import type { JoinRefusalReason } from '../../protocols/orgs/enrolment.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { PressureStage } from '../../roles/policy/pressure.ts';
-import type { FailingHook } from '../../roles/ports/ingest.ts';
-import type { DuplicateNode, Member } from '../../roles/ports/mesh/roster.ts';
-import type { RetiringModel } from '../../roles/ports/models/model.ts';
-import type { PartnerState } from '../../roles/ports/orgs/border.ts';
-import type { KnownNode } from '../../roles/replica/queries/nodes/known-nodes.ts';
-import type { RetentionHold } from '../../roles/replica/retention/holds.ts';
-import type { PressureFacts } from '../pressure-watch.ts';
-import type { StalledReviews } from '../reviews/review-view.ts';
+import type { Concern, Remedy } from '../../../protocols/api/operator.ts';
+import type { EventId, PeerId } from '../../../protocols/ids.ts';
+import type { QuotaState } from '../../../protocols/orgs/border.ts';
+import type { JoinRefusalReason } from '../../../protocols/orgs/enrolment.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
+import type { PressureStage } from '../../../roles/policy/pressure.ts';
+import type { FailingHook } from '../../../roles/ports/ingest.ts';
+import type { DuplicateNode, Member } from '../../../roles/ports/mesh/roster.ts';
+import type { RetiringModel } from '../../../roles/ports/models/model.ts';
+import type { PartnerState } from '../../../roles/ports/orgs/border.ts';
+import type { KnownNode } from '../../../roles/replica/queries/nodes/known-nodes.ts';
+import type { RetentionHold } from '../../../roles/replica/retention/holds.ts';
+import type { PressureFacts } from '../../pressure-watch.ts';
+import type { StalledReviews } from '../../reviews/review-view.ts';
 
 export interface RefusedKey {
   readonly about: 'model' | 'github' | 'gitea';
