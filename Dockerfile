@@ -1,7 +1,7 @@
 # docker build --tag mindmesh:VERSION .
 # docker build --tag mindmesh-agent:VERSION --target agent .
 #
-# scripts/images defines both images. This file runs it on Debian, and copies the one layer that it writes.
+# scripts/build/images defines both images. This file runs it on Debian, and copies the one layer that it writes.
 # test/host/dockerfile.test.ts compares the settings of the final stages with that definition.
 
 # Debian or Ubuntu, with npm and Node 20 or newer. The images get the Node of package-lock.json.

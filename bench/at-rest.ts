@@ -12,7 +12,7 @@ import { measureDirectory } from '../daemon/adapters/store/directory-size.ts';
 import { Secret } from '../daemon/node/config/secret.ts';
 import { HOUR_MS } from '../protocols/time.ts';
 import { put } from '../roles/replica/tables/projection.ts';
-import { withUsage } from '../scripts/with-usage.ts';
+import { withUsage } from '../scripts/shared/with-usage.ts';
 import { OrgNode } from '../test/e2e/org-node.ts';
 import { cardOf } from '../test/fakes/cards.ts';
 import { ulidOf } from '../test/fakes/manual-runtime.ts';

@@ -7,9 +7,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { DevMesh } from '../daemon/commands/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../scripts/released-daemon.ts';
-import { daemonOfRelease } from '../scripts/surface/daemon-of-release.ts';
-import type { Release } from '../scripts/surface/releases.ts';
+import { releasedDaemon } from '../scripts/build/released-daemon.ts';
+import { daemonOfRelease } from '../scripts/rigs/surface/daemon-of-release.ts';
+import type { Release } from '../scripts/rigs/surface/releases.ts';
 import { median } from './median.ts';
 import { ThreadCpu } from './thread-cpu.ts';
 

@@ -1,5 +1,5 @@
 // npm run bench -- CASE [options]; lists the cases if none is given
-import { withUsage } from '../scripts/with-usage.ts';
+import { withUsage } from '../scripts/shared/with-usage.ts';
 import { CASES, type CaseName, isCase } from './cases.ts';
 import { thisMachine } from './machine.ts';
 import { type BenchOptions, OPTIONS_HELP, parseOptions } from './options.ts';

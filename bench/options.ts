@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { RELEASES, type Release } from '../scripts/surface/releases.ts';
+import { RELEASES, type Release } from '../scripts/rigs/surface/releases.ts';
 import { VARIANTS, type Variant } from './ingest/ours.ts';
 import { InputError } from './reviews/input-error.ts';
 

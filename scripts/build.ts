@@ -3,8 +3,8 @@
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { sumBy } from '../lib/sum.ts';
-import { findCommit, writeCommit } from './bundle/commit.ts';
-import { bundleDaemon } from './bundle/daemon.ts';
+import { findCommit, writeCommit } from './build/bundle/commit.ts';
+import { bundleDaemon } from './build/bundle/daemon.ts';
 
 const started = performance.now();
 const { values, positionals } = parseArgs({

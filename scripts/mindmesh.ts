@@ -3,8 +3,8 @@
 // debugger.
 
 import { pathToFileURL } from 'node:url';
-import { findCommit } from './bundle/commit.ts';
-import { releasedDaemon } from './released-daemon.ts';
+import { findCommit } from './build/bundle/commit.ts';
+import { releasedDaemon } from './build/released-daemon.ts';
 
 const [entry = ''] = (await releasedDaemon(findCommit())).args;
 // The daemon uses this path to start the nodes of a mesh.

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { describeBreach, findBreaches } from '../scripts/layers/find-breaches.ts';
-import { findIdioms } from '../scripts/layers/idioms.ts';
-import { readSource, type SourceFile } from '../scripts/layers/read-source.ts';
-import { LAYER_RULES } from '../scripts/layers/rules.ts';
+import { describeBreach, findBreaches } from '../scripts/check/layers/find-breaches.ts';
+import { findIdioms } from '../scripts/check/layers/idioms.ts';
+import { readSource, type SourceFile } from '../scripts/check/layers/read-source.ts';
+import { LAYER_RULES } from '../scripts/check/layers/rules.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const SOURCE_FOLDERS = ['lib', 'protocols', 'roles', 'agents', 'operator', 'daemon', 'bench', 'scripts'];
@@ -34,7 +34,7 @@ test('layers / imports / every file keeps to the table of who may import whom', 
 test('layers / imports / the files of every folder were read', () => {
   const sources = readSources();
   assert.ok(sources.length > 0);
-  for (const path of ['scripts/layers/rules.ts', 'protocols/ids.ts']) {
+  for (const path of ['scripts/check/layers/rules.ts', 'protocols/ids.ts']) {
     assert.ok(
       sources.some(({ file }) => file === path),
       path,
@@ -43,7 +43,7 @@ test('layers / imports / the files of every folder were read', () => {
 });
 
 test('layers / idioms / no file has a construct or a word that has a replacement', () => {
-  const files = listSources().filter((path) => path !== 'scripts/layers/idioms.ts');
+  const files = listSources().filter((path) => path !== 'scripts/check/layers/idioms.ts');
   assert.deepEqual(
     files.flatMap((path) => findIdioms(path, read(path))),
     [],

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { NEEDS_MORE_THAN_PACKAGES } from '../scripts/collect-tests.ts';
+import { NEEDS_MORE_THAN_PACKAGES } from '../scripts/ci/collect-tests.ts';
 import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
-import { RELEASES } from '../scripts/surface/releases.ts';
+import { RELEASES } from '../scripts/rigs/surface/releases.ts';
 import { npmScriptsIn } from './host/readme-text.ts';
 
 const root = resolve(import.meta.dirname, '..');

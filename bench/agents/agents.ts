@@ -1,4 +1,4 @@
-import type { Release } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { type Percentiles, percentilesOf } from '../percentiles.ts';
 import { type ByThread, totalOf } from '../thread-cpu.ts';
 import { takeTurns } from '../turns.ts';

@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
 import { asObject } from '../../lib/json.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { openBrowser } from '../../test/support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../../test/support/github.ts';
 import { showLargeMesh } from '../../test/support/large-mesh.ts';

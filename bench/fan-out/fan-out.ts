@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Release } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { BenchNode } from '../nodes/bench-node.ts';
 import type { Appended } from '../nodes/messages.ts';

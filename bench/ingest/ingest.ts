@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Release } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { median } from '../median.ts';
 import { ServerProcess } from '../server-process.ts';
 import { medianRound } from '../thread-cpu.ts';

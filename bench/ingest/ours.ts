@@ -9,9 +9,9 @@ import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { STORE_DIR } from '../../daemon/node/core.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
-import type { Release } from '../../scripts/surface/releases.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { buildSlowSync } from '../shim/build-shim.ts';
 import type { Target } from './target.ts';
 

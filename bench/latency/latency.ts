@@ -1,4 +1,4 @@
-import type { Release } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { Traced } from '../nodes/messages.ts';
 import { AGGREGATOR, GENERAL, ONE_TASK_EACH, ORCHESTRATOR } from '../nodes/task-mesh.ts';

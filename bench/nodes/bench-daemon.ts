@@ -1,10 +1,10 @@
 import { dirname, join } from 'node:path';
-import { bundle } from '../../scripts/bundle/bundle.ts';
-import { cached, keepNewest } from '../../scripts/cached.ts';
-import { bundleInputs } from '../../scripts/released-daemon.ts';
-import { runProgram } from '../../scripts/run-program.ts';
-import { builtFrom } from '../../scripts/surface/daemon-of-release.ts';
-import type { Release } from '../../scripts/surface/releases.ts';
+import { bundle } from '../../scripts/build/bundle/bundle.ts';
+import { bundleInputs } from '../../scripts/build/released-daemon.ts';
+import { builtFrom } from '../../scripts/rigs/surface/daemon-of-release.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
+import { cached, keepNewest } from '../../scripts/shared/cached.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 /** Checkouts share the cache, and a mesh still loads files from its bundle while it runs. */
 const KEPT = 10;

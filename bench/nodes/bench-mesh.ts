@@ -7,7 +7,7 @@ import { ALLOCATOR } from '../../daemon/commands/dev/child.ts';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
-import type { Release } from '../../scripts/surface/releases.ts';
+import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { ServerProcess } from '../server-process.ts';
 import { ThreadCpu } from '../thread-cpu.ts';
 import { benchDaemon } from './bench-daemon.ts';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { writeGenerated } from '../../scripts/write-generated.ts';
+import { writeGenerated } from '../../scripts/generate/render/write-generated.ts';
 import type { CaseName } from '../cases.ts';
 import { type Kept, putResults, renderResults } from './render.ts';
 import { renderFigures } from './render-figures.ts';

@@ -1,4 +1,4 @@
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { BASE_BRANCH, checkOut } from './checkout.ts';
 import { buildPrAgentProgram, type PrAgent, type Surroundings } from './pr-agent.ts';
 import { type Program, runInTree } from './program.ts';

@@ -1,7 +1,7 @@
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { DEFAULT_MODELS } from '../../daemon/node/config/sections/model-defaults.ts';
 import { GENERALS } from '../../protocols/generals.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import type { GitHubLab } from '../../test/support/github-lab/lab.ts';
 
 export const NODE = 'node';

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { checkMachine } from '../../scripts/cluster/check-machine.ts';
-import { ownCluster } from '../../scripts/cluster/cluster.ts';
-import { takeDown } from '../../scripts/cluster/down.ts';
-import { commandInside, environmentOf } from '../../scripts/cluster/inside.ts';
-import { untilInterrupted } from '../../scripts/cluster/interrupted.ts';
-import { openToolbox } from '../../scripts/cluster/toolbox.ts';
-import { bringUp } from '../../scripts/cluster/up.ts';
+import { checkMachine } from '../../scripts/rigs/cluster/check-machine.ts';
+import { ownCluster } from '../../scripts/rigs/cluster/cluster.ts';
+import { takeDown } from '../../scripts/rigs/cluster/down.ts';
+import { commandInside, environmentOf } from '../../scripts/rigs/cluster/inside.ts';
+import { untilInterrupted } from '../../scripts/rigs/cluster/interrupted.ts';
+import { openToolbox } from '../../scripts/rigs/cluster/toolbox.ts';
+import { bringUp } from '../../scripts/rigs/cluster/up.ts';
 import { ServerProcess } from '../server-process.ts';
 import type { Rounds } from './processes/inside.ts';
 import type { Round } from './round.ts';

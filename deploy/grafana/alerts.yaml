@@ -1,4 +1,4 @@
-# Generated from scripts/grafana/alerts.ts by scripts/generate-grafana.ts.
+# Generated from scripts/generate/grafana/alerts.ts by scripts/generate/grafana.ts.
 groups:
   - name: mindmesh
     rules:

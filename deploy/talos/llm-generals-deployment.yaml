@@ -1,4 +1,4 @@
-# Made by scripts/generate-deployments.ts: change it with kustomize.
+# Made by scripts/generate/deployments.ts: change it with kustomize.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

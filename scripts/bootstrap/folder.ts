@@ -12,7 +12,7 @@ import {
 } from '../../daemon/commands/cli/commands/org/folder.ts';
 import { addComponent, DEFAULT_LAYOUT, type Layout } from '../../daemon/commands/cli/commands/org/layout.ts';
 import { writeFileAtomic } from '../../daemon/node/config/write-file.ts';
-import { runProgram } from '../run-program.ts';
+import { runProgram } from '../shared/run-program.ts';
 import { INVITE_SECRET } from './joined.ts';
 import { getLive } from './kubectl.ts';
 import { coreObject } from './manifest.ts';

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { parseAllDocuments } from 'yaml';
 import { REVIEW_EXIT } from '../../daemon/commands/cli/exit-codes.ts';
-import { runProgram } from '../run-program.ts';
+import { runProgram } from '../shared/run-program.ts';
 import { type Manifest, refOf } from './manifest.ts';
 
 /** Longer than any deletion that the script waits for. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { SANDBOX_ROLE } from '../deploy/sandboxes.ts';
+import { SANDBOX_ROLE } from '../generate/deploy/sandboxes.ts';
 import type { OrgFolder } from './folder.ts';
 import { OWNER_LABEL, ownerOf, readLog } from './inventory.ts';
 import { getLive, kustomize, list } from './kubectl.ts';

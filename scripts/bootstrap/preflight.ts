@@ -1,4 +1,4 @@
-import { SANDBOX_ROLE } from '../deploy/sandboxes.ts';
+import { SANDBOX_ROLE } from '../generate/deploy/sandboxes.ts';
 import type { OrgFolder } from './folder.ts';
 import { OWNER_LABEL, ownerOf } from './inventory.ts';
 import { list } from './kubectl.ts';

@@ -2,7 +2,7 @@ import type { V1ClusterRoleBinding } from '@kubernetes/client-node';
 import type { Namespaces } from '../../daemon/commands/cli/commands/org/layout.ts';
 import { DEVELOPER } from '../../protocols/generals.ts';
 import { ON_WORDS } from '../../protocols/settings/off.ts';
-import { buildSandboxObjects, DEVELOPER_ACCOUNT, deriveSandboxNamespace } from '../deploy/sandboxes.ts';
+import { buildSandboxObjects, DEVELOPER_ACCOUNT, deriveSandboxNamespace } from '../generate/deploy/sandboxes.ts';
 import type { Keys } from './keys.ts';
 import { containerOf, coreObject, isWorkload, type Manifest, PART_OF } from './manifest.ts';
 import { renderSecrets } from './secrets.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as z from 'zod';
 import type { RoleName } from '../../protocols/names.ts';
-import { runProgram } from '../run-program.ts';
+import { runProgram } from '../shared/run-program.ts';
 import { type Keys, readText } from './keys.ts';
 import type { Options } from './options.ts';
 

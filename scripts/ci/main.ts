@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { withUsage } from '../with-usage.ts';
+import { withUsage } from '../shared/with-usage.ts';
 import { install } from './install.ts';
 import { commandsOf, FULL_SUITES, isSuite, needsRoot, SUITE_NAMES, SUITES, type SuiteName } from './suites.ts';
 import { listToolVariables } from './tools.ts';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { COPIED_PACKAGES, listFiles } from '../bundle/sources.js';
+import { COPIED_PACKAGES, listFiles } from '../build/bundle/sources.js';
 
 /** @typedef {import('../install-state.js').LockEntry} LockEntry */
 /** @typedef {import('../install-state.js').Lockfile['packages']} Packages */
 
 /** The code that is bundled, and the code that bundles it. */
-const IMPORTERS = ['agents', 'daemon', 'lib', 'operator', 'protocols', 'roles', 'scripts/bundle'];
+const IMPORTERS = ['agents', 'daemon', 'lib', 'operator', 'protocols', 'roles', 'scripts/build/bundle'];
 const TYPE_IMPORT = /^(?:import|export) type [^;]*;/gm;
 const IMPORTED_PACKAGE = /\b(?:from |import |import\()'((?:@[^/']+\/)?[^/']+)/g;
 

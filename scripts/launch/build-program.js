@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
-import { readGit } from '../bundle/git.js';
-import { listFiles, SOURCES } from '../bundle/sources.js';
+import { readGit } from '../build/bundle/git.js';
+import { listFiles, SOURCES } from '../build/bundle/sources.js';
 import { explainFailedInstall, linkPackagedNode } from '../install-state.js';
 import { selectBuildPackages } from './build-packages.js';
 import { BARE_ENV, LaunchError, log, run } from './processes.js';

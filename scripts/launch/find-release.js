@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { isModified, readGit } from '../bundle/git.js';
+import { isModified, readGit } from '../build/bundle/git.js';
 
 /**
  * @typedef {object} Release

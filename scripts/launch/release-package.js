@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { SCRIPT_BYTES } from '../packages/one-file-format.js';
+import { SCRIPT_BYTES } from '../build/packages/one-file-format.js';
 import { BARE_ENV, LaunchError, log, run, unpack } from './processes.js';
 
 const CHECKSUMS = 'SHA256SUMS';

@@ -30,7 +30,7 @@ export default defineConfig({
   outDir: 'dist',
   // Otherwise every page repeats the sidebar's data.
   metaChunk: true,
-  // scripts/site/ checks the links, with their anchors.
+  // scripts/check/site/ checks the links, with their anchors.
   ignoreDeadLinks: true,
   head: [['link', { rel: 'icon', href: ICON }]],
   markdown: {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { parse, parseAllDocuments } from 'yaml';
 import type { EventLine } from '../../protocols/api/operator.ts';
-import { daemonImage } from '../../scripts/images/daemon-image.ts';
+import { daemonImage } from '../../scripts/build/images/daemon-image.ts';
 import type { Webhook } from '../support/github.ts';
 import { type Sender, startSender } from '../support/sender.ts';
 import { waitFor } from '../support/wait-for.ts';

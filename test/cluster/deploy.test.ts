@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createFolder, upgradeFolder } from '../../daemon/commands/cli/commands/org/folder.ts';
 import { SHIPPED_LAYOUT } from '../../daemon/commands/cli/commands/org/layout.ts';
-import { gatewayKinds } from '../../scripts/cluster/gateway-kinds.ts';
+import { gatewayKinds } from '../../scripts/rigs/cluster/gateway-kinds.ts';
 import { openDeployment } from './deployment.ts';
 import { awaitCrds, kubectl } from './kubectl.ts';
 

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { Browser, Page } from 'playwright-core';
 import type { RunLine } from '../../protocols/api/run.ts';
-import { EDITOR_IMAGE, editorImage } from '../../scripts/images/editor-image.ts';
+import { EDITOR_IMAGE, editorImage } from '../../scripts/build/images/editor-image.ts';
 import { openBrowser } from '../support/browser.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';

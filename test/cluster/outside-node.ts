@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 
 export interface OutsideNodeOptions {
   /** Secret of the mesh. */

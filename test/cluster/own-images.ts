@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadImage } from '../../scripts/cluster/load-image.ts';
-import { cachedImage } from '../../scripts/images/cached-image.ts';
-import { gatherProgram } from '../../scripts/images/gather-program.ts';
+import { cachedImage } from '../../scripts/build/images/cached-image.ts';
+import { gatherProgram } from '../../scripts/build/images/gather-program.ts';
+import { loadImage } from '../../scripts/rigs/cluster/load-image.ts';
 
 /** Contains only this Node; its entry point is `node`. */
 export const NODE_IMAGE = 'mindmesh.test/node:1';

@@ -20,9 +20,9 @@ import { kustomize } from '../../scripts/bootstrap/kubectl.ts';
 import { isWorkload, listInputs, type Manifest, readField, refOf } from '../../scripts/bootstrap/manifest.ts';
 import { render, withoutBorder } from '../../scripts/bootstrap/render.ts';
 import { validateNode } from '../../scripts/bootstrap/validate.ts';
-import { installManifest, writeChart } from '../../scripts/packages/kubernetes.ts';
-import { installHelm, installHelm3 } from '../../scripts/packages/programs.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { installManifest, writeChart } from '../../scripts/build/packages/kubernetes.ts';
+import { installHelm, installHelm3 } from '../../scripts/build/packages/programs.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-rendering-'));
 after(() => rmSync(dir, { recursive: true }));

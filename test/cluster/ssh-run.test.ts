@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
-import { AGENT_IMAGE, agentImage } from '../../scripts/images/agent-image.ts';
+import { AGENT_IMAGE, agentImage } from '../../scripts/build/images/agent-image.ts';
 import { makeBareRepository } from '../support/git-server.ts';
 import { startSshServer } from '../support/ssh-server.ts';
 import { waitFor } from '../support/wait-for.ts';

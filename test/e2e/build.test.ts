@@ -6,8 +6,8 @@ import { test } from 'node:test';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import packageJson from '../../package.json' with { type: 'json' };
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 const { version } = packageJson;
 const COMMIT = '1a2b3c4-dirty';

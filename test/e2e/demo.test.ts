@@ -5,7 +5,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { isAlive, readDevPointer } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import type { StatusView } from '../../protocols/api/operator.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { type Newcomer, type Running, startTyped, typed } from '../host/newcomer.ts';
 
 const READY_MS = 120_000;

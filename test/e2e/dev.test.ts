@@ -11,7 +11,7 @@ import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { isAlive } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import type { DevReport } from '../../daemon/commands/dev/report.ts';
 import { GENERALS } from '../../protocols/generals.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 
 describe('mindmesh dev --json', () => {
   let dev: ChildProcess;

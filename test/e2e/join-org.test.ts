@@ -8,7 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';

@@ -9,7 +9,7 @@ import type { ExplainView } from '../../protocols/api/operator.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { listRefusedRecords, requireCredentials } from '../support/required-credentials.ts';
 import { waitFor } from '../support/wait-for.ts';
 

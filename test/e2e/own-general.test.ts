@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { NODE, settledStory, testInstall } from './mesh.ts';
 

@@ -7,7 +7,7 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const execute = promisify(execFile);

@@ -9,7 +9,7 @@ import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import type { OrgsReport } from '../../daemon/commands/dev/orgs-report.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
-import { withUsage } from '../../scripts/with-usage.ts';
+import { withUsage } from '../../scripts/shared/with-usage.ts';
 import { openKinds } from './kinds.ts';
 import { tryOne } from './run.ts';
 

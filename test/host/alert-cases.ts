@@ -1,4 +1,4 @@
-import type { ALERTS } from '../../scripts/grafana/alerts.ts';
+import type { ALERTS } from '../../scripts/generate/grafana/alerts.ts';
 import { type Series, seriesOf } from './promtool.ts';
 
 interface AlertCase {

@@ -8,7 +8,7 @@ import { after, test } from 'node:test';
 
 const home = mkdtempSync(join(tmpdir(), 'mindmesh-cache-'));
 after(() => rmSync(home, { recursive: true }));
-const module = resolve(import.meta.dirname, '../../scripts/cached.ts');
+const module = resolve(import.meta.dirname, '../../scripts/shared/cached.ts');
 
 /** Arguments of a process that creates `result-…` in the cache with this code. */
 const maker = (fill: string): string[] => [

@@ -8,7 +8,7 @@ import type { Launcher } from '../../daemon/commands/dev/child.ts';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { type CompanyNetwork, NO_NETWORK_VARIABLES, startCompanyNetwork } from '../support/company-network.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';

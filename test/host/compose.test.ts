@@ -4,9 +4,9 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { DAEMON_IMAGE, daemonImage } from '../../scripts/images/daemon-image.ts';
-import { installCompose } from '../../scripts/packages/programs.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { DAEMON_IMAGE, daemonImage } from '../../scripts/build/images/daemon-image.ts';
+import { installCompose } from '../../scripts/build/packages/programs.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { Containers, type Service } from './containers.ts';
 

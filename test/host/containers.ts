@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../scripts/run-program.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { needRoot, needTool } from './need.ts';
 
 /** What docker-compose.yml says of a service, as far as it matters here. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadExamplePayload } from '../../daemon/commands/dev/sample.ts';
 import { prepareTwoOrgs } from '../../daemon/commands/dev/two-orgs.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { openBrowser } from '../support/browser.ts';
 import { postWebhook } from '../support/github.ts';
 import { DashboardPage } from './dashboard-page.ts';

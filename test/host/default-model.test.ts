@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { installAgents, installFormerPi, installOtherAgents } from '../../scripts/agents/install.ts';
+import { installAgents, installFormerPi, installOtherAgents } from '../../scripts/rigs/agents/install.ts';
 import type { DefaultModelEnd } from './default-model-child.ts';
 import { needTool } from './need.ts';
 

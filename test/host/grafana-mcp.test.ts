@@ -12,7 +12,7 @@ import type { ToolsConfig } from '../../daemon/node/config/node-tools.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
 import { composeNodeTools } from '../../daemon/node/node-tools.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
-import { installMcpGrafana, MCP_GRAFANA_VERSION } from '../../scripts/grafana/install-mcp.ts';
+import { installMcpGrafana, MCP_GRAFANA_VERSION } from '../../scripts/rigs/grafana/install-mcp.ts';
 import { recordsOn } from '../fakes/general-node.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { ANSWER, ScriptedModel } from '../fakes/scripted-model.ts';

@@ -5,7 +5,7 @@ import { after, before, describe, it, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
-import { ALERTS, type Alert } from '../../scripts/grafana/alerts.ts';
+import { ALERTS, type Alert } from '../../scripts/generate/grafana/alerts.ts';
 import { settledStory, testMesh } from '../e2e/mesh.ts';
 import { exampleWebhooks, postWebhook, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';

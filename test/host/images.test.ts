@@ -4,11 +4,11 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { findCommit } from '../../scripts/bundle/commit.ts';
-import { CACHE } from '../../scripts/cached.ts';
-import { agentImage } from '../../scripts/images/agent-image.ts';
-import { DAEMON_IMAGE, daemonImage } from '../../scripts/images/daemon-image.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { findCommit } from '../../scripts/build/bundle/commit.ts';
+import { agentImage } from '../../scripts/build/images/agent-image.ts';
+import { DAEMON_IMAGE, daemonImage } from '../../scripts/build/images/daemon-image.ts';
+import { CACHE } from '../../scripts/shared/cached.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { needRoot, needTool } from './need.ts';
 import { REGISTRY_PASSWORD, REGISTRY_USER, type Registry, startRegistry } from './registry-server.ts';
 

@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { ONE_OF_EACH, settledStory } from '../e2e/mesh.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { globSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { runProgram } from '../../scripts/run-program.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { needTool } from './need.ts';
 import { type Newcomer, newcomer, type Running, startTyped } from './newcomer.ts';
 

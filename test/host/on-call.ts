@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { text as readText } from 'node:stream/consumers';
 import type { Launcher } from '../../daemon/commands/dev/child.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { connect, startModel } from '../journeys/services.ts';
 import { type Running, Terminal } from '../journeys/terminal.ts';
 import { isInChannel, type Labels, type Post, Transcript, workloadName } from '../support/alerting/transcript.ts';

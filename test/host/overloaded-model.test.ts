@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { installAgents, installOtherAgents } from '../../scripts/agents/install.ts';
+import { installAgents, installOtherAgents } from '../../scripts/rigs/agents/install.ts';
 import { needTool } from './need.ts';
 import type { OverloadedEnd } from './overloaded-model-child.ts';
 

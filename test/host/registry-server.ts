@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { installRegistry } from '../../scripts/packages/programs.ts';
+import { installRegistry } from '../../scripts/build/packages/programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { runTool } from './need.ts';
 

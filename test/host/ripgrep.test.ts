@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { compileSearchGlob } from '../../roles/text/patterns/search-glob.ts';
-import { installRipgrep } from '../../scripts/packages/programs.ts';
+import { installRipgrep } from '../../scripts/build/packages/programs.ts';
 import { seeded } from '../fakes/manual-runtime.ts';
 import { pick, type Random } from '../fuzz/damage.ts';
 import { call, unfence } from '../support/call-code-tool.ts';

@@ -10,7 +10,7 @@ import { buildModelSecretEnv } from '../../agents/runs/controller/model-access.t
 import { renderRun } from '../../agents/runs/controller/render.ts';
 import { loadTemplates } from '../../daemon/adapters/templates/templates.ts';
 import { LastPrSchema, RunTaskSchema } from '../../protocols/work/run.ts';
-import { installAgents } from '../../scripts/agents/install.ts';
+import { installAgents } from '../../scripts/rigs/agents/install.ts';
 import { runNamed } from '../fakes/runs.ts';
 import { type GitServer, makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { type EndedJob, startJob } from '../support/run-job.ts';

@@ -9,7 +9,7 @@ import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';

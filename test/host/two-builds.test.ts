@@ -9,9 +9,9 @@ import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/commands/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
-import { RELEASES } from '../../scripts/surface/releases.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
+import { RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import { exampleWebhooks, postWebhook, signatureOf, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { daemonOfRelease } from '../../scripts/surface/daemon-of-release.ts';
+import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
 import { isInChannel, type Post } from '../support/alerting/transcript.ts';
 import { alertOf, type OnCall, startOnCall } from './on-call.ts';
 

@@ -3,8 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { installActionlint } from '../../scripts/packages/programs.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { installActionlint } from '../../scripts/build/packages/programs.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const FOLDER = join(ROOT, '.github/workflows');

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Launcher } from '../../daemon/commands/dev/child.ts';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const WAIT_MS = 60_000;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { installCollector } from '../../scripts/collector/install.ts';
+import { installCollector } from '../../scripts/rigs/collector/install.ts';
 import { waitFor } from './wait-for.ts';
 
 export interface CollectedSpan {

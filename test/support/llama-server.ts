@@ -3,8 +3,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
-import { llamaServer } from '../../scripts/llama-server/install.ts';
-import { tinyModel } from '../../scripts/llama-server/tiny-model.ts';
+import { llamaServer } from '../../scripts/rigs/llama-server/install.ts';
+import { tinyModel } from '../../scripts/rigs/llama-server/tiny-model.ts';
 import { waitFor } from './wait-for.ts';
 
 export interface LlamaServer {

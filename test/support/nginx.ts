@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { loadSelfSignedCertificate } from '../../daemon/web/http/self-signed.ts';
-import { unpackedPackages } from '../../scripts/unpack-packages.ts';
+import { unpackedPackages } from '../../scripts/rigs/unpack-packages.ts';
 import { waitFor } from './wait-for.ts';
 
 export interface Site {

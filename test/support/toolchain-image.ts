@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { gatherProgram } from '../../scripts/images/gather-program.ts';
-import { gatherShell } from '../../scripts/images/gather-shell.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { gatherProgram } from '../../scripts/build/images/gather-program.ts';
+import { gatherShell } from '../../scripts/build/images/gather-shell.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 /** Like the official images of languages: it runs as root, and keeps its toolchain and caches outside HOME. */
 export const TOOLCHAIN_IMAGE = {

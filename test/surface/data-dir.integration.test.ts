@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { goldenOf, RELEASES } from '../../scripts/surface/releases.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { goldenOf, RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import { startTelling } from './old-node.ts';
 import { askAll, type Told } from './told.ts';
 

@@ -4,8 +4,8 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { checkOut } from '../../scripts/surface/checkout.ts';
-import { goldenOf, NEWEST_RELEASE } from '../../scripts/surface/releases.ts';
+import { checkOut } from '../../scripts/rigs/surface/checkout.ts';
+import { goldenOf, NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { AREA_NAMES, releasedAreas } from './surface.ts';
 
 const golden = goldenOf(NEWEST_RELEASE);
@@ -13,7 +13,7 @@ const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-surface-'));
 try {
   await checkOut(NEWEST_RELEASE, checkout);
   // Reads the release in the same way as the test reads this checkout.
-  for (const folder of ['test/surface', 'scripts/surface']) {
+  for (const folder of ['test/surface', 'scripts/rigs/surface']) {
     cpSync(resolve(import.meta.dirname, '../..', folder), join(checkout, folder), { recursive: true });
   }
   mkdirSync(golden, { recursive: true });

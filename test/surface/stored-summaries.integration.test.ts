@@ -4,7 +4,7 @@ import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { goldenOf, RELEASES } from '../../scripts/surface/releases.ts';
+import { goldenOf, RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import { openQuietly, startReplica } from '../support/replica-store.ts';
 import { assertStoredSummaries, fillSummaries, openSummaries } from '../support/summaries.ts';
 

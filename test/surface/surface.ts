@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { goldenOf, RELEASES } from '../../scripts/surface/releases.ts';
+import { goldenOf, RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import type { Area } from './area.ts';
 import { commandsArea } from './derive/commands.ts';
 import { configurationArea } from './derive/configuration.ts';

@@ -7,10 +7,10 @@ import { setInterval } from 'node:timers/promises';
 import type { Child, Launcher } from '../../daemon/commands/dev/child.ts';
 import type { PeerView } from '../../protocols/api/operator.ts';
 import type { RoleName } from '../../protocols/names.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { runProgram } from '../../scripts/run-program.ts';
-import { SERVER_URL } from '../../scripts/tailnet/headscale-files.ts';
-import { Tailnet } from '../../scripts/tailnet/tailnet.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { SERVER_URL } from '../../scripts/rigs/tailnet/headscale-files.ts';
+import { Tailnet } from '../../scripts/rigs/tailnet/tailnet.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { nodeOn, type TestNode, type TestOrg, testOrg } from './node-on-machine.ts';
 

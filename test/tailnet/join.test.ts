@@ -6,10 +6,10 @@ import { parse } from 'yaml';
 import { Tailscaled } from '../../daemon/adapters/mesh/overlay/tailscaled.ts';
 import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
-import { releasedDaemon } from '../../scripts/released-daemon.ts';
-import { runProgram } from '../../scripts/run-program.ts';
-import { SERVER_URL } from '../../scripts/tailnet/headscale-files.ts';
-import { type Machine, Tailnet } from '../../scripts/tailnet/tailnet.ts';
+import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
+import { SERVER_URL } from '../../scripts/rigs/tailnet/headscale-files.ts';
+import { type Machine, Tailnet } from '../../scripts/rigs/tailnet/tailnet.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 const POLICY = join(import.meta.dirname, '../../deploy/headscale/policy.hujson');

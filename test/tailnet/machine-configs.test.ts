@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { before, type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { type GoModule, goPrograms } from '../../scripts/go-programs.ts';
-import { runProgram } from '../../scripts/run-program.ts';
+import { type GoModule, goPrograms } from '../../scripts/rigs/go-programs.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 const PATCHES = join(import.meta.dirname, '../../deploy/talos/machine');
 const VALIDATOR: GoModule = {
-  folder: join(import.meta.dirname, '../../scripts/talos/programs'),
+  folder: join(import.meta.dirname, '../../scripts/rigs/talos/programs'),
   about: 'the validator of Talos from its Go module: about 2 minutes on two processors',
 };
 

@@ -8,8 +8,8 @@ import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { type Child, type Launcher, startChild } from '../../daemon/commands/dev/child.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { RoleName } from '../../protocols/names.ts';
-import { runProgram } from '../../scripts/run-program.ts';
-import type { Machine } from '../../scripts/tailnet/tailnet.ts';
+import type { Machine } from '../../scripts/rigs/tailnet/tailnet.ts';
+import { runProgram } from '../../scripts/shared/run-program.ts';
 
 const SAMPLE = join(import.meta.dirname, '../../templates/samples/pull-request-opened.json');
 let pullRequests = 0;

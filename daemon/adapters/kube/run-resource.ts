@@ -3,7 +3,7 @@ import { RUN_CONDITIONS, RUN_PHASES, type RunKind } from '../../../protocols/wor
 
 /**
  * The custom resources that show runs in a cluster and through which people request runs there.
- * scripts/generate-crds.ts generates their schemas.
+ * scripts/generate/crds.ts generates their schemas.
  */
 export const RUN_GROUP = 'mindmesh.dev';
 export const RUN_VERSION = 'v1alpha1';

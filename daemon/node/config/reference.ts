@@ -29,7 +29,7 @@ export function renderReference(): string {
     ...sections,
     renderVariables(),
     renderFlags(),
-    '<!-- Generated from daemon/node/config by scripts/generate-configuration.ts: change the schemas there. -->',
+    '<!-- Generated from daemon/node/config by scripts/generate/configuration.ts: change the schemas there. -->',
   ];
   return `${blocks.join('\n\n')}\n`;
 }

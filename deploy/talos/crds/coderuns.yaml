@@ -1,4 +1,4 @@
-# Generated from protocols/work/run.ts by scripts/generate-crds.ts.
+# Generated from protocols/work/run.ts by scripts/generate/crds.ts.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -16,8 +16,8 @@ import {
   refOf,
 } from '../../../scripts/bootstrap/manifest.ts';
 import { validateNode } from '../../../scripts/bootstrap/validate.ts';
-import { KNOWN_KEYS, SECRET_TYPES } from '../../../scripts/deploy/known-keys.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { KNOWN_KEYS, SECRET_TYPES } from '../../../scripts/generate/deploy/known-keys.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { fillIn, readExamples, readSection } from '../../journeys/manual.ts';
 import { CHART, dir, HELM_3, HELM_4, parseObjects, readWarnings, render, renderText } from './render.ts';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { isWorkload, type Manifest, refOf } from '../../../scripts/bootstrap/manifest.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
-import { releasedChart } from '../../../scripts/surface/released-install.ts';
-import { NEWEST_RELEASE } from '../../../scripts/surface/releases.ts';
+import { releasedChart } from '../../../scripts/rigs/surface/released-install.ts';
+import { NEWEST_RELEASE } from '../../../scripts/rigs/surface/releases.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { blocksOf } from '../../journeys/manual.ts';
 import { read } from '../../unit/docs/pages.ts';
 import {

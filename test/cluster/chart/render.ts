@@ -6,9 +6,9 @@ import { after } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { openOrg } from '../../../daemon/adapters/credentials/org-folder.ts';
 import type { Manifest } from '../../../scripts/bootstrap/manifest.ts';
-import { writeChart } from '../../../scripts/packages/kubernetes.ts';
-import { installHelm, installHelm3 } from '../../../scripts/packages/programs.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
+import { installHelm, installHelm3 } from '../../../scripts/build/packages/programs.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 
 export const dir = mkdtempSync(join(tmpdir(), 'mindmesh-chart-'));
 after(() => rmSync(dir, { recursive: true }));

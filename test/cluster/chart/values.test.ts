@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseInvite } from '../../../daemon/adapters/credentials/pasted-invite.ts';
 import { isWorkload } from '../../../scripts/bootstrap/manifest.ts';
-import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/packages/chart-values.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/build/packages/chart-values.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { CHART, dir, HELM_3, HELM_4, HOME, INVITE, readWarnings, render, renderText } from './render.ts';
 
 const show = (what: string) => runProgram(HELM_4, ['show', what, CHART]);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { JOINED_FILE } from '../../../daemon/node/config/joined.ts';
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
 import type { ApprovalLine } from '../../../protocols/api/people.ts';
-import { API_PORT, NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { API_PORT, NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { readToolResults } from '../../support/alerting/detective.ts';
 import type { ModelServer } from '../../support/model-servers/model-server.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -1,5 +1,5 @@
 import { parse } from 'yaml';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { fillIn, readExamples } from '../../journeys/manual.ts';
 import { BOT_SCOPES, type GiteaAccount, startGitea } from '../../support/gitea/server.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { parse, stringify } from 'yaml';
 import type { StatusView } from '../../../protocols/api/operator.ts';
-import { NODE, NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE, NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
 import { postWebhook } from '../../support/github.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { notification } from '../../support/alerts.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ingestUrl } from '../installs/operator.ts';

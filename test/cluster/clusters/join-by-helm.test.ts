@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import { PORTS } from '../../../protocols/names.ts';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { knock } from '../knock.ts';
 import {
   assertAnswers,

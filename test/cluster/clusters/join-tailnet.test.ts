@@ -1,9 +1,9 @@
 // An operator adds a cluster over a Headscale network, as docs/clusters.md says. Both are behind NAT, so they use the relay.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { routerOf } from '../../../scripts/cluster/second-cluster.ts';
-import { SERVER_URL } from '../../../scripts/tailnet/headscale-files.ts';
-import { Tailnet, tailnetPrograms } from '../../../scripts/tailnet/tailnet.ts';
+import { routerOf } from '../../../scripts/rigs/cluster/second-cluster.ts';
+import { SERVER_URL } from '../../../scripts/rigs/tailnet/headscale-files.ts';
+import { Tailnet, tailnetPrograms } from '../../../scripts/rigs/tailnet/tailnet.ts';
 import { manual } from '../installs/operator.ts';
 import { tailscaleImage } from '../own-images.ts';
 import {

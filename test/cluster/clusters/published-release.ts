@@ -3,11 +3,11 @@ import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { type Cluster, NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
-import { daemonImage } from '../../../scripts/images/daemon-image.ts';
-import { pushImage } from '../../../scripts/images/push-image.ts';
-import { writeChart } from '../../../scripts/packages/kubernetes.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { daemonImage } from '../../../scripts/build/images/daemon-image.ts';
+import { pushImage } from '../../../scripts/build/images/push-image.ts';
+import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
+import { type Cluster, NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { REGISTRY_PASSWORD, REGISTRY_USER, startRegistry } from '../../host/registry-server.ts';
 import { readPage } from '../../journeys/manual.ts';
 

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
-import type { Cluster } from '../../../scripts/cluster/cluster.ts';
-import { commandInside, environmentOf } from '../../../scripts/cluster/inside.ts';
-import type { Toolbox } from '../../../scripts/cluster/toolbox.ts';
-import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
+import type { Cluster } from '../../../scripts/rigs/cluster/cluster.ts';
+import { commandInside, environmentOf } from '../../../scripts/rigs/cluster/inside.ts';
+import type { Toolbox } from '../../../scripts/rigs/cluster/toolbox.ts';
 import { ROOT } from '../installs/operator.ts';
 
 interface Outcome {

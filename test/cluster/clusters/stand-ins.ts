@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { readPrompts, readToolResults, startDetective } from '../../support/alerting/detective.ts';
 import { startRolloutTracer } from '../../support/alerting/rollout-tracer.ts';
 import { completeChat } from '../../support/model-servers/chat.ts';

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { POLICY_FILE_NAME, prepareTwoOrgs, type TwoOrgs } from '../../../daemon/commands/dev/two-orgs.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { configureNode } from '../../support/alerting/node-config.ts';
 import type { GitHubLab } from '../../support/github-lab/lab.ts';
 import type { SlackLab } from '../../support/slack-lab.ts';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 import { LLMock } from '@copilotkit/aimock';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { startCompanyNetwork } from '../../support/company-network.ts';
 import { startGitHubLab } from '../../support/github-lab/lab.ts';
 

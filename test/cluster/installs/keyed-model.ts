@@ -1,5 +1,5 @@
 import { LLMock } from '@copilotkit/aimock';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 
 export const MODEL_KEY = 'the-key-of-the-model';
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 1 };

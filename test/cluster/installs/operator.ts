@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { blocksOf, readPage, readSection } from '../../journeys/manual.ts';
 import { type Sender, startSender } from '../../support/sender.ts';
 import { waitFor } from '../../support/wait-for.ts';

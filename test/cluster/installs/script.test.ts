@@ -3,11 +3,11 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { NODE } from '../../../scripts/cluster/cluster.ts';
-import { AGENT_IMAGE, agentImage } from '../../../scripts/images/agent-image.ts';
-import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
-import { checkOut } from '../../../scripts/surface/checkout.ts';
-import { INSTALLED_RELEASE, RELEASED_IMAGE, releasedInstall } from '../../../scripts/surface/released-install.ts';
+import { AGENT_IMAGE, agentImage } from '../../../scripts/build/images/agent-image.ts';
+import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
+import { NODE } from '../../../scripts/rigs/cluster/cluster.ts';
+import { checkOut } from '../../../scripts/rigs/surface/checkout.ts';
+import { INSTALLED_RELEASE, RELEASED_IMAGE, releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
 import { exampleWebhooks, postWebhook } from '../../support/github.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { describe, test } from 'node:test';
-import { BUSYBOX_IMAGE } from '../../../scripts/cluster/base-images.ts';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { BUSYBOX_IMAGE } from '../../../scripts/rigs/cluster/base-images.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { fillIn, openTutorial } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { awaitTriage, WAIT_MS } from '../clusters/incident.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { NODE, ownCluster } from '../../../scripts/cluster/cluster.ts';
-import { takeDown } from '../../../scripts/cluster/down.ts';
-import { environmentOf, kubectl } from '../../../scripts/cluster/inside.ts';
-import { cutPower, restorePower } from '../../../scripts/cluster/power.ts';
-import { openToolbox } from '../../../scripts/cluster/toolbox.ts';
-import { bringUp } from '../../../scripts/cluster/up.ts';
+import { NODE, ownCluster } from '../../../scripts/rigs/cluster/cluster.ts';
+import { takeDown } from '../../../scripts/rigs/cluster/down.ts';
+import { environmentOf, kubectl } from '../../../scripts/rigs/cluster/inside.ts';
+import { cutPower, restorePower } from '../../../scripts/rigs/cluster/power.ts';
+import { openToolbox } from '../../../scripts/rigs/cluster/toolbox.ts';
+import { bringUp } from '../../../scripts/rigs/cluster/up.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { loadBashImage } from '../own-images.ts';
 import { startInside } from './start-inside.ts';

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import type { Cluster } from '../../../scripts/cluster/cluster.ts';
-import { commandInside, environmentOf } from '../../../scripts/cluster/inside.ts';
-import type { Toolbox } from '../../../scripts/cluster/toolbox.ts';
+import type { Cluster } from '../../../scripts/rigs/cluster/cluster.ts';
+import { commandInside, environmentOf } from '../../../scripts/rigs/cluster/inside.ts';
+import type { Toolbox } from '../../../scripts/rigs/cluster/toolbox.ts';
 
 export interface Inside {
   readonly child: ChildProcess;

@@ -6,9 +6,9 @@ import type { JobSandboxes } from '../../../daemon/adapters/sandbox/workspace/jo
 import { hasCode } from '../../../protocols/errors.ts';
 import { ServicesSchema } from '../../../protocols/repositories/test-environment.ts';
 import type { WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
-import { BUSYBOX_IMAGE } from '../../../scripts/cluster/base-images.ts';
-import { buildSandboxObjects, SANDBOX_ROLE } from '../../../scripts/deploy/sandboxes.ts';
-import { LANGUAGE_IMAGES, nodeImage, postgresImage } from '../../../scripts/images/language-images.ts';
+import { LANGUAGE_IMAGES, nodeImage, postgresImage } from '../../../scripts/build/images/language-images.ts';
+import { buildSandboxObjects, SANDBOX_ROLE } from '../../../scripts/generate/deploy/sandboxes.ts';
+import { BUSYBOX_IMAGE } from '../../../scripts/rigs/cluster/base-images.ts';
 import { KILL_PACKING, sh, useRepositories } from '../../contract/sandbox/sandbox-contract.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveImage } from '../own-images.ts';

@@ -7,8 +7,8 @@ import {
   JobSandboxes,
   type JobSandboxesOptions,
 } from '../../../daemon/adapters/sandbox/workspace/jobs/job-sandboxes.ts';
-import { buildSandboxObjects } from '../../../scripts/deploy/sandboxes.ts';
-import { DAEMON_IMAGE } from '../../../scripts/images/daemon-image.ts';
+import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
+import { buildSandboxObjects } from '../../../scripts/generate/deploy/sandboxes.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { configOf } from '../../unit/daemon/node/config/loading.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';

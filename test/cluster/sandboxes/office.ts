@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { LLMock } from '@copilotkit/aimock';
 import { parse } from 'yaml';
-import { NODE_ADDRESS } from '../../../scripts/cluster/cluster.ts';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { hasBeenTold } from '../../e2e/scripted-generals.ts';
 import { scriptCheck } from '../../fakes/findings-check.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';

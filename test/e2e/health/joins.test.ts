@@ -15,7 +15,7 @@ import type { InviteView, JoinedView } from '../../../daemon/commands/cli/comman
 import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
-import { BILL_OF_MATERIALS } from '../../../scripts/bundle/daemon.ts';
+import { BILL_OF_MATERIALS } from '../../../scripts/build/bundle/daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { selectBuildPackages } from '../../../scripts/launch/build-packages.js';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
 
 const ROOT = resolve(import.meta.dirname, '../../..');
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import type { LocalReviewView } from '../../../protocols/api/review.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { answerCheck } from '../../fakes/findings-check.ts';
 import { type Asked, type Dialect, type Mind, startModelServer } from '../../support/model-servers/model-server.ts';
 import { openAi } from '../../support/model-servers/openai.ts';

@@ -3,8 +3,8 @@ import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { checkOut } from '../../../scripts/surface/checkout.ts';
-import { goldenOf, RELEASES, type Release } from '../../../scripts/surface/releases.ts';
+import { checkOut } from '../../../scripts/rigs/surface/checkout.ts';
+import { goldenOf, RELEASES, type Release } from '../../../scripts/rigs/surface/releases.ts';
 
 /** The scripted tasks do not run in earlier releases. */
 export const RECORDED_RELEASES: readonly Release[] = RELEASES.slice(RELEASES.indexOf('17d5b54b'));

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { Release } from '../../../scripts/surface/releases.ts';
+import type { Release } from '../../../scripts/rigs/surface/releases.ts';
 import { ScriptedModel } from '../../fakes/scripted-model.ts';
 import { assertFinishes, readRecordings, resume } from './recording.ts';
 import { getRecordingsFile, RECORDED_RELEASES } from './release.ts';

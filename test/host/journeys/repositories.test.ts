@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { findPageDirectory } from '../../../daemon/web/dashboard/page-directory.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
-import { bundlePage } from '../../../scripts/bundle/page.ts';
+import { bundlePage } from '../../../scripts/build/bundle/page.ts';
 import { OrgNode } from '../../e2e/org-node.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';

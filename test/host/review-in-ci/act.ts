@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
-import { installAct } from '../../../scripts/ci-runners/install.ts';
+import { installAct } from '../../../scripts/rigs/ci-runners/install.ts';
 import { issueWorkflowToken } from '../../e2e/review-command/action-step.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
 import { fillIn, readPage } from '../../journeys/manual.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { installActionlint } from '../../../scripts/packages/programs.ts';
+import { installActionlint } from '../../../scripts/build/packages/programs.ts';
 import { ACTION_TEXT, USES, WORKFLOWS } from '../../e2e/review-command/action-step.ts';
 import { fillIn } from '../../journeys/manual.ts';
 import { startAct } from './act.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { installPreCommit } from '../../../scripts/pre-commit/install.ts';
+import { installPreCommit } from '../../../scripts/rigs/pre-commit/install.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
 import { fillIn, readExamples, readPage } from '../../journeys/manual.ts';
 import type { Mind } from '../../support/model-servers/model-server.ts';

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { SCRIPT_BYTES } from '../../../scripts/packages/one-file-format.js';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { SCRIPT_BYTES } from '../../../scripts/build/packages/one-file-format.js';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { needTool } from '../need.ts';
 import { newcomer } from '../newcomer.ts';
 
@@ -19,7 +19,7 @@ type Route = Buffer | string | ((response: ServerResponse, request: IncomingMess
 const ROOT = resolve(import.meta.dirname, '../../..');
 const LAUNCHER = [
   ...['mindmesh.sh', 'launch', 'install-state.js'],
-  ...['bundle/git.js', 'bundle/sources.js', 'packages/one-file-format.js'],
+  ...['build/bundle/git.js', 'build/bundle/sources.js', 'build/packages/one-file-format.js'],
 ];
 const PLATFORM = `${process.platform}-${process.arch}`;
 export const TAG = 'v1.2.3';

@@ -3,7 +3,7 @@ import * as fs from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
-import { SCRIPT_BYTES } from '../../../scripts/packages/one-file-format.js';
+import { SCRIPT_BYTES } from '../../../scripts/build/packages/one-file-format.js';
 import { readPage } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { ASSET, DOWNLOADS, formatChecksum, startLauncherRig, startServer, TAG, writeFiles } from './launcher-rig.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { fetchBuildPackages } from '../../../scripts/ci-runners/install.ts';
+import { fetchBuildPackages } from '../../../scripts/rigs/ci-runners/install.ts';
 import { startRig } from '../../e2e/review-command/rig.ts';
 import type { Mind } from '../../support/model-servers/model-server.ts';
 import { needTool } from '../need.ts';

@@ -8,12 +8,12 @@ import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { cached, keepNewest } from '../../../scripts/cached.ts';
-import { sha256Of } from '../../../scripts/hash-file.ts';
-import { writeOneFile } from '../../../scripts/packages/one-file.ts';
-import { CURRENT_PLATFORM, platformOf } from '../../../scripts/packages/platforms.ts';
-import { bundleInputs } from '../../../scripts/released-daemon.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { writeOneFile } from '../../../scripts/build/packages/one-file.ts';
+import { CURRENT_PLATFORM, platformOf } from '../../../scripts/build/packages/platforms.ts';
+import { bundleInputs } from '../../../scripts/build/released-daemon.ts';
+import { cached, keepNewest } from '../../../scripts/shared/cached.ts';
+import { sha256Of } from '../../../scripts/shared/hash-file.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { readPage } from '../../journeys/manual.ts';
 import { BareRepository } from '../../support/github-lab/bare-repository.ts';
 import { serveGit } from '../../support/github-lab/git-http.ts';
@@ -47,7 +47,7 @@ export async function createRelease() {
   git('tag', TAG);
   // Otherwise each fetch would compress the files again.
   git('repack', '-adq', '--window=0');
-  const packages = await cached('one-file', [PACKAGE, ...bundleInputs('scripts/packages')], async (part) => {
+  const packages = await cached('one-file', [PACKAGE, ...bundleInputs('scripts/build/packages')], async (part) => {
     await writeOneFile(join(part, PACKAGE), platformOf(CURRENT_PLATFORM));
     keepNewest('one-file', 2);
   });

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { test } from 'node:test';
 import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { testMesh } from '../../e2e/mesh.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { needRoot, runTool } from '../need.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { buildEventId } from '../../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { ONE_OF_EACH, testMesh } from '../../e2e/mesh.ts';
 import { scriptedHttp } from '../../support/scripted-http.ts';
 import { waitFor } from '../../support/wait-for.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Level } from 'level';
 import { nodeFilePaths } from '../../../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { testMesh } from '../../e2e/mesh.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { assertDone, hasConcern, post, postIssue, signIssue } from './issues.ts';

@@ -1,6 +1,6 @@
 import { parseArgs } from 'node:util';
 import { GOSSIP_DEGREES, shouldFlood } from '../../../daemon/adapters/mesh/libp2p-settings.ts';
-import { withUsage } from '../../../scripts/with-usage.ts';
+import { withUsage } from '../../../scripts/shared/with-usage.ts';
 import { gossipModel } from './gossip-model.ts';
 import { type ScaleResult, scaleRun } from './scale-run.ts';
 

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { parseArgs } from 'node:util';
 import { BACKOFF_CAP_MS } from '../../../roles/policy/backoff.ts';
-import { withUsage } from '../../../scripts/with-usage.ts';
+import { withUsage } from '../../../scripts/shared/with-usage.ts';
 import { ALERTS } from '../alerts/command.ts';
 import { biteAsking, runAskingSeries, tellAsking } from '../asking/asking-command.ts';
 import { biteSets, runSetSeries, tellSets } from '../definitions/command.ts';

@@ -5,7 +5,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { pickPort } from '../../../daemon/commands/dev/ports.ts';
-import { installGitea } from '../../../scripts/gitea/install.ts';
+import { installGitea } from '../../../scripts/rigs/gitea/install.ts';
 import { waitFor } from '../wait-for.ts';
 
 /** Those that the manual asks for. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { decodeRecord } from '../../../protocols/records/record.ts';
-import { bundle } from '../../../scripts/bundle/bundle.ts';
+import { bundle } from '../../../scripts/build/bundle/bundle.ts';
 import { openQuietly } from '../../support/replica-store.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { type Chance, chanceOf } from '../chance.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { billOfMaterials } from '../../../scripts/bundle/bill-of-materials.ts';
+import { billOfMaterials } from '../../../scripts/build/bundle/bill-of-materials.ts';
 
 test('bill of materials / Node has the identifiers that scanners match', () => {
   const [{ type, purl, cpe }] = JSON.parse(billOfMaterials([])).components;

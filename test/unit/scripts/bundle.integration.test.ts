@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Plugin } from 'rolldown';
-import { bundle } from '../../../scripts/bundle/bundle.ts';
+import { bundle } from '../../../scripts/build/bundle/bundle.ts';
 import { AS_WINDOWS } from '../../support/as-windows.ts';
 
 const root = resolve(import.meta.dirname, '../../..');

@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
+import { selectTests } from '../../../scripts/ci/collect-tests.ts';
 import { commandsOf, FULL_SUITES, filesOf, SUITE_NAMES, SUITES } from '../../../scripts/ci/suites.ts';
-import { selectTests } from '../../../scripts/collect-tests.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');

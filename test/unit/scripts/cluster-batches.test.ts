@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planBatches } from '../../../scripts/cluster/batches.ts';
+import { planBatches } from '../../../scripts/rigs/cluster/batches.ts';
 
 const paths = (...names: string[]) => names.map((name) => `test/cluster/${name}.test.ts`);
 const FILES = paths('daemons', 'installs/helm', 'jobs', 'lease', 'outages/api-server');

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { cacheFile, readCache, writeCache } from '../../../scripts/bundle/code-cache.ts';
+import { cacheFile, readCache, writeCache } from '../../../scripts/build/bundle/code-cache.ts';
 
 const COMPILED = new Map([
   ['main.js', Buffer.from('one')],

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectTests } from '../../../scripts/collect-tests.ts';
+import { selectTests } from '../../../scripts/ci/collect-tests.ts';
 
 const paths = [
   'test/e2e/dev.test.ts',

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { findCommit } from '../../../scripts/bundle/commit.ts';
-import { runProgram } from '../../../scripts/run-program.ts';
+import { findCommit } from '../../../scripts/build/bundle/commit.ts';
+import { runProgram } from '../../../scripts/shared/run-program.ts';
 
 function makeCheckout(t: TestContext): { readonly root: string; readonly head: string } {
   const root = mkdtempSync(join(tmpdir(), 'mindmesh-commit-'));

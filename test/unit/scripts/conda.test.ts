@@ -7,7 +7,7 @@ import { test } from 'node:test';
 
 test('scripts / conda / without micromamba and conda it fails, and names the package and what to install', () => {
   using empty = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-conda-'));
-  const script = `import { condaPrograms } from '${import.meta.resolve('../../../scripts/conda.ts')}';
+  const script = `import { condaPrograms } from '${import.meta.resolve('../../../scripts/rigs/conda.ts')}';
     await condaPrograms('etcd', { etcd: '3.4.16' }).catch(({ message }) => console.log(message));`;
   const env = { PATH: empty.path, XDG_CACHE_HOME: empty.path };
   const { stdout } = spawnSync(process.execPath, ['--input-type=module', '--eval', script], { env, encoding: 'utf8' });

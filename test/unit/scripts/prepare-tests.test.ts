@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { missingPackages } from '../../../scripts/cluster/prepare-tests.ts';
+import { missingPackages } from '../../../scripts/rigs/cluster/prepare-tests.ts';
 
 test('scripts / tests of the cluster / what is missing is named once, by its package', () => {
   const needs: { tools: Record<string, string> }[] = [

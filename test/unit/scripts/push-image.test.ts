@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseReference } from '../../../scripts/images/push-image.ts';
+import { parseReference } from '../../../scripts/build/images/push-image.ts';
 
 test('push-image / the port of a registry is not taken for the tag', () => {
   for (const registry of ['registry.example.org', 'registry:5000', 'localhost', '[::1]:5000']) {

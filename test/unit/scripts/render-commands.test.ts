@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { COMMANDS } from '../../../daemon/commands/cli/commands.ts';
 import { toMarkdown } from '../../../daemon/node/config/markdown.ts';
-import { renderCommands } from '../../../scripts/render-commands.ts';
+import { renderCommands } from '../../../scripts/generate/render/commands.ts';
 
 const PAGE = renderCommands();
 

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { ERRORS } from '../../../protocols/errors.ts';
 import { METRICS } from '../../../roles/ports/metrics.ts';
-import { renderErrors, renderMetrics } from '../../../scripts/render-docs.ts';
+import { renderErrors, renderMetrics } from '../../../scripts/generate/render/docs.ts';
 
 const pages = [
-  { file: 'errors.md', text: renderErrors(), script: 'generate-errors', names: Object.keys(ERRORS) },
-  { file: 'metrics.md', text: renderMetrics(), script: 'generate-metrics', names: Object.keys(METRICS) },
+  { file: 'errors.md', text: renderErrors(), script: 'generate/errors', names: Object.keys(ERRORS) },
+  { file: 'metrics.md', text: renderMetrics(), script: 'generate/metrics', names: Object.keys(METRICS) },
 ];
 
 for (const { file, text, script, names } of pages) {

@@ -9,7 +9,7 @@ import { after, test } from 'node:test';
 import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { waitFor } from '../../support/wait-for.ts';
 
-const runner = resolve(import.meta.dirname, '../../../scripts/run-tests.ts');
+const runner = resolve(import.meta.dirname, '../../../scripts/ci/run-tests.ts');
 const scratch = mkdtempSync(join(tmpdir(), 'mindmesh-runner-'));
 after(() => rmSync(scratch, { recursive: true, force: true }));
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SiteLinks } from '../../../scripts/site/links.ts';
+import { SiteLinks } from '../../../scripts/check/site/links.ts';
 
 function siteWith(html: string): SiteLinks {
   return new SiteLinks(

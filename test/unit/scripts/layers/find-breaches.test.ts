@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type BreachKind, describeBreach, findBreaches } from '../../../../scripts/layers/find-breaches.ts';
-import type { SourceFile } from '../../../../scripts/layers/read-source.ts';
-import { LAYER_RULES } from '../../../../scripts/layers/rules.ts';
+import { type BreachKind, describeBreach, findBreaches } from '../../../../scripts/check/layers/find-breaches.ts';
+import type { SourceFile } from '../../../../scripts/check/layers/read-source.ts';
+import { LAYER_RULES } from '../../../../scripts/check/layers/rules.ts';
 
 interface Case {
   readonly file: string;
@@ -85,7 +85,7 @@ const allowed: readonly Case[] = [
   },
   { file: 'daemon/main.ts', imports: ['./commands/cli/commands.ts'] },
   { file: 'bench/main.ts', imports: ['fastify', 'probot', '../daemon/node/node.ts'] },
-  { file: 'scripts/build.ts', imports: ['esbuild', '../protocols/errors.ts', './layers/rules.ts'] },
+  { file: 'scripts/build.ts', imports: ['esbuild', '../protocols/errors.ts', './check/layers/rules.ts'] },
 ];
 
 for (const item of allowed) {

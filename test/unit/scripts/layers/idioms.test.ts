@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findIdioms, IDIOMS } from '../../../../scripts/layers/idioms.ts';
+import { findIdioms, IDIOMS } from '../../../../scripts/check/layers/idioms.ts';
 
 const CASES = [
   { refused: 'const [oldest] = this.#cache.keys();', allowed: 'const [oldest] = times;' },

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readSource } from '../../../../scripts/layers/read-source.ts';
+import { readSource } from '../../../../scripts/check/layers/read-source.ts';
 
 const importCases = [
   { text: "import 'm';", found: ['m'] },

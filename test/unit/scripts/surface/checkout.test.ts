@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { checkOut } from '../../../../scripts/surface/checkout.ts';
+import { checkOut } from '../../../../scripts/rigs/surface/checkout.ts';
 
 test('scripts / surface / a commit that this clone does not have is named, with how to get it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'mindmesh-checkout-'));

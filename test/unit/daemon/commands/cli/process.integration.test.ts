@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
-import { releasedDaemon } from '../../../../../scripts/released-daemon.ts';
+import { releasedDaemon } from '../../../../../scripts/build/released-daemon.ts';
 import { packagesOf, TELL_IMPORTS } from '../../../../support/tell-imports.ts';
 import { waitFor } from '../../../../support/wait-for.ts';
 import { errorPattern } from '../../../error-pattern.ts';

@@ -14,7 +14,7 @@ const root = resolve(import.meta.dirname, '../../../../..');
 
 test('config / reference / docs/configuration.md is what the schemas say', async () => {
   const text = await readFile(resolve(root, 'docs/configuration.md'), 'utf8');
-  assert.equal(text, renderReference(), 'renew it: node scripts/generate-configuration.ts');
+  assert.equal(text, renderReference(), 'renew it: node scripts/generate/configuration.ts');
 });
 
 test('config / reference / every key has a help text, every flag a key', () => {

@@ -26,7 +26,10 @@ async function machineWith(t: TestContext, files: Readonly<Record<string, string
 }
 
 test('cli / service / its places are those of the systemd unit', async () => {
-  const unit = await readFile(new URL('../../../../../../scripts/packages/mindmesh.service', import.meta.url), 'utf8');
+  const unit = await readFile(
+    new URL('../../../../../../scripts/build/packages/mindmesh.service', import.meta.url),
+    'utf8',
+  );
   const { config, environment, user } = SERVICE;
   for (const line of [`--config ${config}`, `EnvironmentFile=-${environment}`, `User=${user}`]) {
     assert.ok(unit.includes(`${line}\n`), line);

@@ -1,0 +1,362 @@
+import { CAPABILITIES } from '../../../daemon/node/agents.ts';
+import { ERRORS } from '../../../protocols/errors.ts';
+
+/** Which files may import which. A file belongs to the first room that matches, so more specific rooms come first. */
+export interface Room {
+  /** Prefix of a path; `*` stands for one name. */
+  readonly path: string;
+  /** Prefixes of the paths that the room's files may import; `OWN` is the room itself, with `*` filled in. */
+  readonly imports: readonly string[];
+  /** Exceptions from `imports`, other than from `OWN`. */
+  readonly except?: readonly string[];
+  /** Pure rooms access time, chance and the outside world through roles/ports/, and may import only `PURE_BUILTINS`. */
+  readonly pure: boolean;
+}
+
+export interface LayerRules {
+  readonly rooms: readonly Room[];
+  /** Prefixes of the paths that every room may import. */
+  readonly common: readonly string[];
+  readonly pureBuiltins: readonly string[];
+  /** Package (or `@scope/*`) → the paths that may import it. */
+  readonly homes: Readonly<Record<string, readonly string[]>>;
+  /** Files that may import modules whose names are computed at run time. */
+  readonly computed: readonly string[];
+  /** Rooms whose files may import any package in package.json. */
+  readonly anyPackage: readonly string[];
+  /** Directories whose subdirectories must not import each other, directly or through others. */
+  readonly acyclic: readonly string[];
+  /** Literals that only the adapter and the table of a forge may contain. */
+  readonly forgeWords: {
+    readonly pattern: RegExp;
+    readonly under: readonly string[];
+    readonly except: readonly string[];
+  };
+}
+
+export const OWN = '.';
+
+const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/', 'roles/background/'];
+const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
+/** Each may import only those before it. */
+const AGENT_ORDER = ['context', 'repository', 'runtime', ...CAPABILITIES.map(({ name }) => name)].map(
+  (name) => `agents/${name}/`,
+);
+const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/node/config/', 'daemon/adapters/network/', 'package.json'];
+const FILTER = 'roles/text/secrets/redact.ts';
+const DIFFS = 'roles/text/diff/';
+/** Where Markdown may be truncated so that its code stays code. */
+const CUT = 'roles/text/markdown/clip-markdown.ts';
+const GIT = [...ADAPTER, DIFFS, 'roles/policy/failure.ts'];
+const COMPOSITION = {
+  imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
+  except: ['daemon/commands/cli/', 'daemon/commands/dev/', 'daemon/main.ts'],
+  pure: false,
+};
+const COMMAND = [
+  'daemon/commands/cli/',
+  'protocols/',
+  'daemon/node/config/',
+  'daemon/adapters/network/',
+  'package.json',
+];
+/** Commands that start nodes: one in this process (`run`), or several in processes of their own (`dev`). */
+const STARTER = [...COMMAND, 'daemon/node/node.ts', 'daemon/node/lifecycle.ts', 'daemon/commands/dev/'];
+/** Composes processes, not parts: starts nodes and talks to them like the command line does. */
+const DEV = [
+  OWN,
+  'protocols/',
+  'daemon/node/config/',
+  'daemon/node/lifecycle.ts',
+  'daemon/commands/cli/client/client.ts',
+  'daemon/commands/cli/client/dev-pointer.ts',
+  'daemon/adapters/mesh/identity.ts',
+  'daemon/adapters/forges/sample/sample-change.ts',
+  // Keys and credentials of two organisations.
+  'daemon/adapters/credentials/',
+];
+
+const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('github-'));
+
+export const LAYER_RULES: LayerRules = {
+  rooms: [
+    { path: 'lib/', imports: [OWN], pure: true },
+    { path: 'protocols/', imports: [OWN], pure: true },
+    { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
+    { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS, pure: true },
+    { path: 'roles/background/', imports: RULES_AND_PORTS, pure: true },
+    { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
+    { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
+    { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
+    { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/'], pure: true },
+    ...AGENT_ORDER.map((path, index) => ({
+      path,
+      imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)],
+      pure: true,
+    })),
+    // These join the capabilities. Any other directory needs a place in `CAPABILITIES`.
+    ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/try/'].map((path) => ({
+      path,
+      imports: [...MESH, 'agents/'],
+      pure: true,
+    })),
+    { path: 'operator/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'agents/'], pure: true },
+    { path: 'daemon/node/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
+    { path: 'daemon/node/', ...COMPOSITION },
+    { path: 'daemon/commands/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
+    { path: 'daemon/commands/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
+    { path: 'daemon/commands/backtest/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
+    // Custom templates are tried out before a node uses them, and Markdown generals are loaded with them.
+    {
+      path: 'daemon/adapters/templates/',
+      imports: [
+        ...ADAPTER,
+        'daemon/node/config/definition-files.ts',
+        'agents/runtime/eval/try-templates.ts',
+        'agents/context/prompts/definitions.ts',
+      ],
+      pure: false,
+    },
+    { path: 'daemon/commands/dev/', imports: DEV, pure: false },
+    { path: 'daemon/commands/cli/commands/node/run.ts', imports: STARTER, pure: false },
+    { path: 'daemon/commands/cli/commands/node/dev.ts', imports: STARTER, pure: false },
+    {
+      path: 'daemon/commands/cli/commands/maintenance/backup.ts',
+      imports: [...COMMAND, 'daemon/adapters/backup/'],
+      pure: false,
+    },
+    // These commands work on the files of a stopped node.
+    {
+      path: 'daemon/commands/cli/commands/maintenance/keygen.ts',
+      imports: [...COMMAND, 'daemon/adapters/mesh/identity.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/org/',
+      imports: [
+        ...COMMAND,
+        'daemon/adapters/credentials/',
+        'daemon/adapters/mesh/identity.ts',
+        'daemon/node/capabilities.ts',
+      ],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/maintenance/check.ts',
+      imports: [...COMMAND, 'daemon/commands/offline/check.ts', 'daemon/commands/offline/repair.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/generals/audit-verify.ts',
+      imports: [...COMMAND, 'daemon/commands/offline/audit.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/maintenance/restore.ts',
+      imports: [...COMMAND, 'daemon/commands/offline/restore.ts'],
+      pure: false,
+    },
+    // These commands work on directories of generals, without a node.
+    {
+      path: 'daemon/commands/cli/commands/generals/new.ts',
+      imports: [...COMMAND, 'daemon/adapters/templates/generals.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/config/validate.ts',
+      imports: [
+        ...COMMAND,
+        'daemon/adapters/templates/generals.ts',
+        'daemon/adapters/orgs/load-policy.ts',
+        'daemon/node/models/model-concerns.ts',
+      ],
+      pure: false,
+    },
+    { path: 'daemon/commands/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/adapters/mcp/'], pure: false },
+    {
+      path: 'daemon/commands/cli/commands/review/',
+      imports: [
+        ...COMMAND,
+        'daemon/commands/review/review.ts',
+        'daemon/commands/review/proof/check-tests.ts',
+        'daemon/commands/review/checkout/checkout.ts',
+      ],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/backtest/',
+      imports: [...COMMAND, 'daemon/commands/backtest/backtest.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/init/',
+      imports: [
+        ...COMMAND,
+        'roles/ports/',
+        'daemon/commands/offline/setup.ts',
+        'daemon/adapters/forges/github/setup/',
+        'daemon/adapters/forges/github/addresses.ts',
+      ],
+      pure: false,
+    },
+    { path: 'daemon/commands/cli/commands/policy/', imports: [...COMMAND, 'daemon/adapters/orgs/'], pure: false },
+    {
+      path: 'daemon/commands/cli/commands/generals/eval.ts',
+      imports: [...COMMAND, 'daemon/commands/offline/evaluate.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/commands/cli/commands/backup-keys.ts',
+      imports: [...COMMAND, 'daemon/adapters/backup/'],
+      pure: false,
+    },
+    // reviewdog posts their texts as comments.
+    {
+      path: 'daemon/commands/cli/views/reports/',
+      imports: [...COMMAND, 'agents/context/markdown/outgoing.ts'],
+      pure: false,
+    },
+    { path: 'daemon/commands/cli/', imports: COMMAND, pure: false },
+    { path: 'daemon/main.ts', imports: COMMAND, pure: false },
+    {
+      path: 'daemon/adapters/runtime/runtime.ts',
+      imports: [...ADAPTER, 'daemon/adapters/runtime/clock.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/adapters/runtime/metrics.ts',
+      imports: [...ADAPTER, 'daemon/adapters/runtime/clock.ts', 'daemon/adapters/runtime/event-loop-lag.ts'],
+      pure: false,
+    },
+    // Both run commands in bubblewrap.
+    {
+      path: 'daemon/adapters/sandbox/launcher/',
+      imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/'],
+      pure: false,
+    },
+    { path: 'daemon/adapters/git/retrieval/', imports: ADAPTER, pure: false },
+    { path: 'daemon/adapters/git/', imports: GIT, pure: false },
+    {
+      path: 'daemon/adapters/sandbox/workspace/',
+      imports: [...GIT, 'daemon/adapters/git/', 'daemon/adapters/sandbox/shared/'],
+      pure: false,
+    },
+    { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts'], pure: false },
+    // Shared by the forge adapters.
+    {
+      path: 'daemon/adapters/forges/shared/',
+      imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts', 'roles/policy/text-hash.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/adapters/forges/github/',
+      imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts'],
+      pure: false,
+    },
+    {
+      path: 'daemon/adapters/forges/gitea/',
+      imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts'],
+      pure: false,
+    },
+    // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
+    {
+      path: 'daemon/adapters/runtime/log.ts',
+      imports: [...ADAPTER, FILTER, 'daemon/adapters/runtime/log-line.ts'].filter((path) => path !== OWN),
+      pure: false,
+    },
+    { path: 'daemon/web/http/', imports: [...ADAPTER, FILTER], pure: false },
+    // What makes a credential valid is a pure decision.
+    { path: 'daemon/adapters/credentials/', imports: [...ADAPTER, 'roles/policy/credential.ts'], pure: false },
+    { path: 'daemon/adapters/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER], pure: false },
+    ...['daemon/web/*/', 'daemon/adapters/forges/*/', 'daemon/adapters/chat/*/', 'daemon/adapters/sandbox/*/'].map(
+      (path) => ({ path, imports: ADAPTER, pure: false }),
+    ),
+    { path: 'daemon/adapters/*/', imports: ADAPTER, pure: false },
+    {
+      path: 'bench/',
+      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'scripts/', 'test/'],
+      pure: false,
+    },
+    {
+      path: 'scripts/',
+      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'],
+      pure: false,
+    },
+  ],
+  common: ['lib/'],
+  pureBuiltins: ['node:buffer', 'node:crypto'],
+  homes: {
+    '@discordjs/rest': ['daemon/adapters/chat/discord/'],
+    '@fastify/*': ['daemon/web/http/'],
+    '@kubernetes/*': ['daemon/adapters/kube/'],
+    '@libp2p/*': ['daemon/adapters/mesh/'],
+    '@modelcontextprotocol/*': ['daemon/adapters/mcp/'],
+    '@multiformats/*': ['daemon/adapters/mesh/'],
+    '@octokit/*': ['daemon/adapters/forges/github/'],
+    '@opentelemetry/*': ['daemon/adapters/otlp/'],
+    '@peculiar/x509': ['daemon/adapters/sandbox/workspace/'],
+    '@rgrove/parse-xml': ['lib/xml.ts'],
+    '@slack/web-api': ['daemon/adapters/chat/slack/'],
+    '@vscode/tree-sitter-wasm': ['daemon/adapters/git/retrieval/'],
+    'age-encryption': ['daemon/adapters/backup/'],
+    cockatiel: ['daemon/adapters/forges/github/'],
+    'crc-32': ['daemon/adapters/store/'],
+    croner: ['protocols/settings/cron.ts'],
+    'eventsource-parser': ['daemon/', 'roles/models/'],
+    fastify: ['daemon/web/http/'],
+    'fastify-type-provider-zod': ['daemon/web/http/'],
+    handlebars: ['daemon/adapters/templates/'],
+    ini: ['daemon/adapters/sandbox/workspace/registries/'],
+    jose: ['daemon/adapters/credentials/'],
+    level: ['daemon/adapters/store/'],
+    libp2p: ['daemon/adapters/mesh/'],
+    'lru-cache': ['daemon/', 'agents/repository/diff/'],
+    'markdown-it': ['roles/text/'],
+    minisearch: ['daemon/adapters/git/retrieval/'],
+    'node-diff3': ['daemon/commands/cli/'],
+    openai: ['daemon/adapters/model/'],
+    parse5: ['roles/text/markdown/'],
+    pino: ['daemon/adapters/runtime/log.ts'],
+    re2js: ['protocols/settings/matchers.ts'],
+    marked: ['daemon/web/dashboard/'],
+    preact: ['daemon/web/dashboard/'],
+    '@preact/*': ['daemon/web/dashboard/'],
+    '@prometheus-io/client': ['daemon/adapters/runtime/metrics.ts'],
+    selfsigned: ['daemon/web/http/'],
+    semver: ['daemon/adapters/sandbox/workspace/packages/javascript/'],
+    'smol-toml': ['daemon/adapters/sandbox/workspace/', 'lib/toml.ts'],
+    snappyjs: ['daemon/adapters/store/'],
+    'string-width': ['daemon/commands/cli/'],
+    ulid: ['daemon/adapters/runtime/runtime.ts'],
+    'web-tree-sitter': ['daemon/adapters/git/retrieval/'],
+    'wrap-ansi': ['daemon/commands/cli/'],
+    ws: ['daemon/web/http/', 'daemon/adapters/kube/exec.ts'],
+    yaml: [
+      'protocols/settings/',
+      'daemon/commands/cli/',
+      'daemon/node/config/joined.ts',
+      'daemon/adapters/orgs/',
+      'daemon/adapters/sandbox/workspace/',
+    ],
+    yargs: ['daemon/commands/cli/'],
+    zod: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
+  },
+  // Custom modules of generals, and the bundle.
+  computed: ['daemon/adapters/templates/custom-module.ts', 'scripts/mindmesh.ts', 'scripts/build/bundle/loader.ts'],
+  anyPackage: ['bench/', 'scripts/'],
+  acyclic: [
+    'roles/general/',
+    'roles/replica/',
+    'agents/context/',
+    'agents/repository/',
+    'agents/runtime/',
+    'agents/develop/',
+    'agents/runs/',
+  ],
+  forgeWords: {
+    // Event types, id prefixes, URLs and error codes. In a regular expression the dot is escaped.
+    pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
+    under: ['roles/', 'agents/', 'operator/'],
+    except: ['roles/aggregator/github/', 'roles/policy/forges/'],
+  },
+};

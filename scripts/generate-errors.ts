@@ -1,5 +1,0 @@
-// Generates docs/errors.md from the tables in protocols/errors.
-import { renderErrors } from './render-docs.ts';
-import { writeGenerated } from './write-generated.ts';
-
-writeGenerated('docs/errors.md', renderErrors());

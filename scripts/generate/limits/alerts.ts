@@ -1,0 +1,48 @@
+import { CODE_READ_TIMEOUT_MS } from '../../../agents/investigate/code/reader.ts';
+import { LOOK_BACK_DAYS } from '../../../agents/investigate/last-deployment.ts';
+import { MAX_RUNBOOK_CHARS } from '../../../agents/investigate/runbook.ts';
+import { MAX_ANSWER_CHARS } from '../../../agents/review/default-workflow/asking/consult.ts';
+import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/plan-round.ts';
+import { TAIL_LINES } from '../../../agents/runtime/tools/node/kube/logs/search.ts';
+import { MAX_PODS } from '../../../agents/runtime/tools/node/kube/logs/sources.ts';
+import { MAX_SCHEMA_CHARS } from '../../../agents/runtime/tools/node/mcp-specs.ts';
+import { MAX_NODE_RESULT_CHARS } from '../../../agents/runtime/tools/node/node-tool.ts';
+import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus.ts';
+import { MAX_RANGE_COMMITS } from '../../../daemon/adapters/git/diffs/git-own-commits.ts';
+import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/alerts.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
+import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
+import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
+import { MAX_LOG_BYTES } from '../../../roles/ports/pod-logs.ts';
+import { characters, count, duration, type Limits, size } from './limit.ts';
+
+export const ALERT_LIMITS: Limits = {
+  'Alert investigations': [
+    ['Age of the last deployment', count(LOOK_BACK_DAYS, 'days'), 'The deployment is not mentioned.'],
+    ['Flapping window', duration(FLAP_WINDOW_MS), 'The alert gets a new thread and a new investigation.'],
+    ['Alerts of a group that the model reads', count(LIST_LIMITS.paths), 'The rest are omitted.'],
+    ['Runbook', characters(MAX_RUNBOOK_CHARS), 'The text is truncated. The linked section comes first.'],
+  ],
+  'Code of investigations': [
+    ['Entries of `alerts.repositories`', count(MAX_CODE_REPOSITORIES), 'The configuration is rejected. Use `OWNER/*`.'],
+    ['Commits in a range', count(MAX_RANGE_COMMITS), 'The oldest are omitted.'],
+    ['Time for one call of a code tool', duration(CODE_READ_TIMEOUT_MS), 'The call fails.'],
+  ],
+  'Questions to generals': [
+    ['Length of a question', characters(MAX_QUESTION_CHARS), 'The question is rejected.'],
+    ['Questions of one task, counted per cluster', count(MAX_CHILDREN), 'Further questions are rejected.'],
+    ['Questions in a chain', count(MAX_HOPS), 'The last general cannot ask.'],
+    ['Answer to another general', characters(MAX_ANSWER_CHARS), 'The answer is truncated.'],
+  ],
+  'Cluster tools': [
+    ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'The result is truncated.'],
+    ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
+    ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
+    ['Pods in one `kube_logs` call', count(MAX_PODS), 'The rest are skipped. Unhealthy Pods come first.'],
+    ['Searched part of one log', size(MAX_LOG_BYTES), `Of the rest, the last ${count(TAIL_LINES, 'lines')} are read.`],
+    ['Range of a Prometheus query', duration(MAX_RANGE_MINUTES * 60_000), 'The call is rejected.'],
+    ['Schema of an MCP tool', characters(MAX_SCHEMA_CHARS), 'Nested levels are omitted, or the tool is unavailable.'],
+  ],
+};

@@ -1,0 +1,48 @@
+import { LARGE_CHANGE } from '../../../agents/runtime/loop/model-class.ts';
+import { READ_LIMITS, WRITE_LIMITS } from '../../../daemon/adapters/forges/github/octokit.ts';
+import { MAX_CREATIONS_PER_HOUR } from '../../../daemon/adapters/forges/github/rate-limit.ts';
+import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-thread.ts';
+import { MAX_LENGTH } from '../../../daemon/adapters/forges/shared/truncate.ts';
+import { DEFAULT_BOUNDS } from '../../../daemon/adapters/git/diffs/git-clones.ts';
+import { DEFAULT_DIFF_BOUNDS } from '../../../daemon/adapters/git/diffs/git-diffs.ts';
+import { MAX_POLLED_REPOSITORIES } from '../../../daemon/node/config/sections/poll.ts';
+import { MAX_BODY_BYTES } from '../../../daemon/web/http/gateway/model-gateway.ts';
+import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
+import { MAX_RATE_WAIT_MS } from '../../../roles/models/paid-calls.ts';
+import { characters, count, duration, filesAndSize, type Limits, size } from './limit.ts';
+
+export const FORGE_LIMITS: Limits = {
+  'GitHub and Gitea': [
+    [
+      'Writes to GitHub, per node',
+      `one every ${duration(WRITE_LIMITS.intervalMs)}`,
+      'Writes are queued (`github.throttle`).',
+    ],
+    ['Reads from GitHub, per node', count(60_000 / READ_LIMITS.intervalMs, 'a minute'), 'Reads are queued.'],
+    ['New posts on GitHub, per node', count(MAX_CREATIONS_PER_HOUR, 'an hour'), 'The work waits.'],
+    ['Text of a comment or review', characters(MAX_LENGTH), 'The text is truncated.'],
+    [
+      'Diff that is read with git',
+      filesAndSize(DEFAULT_DIFF_BOUNDS.files, DEFAULT_DIFF_BOUNDS.patchBytes),
+      'The least relevant files are not read.',
+    ],
+    ['One file in that diff, old and new', size(DEFAULT_DIFF_BOUNDS.fileBytes), 'The file is not read.'],
+    ['Data fetched for that diff', size(DEFAULT_BOUNDS.diskBytes), 'The fetch fails.'],
+  ],
+  Polling: [
+    ['Repositories per node', count(MAX_POLLED_REPOSITORIES), 'The configuration is rejected.'],
+    ['Open pull requests of a repository at the start', count(POLL_LIMITS.openPulls), 'Only the latest are tracked.'],
+    ['Updated issues and pull requests in one round', count(POLL_LIMITS.updates), 'The rest create no events.'],
+    ['Comments of an issue or pull request on GitHub', count(POLL_LIMITS.entries), 'The rest are not read.'],
+  ],
+  'Model requests': [
+    [
+      'Change that a small model reviews',
+      `under ${count(LARGE_CHANGE.lines, 'lines')} and ${count(LARGE_CHANGE.files, 'files')}`,
+      'A model of the class `large` is used.',
+    ],
+    ['Context window of an unknown model', count(DEFAULT_CONTEXT_TOKENS, 'tokens'), 'A review is split into batches.'],
+    ['Wait for `requestsPerMinute`', duration(MAX_RATE_WAIT_MS), 'The next model is asked.'],
+    ['Request to the model gateway', size(MAX_BODY_BYTES), 'The request is rejected.'],
+  ],
+};

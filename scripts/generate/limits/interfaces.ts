@@ -1,0 +1,36 @@
+import { ANSWER_WAIT_MS } from '../../../agents/people/awaited-trust.ts';
+import { MAX_ASK_SECONDS } from '../../../daemon/adapters/mcp/tools.ts';
+import { BAN_MS } from '../../../daemon/adapters/mesh/gossip/repair.ts';
+import { REQUEST_TIMEOUT_MS } from '../../../daemon/commands/cli/client/connection.ts';
+import { CATCH_UP_TIMEOUT_MS } from '../../../daemon/node/access.ts';
+import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
+import { HTTP_LIMITS } from '../../../daemon/web/http/node-server.ts';
+import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
+import { MAX_BACKLOG_BYTES } from '../../../daemon/web/http/routes/event-stream.ts';
+import { MAX_STEPS } from '../../../operator/results/subject-view.ts';
+import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
+import { count, duration, type Limits, size } from './limit.ts';
+
+export const INTERFACE_LIMITS: Limits = {
+  Dashboard: [
+    ['Age of a sign-in link', duration(LINK_TTL_MS), 'The link is rejected. Run `mindmesh ui` again.'],
+    [
+      'Wait for another orchestrator after a restart',
+      duration(CATCH_UP_TIMEOUT_MS),
+      'The node serves browsers, and may accept a sign-in that was revoked while it was down.',
+    ],
+    ['Events in a timeline', count(MAX_STEPS), 'Older events are omitted. Findings and cost stay complete.'],
+  ],
+  'HTTP API': [
+    ['Request body, except webhooks', size(MAX_REQUEST_BODY_BYTES), 'The request fails with `body-too-large`.'],
+    ['Connections per port', count(HTTP_LIMITS.connections), 'Further connections are closed.'],
+    ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected.'],
+    ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],
+    ['Wait of most commands for the node', duration(REQUEST_TIMEOUT_MS), 'The command fails with `request-timeout`.'],
+  ],
+  'Trust checks': [
+    ['Lookup of an author’s permission', duration(ANSWER_WAIT_MS), 'The author is a `stranger` for this event.'],
+    ['Automated steps in a row (`hops`)', count(MAX_HOPS), 'Agents stop writing and asking.'],
+    ['Ban of a peer for invalid gossip', duration(BAN_MS), 'The peer may connect again.'],
+  ],
+};

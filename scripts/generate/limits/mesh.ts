@@ -1,0 +1,51 @@
+import { REVIEW_TTL_MS } from '../../../agents/review/tables/expire-reviews.ts';
+import { LIMITS } from '../../../protocols/names.ts';
+import { SESSION_STATE_BYTES } from '../../../protocols/records/record.ts';
+import { LEASE_MS, MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
+import { REPLICATION_TIMEOUT_MS } from '../../../roles/aggregator/aggregator.ts';
+import { DRAIN_MS } from '../../../roles/general/general.ts';
+import { FAILURE_THRESHOLD, PROBE_INTERVAL_MS } from '../../../roles/general/tasks/breaker.ts';
+import { MAX_RESUMES } from '../../../roles/general/workflow/session.ts';
+import { CARD_TTL_MS } from '../../../roles/orchestrator/cluster-view.ts';
+import { AGEING_MS } from '../../../roles/policy/priority.ts';
+import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../../roles/replica/retention/expire-nodes.ts';
+import { MAX_LINKS } from '../../../roles/replica/sync/choose-links.ts';
+import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../../roles/replica/sync/floor-wait.ts';
+import { MAX_PEER_HOLD_MS } from '../../../roles/replica/sync/peer-progress.ts';
+import { count, duration, type Limits, size } from './limit.ts';
+
+export const MESH_LIMITS: Limits = {
+  'Log replication': [
+    ['Size of a record', size(LIMITS.recordBytes), 'The record is rejected. Large webhook bodies are stored as blobs.'],
+    ['Peers from which a node reads logs', count(MAX_LINKS), 'The logs of other nodes arrive through these peers.'],
+    ['Wait for a second disk (`ingest.ack: peer`)', duration(REPLICATION_TIMEOUT_MS), 'The webhook gets 503.'],
+  ],
+  'Retention of records': [
+    ['Wait for a peer that is missing old records', duration(MAX_PEER_HOLD_MS), 'The records are dropped anyway.'],
+    [
+      'Wait for records that a peer has dropped',
+      `${duration(ANSWER_TIMEOUT_MS)}, or ${duration(UNREACHABLE_TIMEOUT_MS)} if an unreachable node may have them`,
+      'The node [skips them](replication.md#below-a-floor).',
+    ],
+    [
+      'Data about a former node',
+      `${duration(FORMER_TTL_MS)}, or ${duration(REPLACED_TTL_MS)} for a replaced Pod`,
+      'The data is deleted.',
+    ],
+    ['Review state and overrides of an inactive pull request', duration(REVIEW_TTL_MS), 'They are deleted.'],
+  ],
+  'Task scheduling': [
+    ['Attempts of a task', count(MAX_ATTEMPTS), 'The task becomes a dead letter.'],
+    ['Lease of a task whose node does not report', duration(LEASE_MS), 'The task is reassigned.'],
+    [
+      'Failed tasks of one general in a row',
+      count(FAILURE_THRESHOLD),
+      `The general accepts one task every ${duration(PROBE_INTERVAL_MS)} until one succeeds.`,
+    ],
+    ['Interruptions of one step of a session', count(MAX_RESUMES), 'The task starts over with a new attempt.'],
+    ['State of a session in one record', size(SESSION_STATE_BYTES), 'The state is copied to other nodes separately.'],
+    ['Wait in the queue', duration(AGEING_MS), 'The task gains one priority class.'],
+    ['Absence of a cluster', duration(CARD_TTL_MS), 'Broadcasts no longer include the cluster.'],
+    ['Work in progress at shutdown', duration(DRAIN_MS), 'The task is retried.'],
+  ],
+};

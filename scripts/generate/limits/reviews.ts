@@ -1,0 +1,101 @@
+import { MAX_MOVED_FILES } from '../../../agents/context/task/moved-files.ts';
+import { MAX_SUITE_FILES } from '../../../agents/proof/judge.ts';
+import { MAX_ATTEMPTS, PROOF_BUDGET } from '../../../agents/proof/prove.ts';
+import { MAX_SUITE_MS } from '../../../agents/proof/regression.ts';
+import { NEAR_LINES } from '../../../agents/proof/versions.ts';
+import { MAX_BRIEFING_CHARS } from '../../../agents/repository/briefing/briefing.ts';
+import {
+  MAX_AGENT_CHARS,
+  MAX_GUIDE_CHARS,
+  MAX_REVIEW_RULE_CHARS,
+} from '../../../agents/repository/briefing/guidelines.ts';
+import { MAX_LESSONS } from '../../../agents/repository/briefing/lessons.ts';
+import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../../agents/repository/briefing/linked-issues.ts';
+import { MAX_REVIEW_RULES } from '../../../agents/repository/briefing/review-rules.ts';
+import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../../agents/repository/briefing/rule-files.ts';
+import { MAX_FINDINGS } from '../../../agents/review/check/check-findings.ts';
+import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../../agents/review/default-workflow/batches.ts';
+import { MAX_PAGE_TOKENS } from '../../../agents/review/default-workflow/change-text.ts';
+import { MIN_OTHER_FIELD_CHARS } from '../../../agents/review/default-workflow/narrowing.ts';
+import { MAX_ANSWERS } from '../../../agents/review/handlers/conversation/limits.ts';
+import { MAX_LINE_COMMENTS } from '../../../agents/review/publishing/plan.ts';
+import { RETRY_DELAYS_MS } from '../../../agents/review/retry.ts';
+import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-thread.ts';
+import { MAX_UNTRACKED_BYTES } from '../../../daemon/commands/review/checkout/skipped-paths.ts';
+import { LESSON_LIMITS } from '../../../protocols/records/lesson-record.ts';
+import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../../protocols/repositories/read-repository-settings.ts';
+import { MAX_INSTRUCTION_CHARS } from '../../../protocols/repositories/repository-settings.ts';
+import { OVERRIDE_WAIT_MS } from '../../../protocols/work/override.ts';
+import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../../protocols/work/proof.ts';
+import { MAX_COMMANDS } from '../../../roles/policy/commands.ts';
+import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../../roles/policy/proof.ts';
+import { characters, count, duration, type Limits, size } from './limit.ts';
+
+const STOPS_ANSWERING = 'mindmesh posts one notice and stops answering.';
+
+export const REVIEW_LIMITS: Limits = {
+  'Pull request reviews': [
+    ['Diff in one prompt', count(MAX_PAGE_TOKENS, 'tokens'), 'The diff is read in batches.'],
+    [
+      'Diff in one review',
+      `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
+      'The review is partial, and is not retried.',
+    ],
+    ['Files moved out of excluded paths', count(MAX_MOVED_FILES), 'The review is partial.'],
+    [
+      'Diff outside the field of a specialist',
+      characters(MIN_OTHER_FIELD_CHARS),
+      'The specialist gets only the names of those files.',
+    ],
+    ['Retries of a failed review', `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`, 'The review stays incomplete.'],
+    ['Line comments in one review', count(MAX_LINE_COMMENTS), 'The other remarks appear in the summary.'],
+    ['Findings that are checked before posting', count(MAX_FINDINGS), 'The least severe are posted unchecked.'],
+    ['`.mindmesh.yaml`', characters(MAX_SETTINGS_CHARS), 'The file is unreadable, so no code is reviewed.'],
+    ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'The setting is invalid.'],
+    ['Untracked file in `mindmesh review`', size(MAX_UNTRACKED_BYTES), 'The file is excluded.'],
+  ],
+  'Comment commands and overrides': [
+    ['Commands in one comment', count(MAX_COMMANDS), 'The rest are ignored.'],
+    ['Wait of an override for the forge', duration(OVERRIDE_WAIT_MS), 'Nothing is overridden. Comment again.'],
+    [
+      'Events of a pull request on GitHub, such as force pushes',
+      count(POLL_LIMITS.entries),
+      'Nothing can be overridden. Open a new pull request.',
+    ],
+  ],
+  'Review context': [
+    ['All context besides the diff', characters(MAX_BRIEFING_CHARS), 'The longest parts are truncated.'],
+    ['Linked issues', `${MAX_ISSUES}, of ${characters(MAX_ISSUE_CHARS)} each`, 'The rest is omitted.'],
+    ['Guideline files', `${MAX_GUIDELINE_FILES}, of ${characters(MAX_AGENT_CHARS)} each`, 'The rest is omitted.'],
+    [
+      'Rule files of other reviewers',
+      `${MAX_REVIEW_RULES}, with ${characters(MAX_REVIEW_RULE_CHARS)} in total`,
+      'The review lists the files that it did not read.',
+    ],
+    ['`CONTRIBUTING.md`', characters(MAX_GUIDE_CHARS), 'The rest is omitted.'],
+  ],
+  'Conversations and lessons': [
+    ['Answers in one thread', count(MAX_ANSWERS.thread), STOPS_ANSWERING],
+    ['Answers in one pull request', count(MAX_ANSWERS.pull), STOPS_ANSWERING],
+    ['Answers to an author without write permission', count(MAX_ANSWERS.outsider), STOPS_ANSWERING],
+    ['Text of a lesson', characters(LESSON_LIMITS.textChars), 'The lesson is not saved.'],
+    ['Lessons per repository', count(LESSON_LIMITS.perRepository), 'New lessons are not saved.'],
+    ['Lessons in one review', count(MAX_LESSONS), 'Lessons with paths come first, then the newest.'],
+  ],
+  Proofs: [
+    ['Proofs per pull request or `mindmesh review --prove`', count(MAX_PROOFS), 'No further proof starts.'],
+    ['Proofs after which `reviews.prove` stops', count(MAX_AUTOMATIC_PROOFS), 'Only `/mindmesh prove` starts more.'],
+    [
+      'Work on one proof',
+      `${MAX_ATTEMPTS} tests, ${count(PROOF_BUDGET.tokens, 'tokens')}, ${duration(PROOF_BUDGET.seconds * 1_000)}`,
+      'The proof ends without a reproduction.',
+    ],
+    ['Time for the existing tests', duration(MAX_SUITE_MS), 'Only failures until then count against the fix.'],
+    [
+      'Size of a test suite that runs completely',
+      `${MAX_SUITE_FILES} test files, ${MAX_WHOLE_SUITE_GO_FILES} Go files or ${MAX_WHOLE_SUITE_CRATES} crates`,
+      'Only the tests near the finding run.',
+    ],
+    ['Distance of a fix from its finding', count(NEAR_LINES, 'lines'), 'The fix must edit a hunk of the change.'],
+  ],
+};

@@ -1,0 +1,13 @@
+import { resolve } from 'node:path';
+
+export const NEWEST_RELEASE = '7207cd8c0';
+
+/** Oldest first. Later versions must remain compatible with the nodes, data directories and surface of each. */
+export const RELEASES = ['1b75ea3', 'b05bbc6', '17d5b54b', '78c75dc7', '59284aba', NEWEST_RELEASE] as const;
+
+export type Release = (typeof RELEASES)[number];
+
+/** Returns the directory with the recorded surface and data directory of a release. */
+export function goldenOf(release: Release): string {
+  return resolve(import.meta.dirname, '../../../test/golden/surface', release);
+}
