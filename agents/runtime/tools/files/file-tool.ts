@@ -99,7 +99,7 @@ export async function refuseGitFailure(
   }
 }
 
-/** Whether the pattern is invalid or too slow, or the path or line does not exist. */
+/** Whether the pattern is invalid, or the path or line does not exist. */
 function isFaultOfCall({ facts: { what, problem } }: MeshError): boolean {
-  return what === 'grep' || /^fatal: (?:There is no path |file .* has only \d+ lines?$)/m.test(String(problem));
+  return what === 'grep -e' || /^fatal: (?:There is no path |file .* has only \d+ lines?$)/m.test(String(problem));
 }

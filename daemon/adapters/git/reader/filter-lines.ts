@@ -33,8 +33,9 @@ export async function filterLines<T extends { readonly text: string }>(
   }
 }
 
+/** Its `what` tells it from a search that timed out, which has left its source unread. */
 export function patternError(problem: string): MeshError {
-  return new MeshError('git-failed', { what: 'grep', problem }, { fix: 'Check the search pattern.' });
+  return new MeshError('git-failed', { what: 'grep -e', problem }, { fix: 'Check the search pattern.' });
 }
 
 function failToWrite(cause: unknown): never {

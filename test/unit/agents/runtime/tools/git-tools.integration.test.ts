@@ -229,6 +229,7 @@ test('general / git tools / a broken or catastrophic pattern is refused, and so 
   assert.match(await call('grep', { pattern: 'a' }, { ...toolContext, git }), /^Refused: .*timed out after/);
   assert.match(await call('grep', { pattern: 'a\nb' }, toolContext), /^Invalid: .*must be a single line/);
   assert.equal(await isUnreadable('grep', { pattern: 'a(', regex: true }, toolContext), false);
+  assert.equal(await isUnreadable('grep', { pattern: 'a' }, { ...toolContext, git }), true);
   assert.equal(await isUnreadable('line_history', { path: 'a.txt' }, { ...toolContext, git }), true);
   assert.equal(await isUnreadable('line_history', { path: 'absent', line: 1 }, toolContext), false);
   assert.equal(await isUnreadable('line_history', { path: 'a.txt', line: 3_000 }, toolContext), false);
