@@ -58,17 +58,8 @@ const TABLE = {
     tools: [...CLUSTER, 'curl'],
   },
   slow: {
-    about: 'tests that need only npm packages, but wait for real timers or make thousands of requests',
-    tests: [
-      ...['health/', 'lost-keys.', 'review-histories.', 'lending.', 'degrading.', 'handing-on.'].map(
-        (name) => `e2e/${name}`,
-      ),
-      'e2e/review-command/failures.',
-      ...['e2e/exposed.', 'contract/github-poll-quota.', 'contract/forge-diffs.', 'mesh/gossip.', 'mesh/rejoin.'],
-      'e2e/stalled-peers.',
-      'sim/alerts/slow-storms.',
-      'sim/backlog.',
-    ],
+    about: 'tests that need only npm packages, but wait for real timers, or vary what the gate tests',
+    tests: [],
   },
   host: {
     about:
@@ -188,6 +179,8 @@ export const SUITES: Readonly<Record<SuiteName, Suite>> = TABLE;
 export const SUITE_NAMES = Object.keys(SUITES) as readonly SuiteName[];
 export const FULL_SUITES = SUITE_NAMES.filter((name) => !SUITES[name].isGate);
 
+const NAMED_IN_FILES = ['integration', 'slow'] as const;
+
 export function isSuite(name: string): name is SuiteName {
   return Object.hasOwn(SUITES, name);
 }
@@ -195,7 +188,8 @@ export function isSuite(name: string): name is SuiteName {
 /** @param file relative to the repository */
 export function suiteOf(file: string): SuiteName {
   // So that a slow file can stay beside the fast tests of its topic.
-  if (file.endsWith('.integration.test.ts')) return 'integration';
+  const named = NAMED_IN_FILES.find((name) => file.endsWith(`.${name}.test.ts`));
+  if (named !== undefined) return named;
   const matches = SUITE_NAMES.flatMap((name) =>
     (SUITES[name].tests ?? []).filter((start) => file.startsWith(`test/${start}`)).map((start) => ({ name, start })),
   );

@@ -15,7 +15,7 @@ const paths = [
   'test/golden/a.txt',
   'test/unit/b.test.ts',
   'test/unit/a.test.ts',
-  'test/mesh/rejoin.test.ts',
+  'test/mesh/rejoin.slow.test.ts',
 ];
 
 const cases = [
@@ -34,10 +34,14 @@ const cases = [
   {
     id: 'a folder, with its slow tests',
     filters: ['test/mesh'],
-    chosen: ['test/mesh/links.test.ts', 'test/mesh/rejoin.test.ts'],
+    chosen: ['test/mesh/links.test.ts', 'test/mesh/rejoin.slow.test.ts'],
   },
   { id: 'a part of a path', filters: ['layers'], chosen: ['test/layers.test.ts'] },
-  { id: 'two filters', filters: ['layers', 'rejoin'], chosen: ['test/mesh/rejoin.test.ts', 'test/layers.test.ts'] },
+  {
+    id: 'two filters',
+    filters: ['layers', 'rejoin'],
+    chosen: ['test/mesh/rejoin.slow.test.ts', 'test/layers.test.ts'],
+  },
   { id: 'a part of a path never reaches a cluster', filters: ['job'], chosen: [] },
   { id: 'what npm run test:host names', filters: ['test/host'], chosen: ['test/host/clone.test.ts'] },
   { id: 'a folder of real parts by its name', filters: ['test/cluster'], chosen: ['test/cluster/job.test.ts'] },
