@@ -13,7 +13,7 @@ export const NEEDS_MORE_THAN_PACKAGES = ['test/host/', 'test/cluster/', 'test/ta
 const ORDER = [
   ...['test/unit/', 'test/contract/', 'test/sim/', 'test/mesh/', 'test/journeys/', 'test/e2e/'],
   'test/cluster/failing-runs',
-  ...['gitea/forge', 'dashboard', 'developer'].map((name) => `test/host/${name}`),
+  ...['gitea/forge', 'developer.', 'checkpoints/', 'journeys/', 'dashboard'].map((name) => `test/host/${name}`),
 ];
 
 /**

@@ -35,16 +35,14 @@ const TABLE = {
     tests: ['e2e/', 'journeys/'],
   },
   journeys: {
-    about: 'journeys and contracts on Gitea, the sandbox and Chromium; an upgrade',
+    about: 'journeys on Gitea, the sandbox and Chromium; an upgrade',
     isGate: true,
     tests: inHost(
       'journeys/',
       'checkpoints/upgrade.',
-      'gitea/forge.',
       'ripgrep.',
       'sandbox',
       'dashboard.',
-      'developer.',
       'developer-hostile.',
       'workspace.',
       'workflows.',
@@ -71,13 +69,13 @@ const TABLE = {
     ],
   },
   gitea: {
-    about: 'webhooks, polling, init and automations on Gitea',
+    about: 'the forge contract, webhooks, polling, init and automations on Gitea',
     tests: ['host/gitea/'],
     tools: ['bwrap', 'chromium'],
   },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
-    tests: inHost('developer-', 'fix-command', 'issue-', 'workspace-'),
+    tests: inHost('developer', 'fix-command', 'issue-', 'workspace-'),
     tools: ['bwrap', 'cargo', 'cc', 'go', 'javac', 'mvn', ...PYTHON],
   },
   agents: {

@@ -11,7 +11,7 @@ import { readsSuite } from './reads.suite.ts';
 import { reconciliationSuite } from './reconciliation.suite.ts';
 import { reviewsSuite } from './reviews.suite.ts';
 
-/** What roles rely on at every forge. @param withProposals whole tasks, which take minutes at a real forge */
+/** What roles rely on at every forge. @param withProposals whole tasks, which take a minute or more */
 export function forgeSuite(name: string, lab: ForgeLab, { withProposals = true } = {}): void {
   describe(`${name} / branches and pull requests`, () => branchesSuite(lab));
   describe(`${name} / reads`, () => readsSuite(lab));

@@ -6,7 +6,7 @@ import { startGiteaLab } from '../../support/gitea/lab.ts';
 const lab = await startGiteaLab();
 after(() => lab.stop());
 
-// This file is in the gate. forge-paged.test.ts has the proposals.
+// forge-paged.test.ts has the proposals.
 forgeSuite('Gitea', lab, { withProposals: false });
 
 test('Gitea / reports why a repository can have no proposal', async () => {

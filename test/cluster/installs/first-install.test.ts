@@ -16,6 +16,10 @@ import { scriptCheck } from '../../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
+import { knock } from '../knock.ts';
+import { kubectl } from '../kubectl.ts';
+import { inNamespace } from '../namespace.ts';
+import { giveImage, loadNodeImage } from '../own-images.ts';
 import {
   ingestUrl,
   killContainer,
@@ -27,11 +31,7 @@ import {
   shell,
   tagImage,
   whileWebhooksArrive,
-} from '../installs/operator.ts';
-import { knock } from '../knock.ts';
-import { kubectl } from '../kubectl.ts';
-import { inNamespace } from '../namespace.ts';
-import { giveImage, loadNodeImage } from '../own-images.ts';
+} from './operator.ts';
 
 const SECRET = 'what GitHub signs with';
 const MODEL_KEY = 'the-key-of-the-model';
@@ -48,7 +48,7 @@ const FINDING = {
   detail: 'Use timingSafeEqual.',
 };
 
-describe('cluster / journeys / first install', () => {
+describe('cluster / installs / first install', () => {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-journey-'));
   const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
   let lab: GitHubLab;
