@@ -34,7 +34,7 @@ export function findBreaches(files: readonly SourceFile[], rules: LayerRules): B
     return [
       ...checkName(source),
       ...checkImports(source, room, rules),
-      ...checkAmbient(source, room),
+      ...checkAmbient(source, rules),
       ...checkForgeWords(source, rules),
     ];
   });
@@ -53,8 +53,8 @@ function checkName({ file }: SourceFile): Breach[] {
   return /(^|\/)index\.[a-z]+$/.test(file) ? [{ kind: 'index', file, line: 1, what: file }] : [];
 }
 
-function checkAmbient({ file, ambient }: SourceFile, room: Room): Breach[] {
-  return room.pure ? ambient.map(({ text, line }) => ({ kind: 'ambient', file, line, what: text })) : [];
+function checkAmbient({ file, ambient }: SourceFile, { pure }: LayerRules): Breach[] {
+  return isUnder(file, pure) ? ambient.map(({ text, line }) => ({ kind: 'ambient', file, line, what: text })) : [];
 }
 
 function checkForgeWords({ file, imports, literals }: SourceFile, { forgeWords }: LayerRules): Breach[] {
@@ -81,7 +81,8 @@ function judgeImport(file: string, specifier: string, room: Room, rules: LayerRu
     const target = posix.join(posix.dirname(file), specifier);
     return isUnder(target, rules.common) || mayImport(file, target, room) ? undefined : 'direction';
   }
-  if (isBuiltin(specifier)) return !room.pure || rules.pureBuiltins.includes(specifier) ? undefined : 'builtin';
+  if (isBuiltin(specifier))
+    return !isUnder(file, rules.pure) || rules.pureBuiltins.includes(specifier) ? undefined : 'builtin';
   if (isUnder(file, rules.anyPackage)) return undefined;
   const homes = rules.homes[packageOf(specifier)] ?? rules.homes[`${specifier.split('/')[0]}/*`];
   if (homes === undefined) return 'homeless';

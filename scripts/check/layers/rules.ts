@@ -9,14 +9,15 @@ export interface Room {
   readonly imports: readonly string[];
   /** Exceptions from `imports`, other than from `OWN`. */
   readonly except?: readonly string[];
-  /** Pure rooms access time, chance and the outside world through roles/ports/, and may import only `PURE_BUILTINS`. */
-  readonly pure: boolean;
 }
 
 export interface LayerRules {
   readonly rooms: readonly Room[];
   /** Prefixes of the paths that every room may import. */
   readonly common: readonly string[];
+  /** Prefixes of the files that access time, chance and the outside world only through roles/ports/. */
+  readonly pure: readonly string[];
+  /** The modules of Node that they may import. */
   readonly pureBuiltins: readonly string[];
   /** Package (or `@scope/*`) → the paths that may import it. */
   readonly homes: Readonly<Record<string, readonly string[]>>;
@@ -51,7 +52,6 @@ const GIT = [...ADAPTER, DIFFS, 'roles/policy/failure.ts'];
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   except: ['daemon/commands/cli/', 'daemon/commands/dev/', 'daemon/main.ts'],
-  pure: false,
 };
 const COMMAND = [
   'daemon/commands/cli/',
@@ -76,32 +76,33 @@ const DEV = [
   'daemon/adapters/credentials/',
 ];
 
+/** A part of the command line that may import more than the others. */
+const command = (path: string, more: readonly string[]): Room => ({
+  path: `daemon/commands/cli/${path}`,
+  imports: [...COMMAND, ...more],
+});
+
 const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('github-'));
 
 export const LAYER_RULES: LayerRules = {
   rooms: [
-    { path: 'lib/', imports: [OWN], pure: true },
-    { path: 'protocols/', imports: [OWN], pure: true },
-    { path: 'roles/ports/', imports: [OWN, 'protocols/'], pure: true },
-    { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS, pure: true },
-    { path: 'roles/background/', imports: RULES_AND_PORTS, pure: true },
-    { path: 'roles/text/', imports: [OWN, 'protocols/'], pure: true },
-    { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'], pure: true },
-    { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS], pure: true },
-    { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/'], pure: true },
-    ...AGENT_ORDER.map((path, index) => ({
-      path,
-      imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)],
-      pure: true,
-    })),
+    { path: 'lib/', imports: [OWN] },
+    { path: 'protocols/', imports: [OWN] },
+    { path: 'roles/ports/', imports: [OWN, 'protocols/'] },
+    { path: 'roles/policy/orgs/', imports: RULES_AND_PORTS },
+    { path: 'roles/background/', imports: RULES_AND_PORTS },
+    { path: 'roles/text/', imports: [OWN, 'protocols/'] },
+    { path: 'roles/policy/', imports: [OWN, 'protocols/', 'roles/text/'] },
+    { path: 'roles/replica/', imports: [OWN, ...RULES_AND_PORTS] },
+    { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/'] },
+    ...AGENT_ORDER.map((path, index) => ({ path, imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)] })),
     // These join the capabilities. Any other directory needs a place in `CAPABILITIES`.
     ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/try/'].map((path) => ({
       path,
       imports: [...MESH, 'agents/'],
-      pure: true,
     })),
-    { path: 'operator/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'agents/'], pure: true },
-    { path: 'daemon/node/config/', imports: [OWN, 'protocols/', 'package.json'], pure: false },
+    { path: 'operator/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/', 'agents/'] },
+    { path: 'daemon/node/config/', imports: [OWN, 'protocols/', 'package.json'] },
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/commands/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/commands/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
@@ -115,175 +116,93 @@ export const LAYER_RULES: LayerRules = {
         'agents/runtime/eval/try-templates.ts',
         'agents/context/prompts/definitions.ts',
       ],
-      pure: false,
     },
-    { path: 'daemon/commands/dev/', imports: DEV, pure: false },
-    { path: 'daemon/commands/cli/commands/node/run.ts', imports: STARTER, pure: false },
-    { path: 'daemon/commands/cli/commands/node/dev.ts', imports: STARTER, pure: false },
-    {
-      path: 'daemon/commands/cli/commands/maintenance/backup.ts',
-      imports: [...COMMAND, 'daemon/adapters/backup/'],
-      pure: false,
-    },
+    { path: 'daemon/commands/dev/', imports: DEV },
+    { path: 'daemon/commands/cli/commands/node/run.ts', imports: STARTER },
+    { path: 'daemon/commands/cli/commands/node/dev.ts', imports: STARTER },
+    command('commands/maintenance/backup.ts', ['daemon/adapters/backup/']),
     // These commands work on the files of a stopped node.
-    {
-      path: 'daemon/commands/cli/commands/maintenance/keygen.ts',
-      imports: [...COMMAND, 'daemon/adapters/mesh/identity.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/org/',
-      imports: [
-        ...COMMAND,
-        'daemon/adapters/credentials/',
-        'daemon/adapters/mesh/identity.ts',
-        'daemon/node/capabilities.ts',
-      ],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/maintenance/check.ts',
-      imports: [...COMMAND, 'daemon/commands/offline/check.ts', 'daemon/commands/offline/repair.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/generals/audit-verify.ts',
-      imports: [...COMMAND, 'daemon/commands/offline/audit.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/maintenance/restore.ts',
-      imports: [...COMMAND, 'daemon/commands/offline/restore.ts'],
-      pure: false,
-    },
+    command('commands/maintenance/keygen.ts', ['daemon/adapters/mesh/identity.ts']),
+    command('commands/org/', [
+      'daemon/adapters/credentials/',
+      'daemon/adapters/mesh/identity.ts',
+      'daemon/node/capabilities.ts',
+    ]),
+    command('commands/maintenance/check.ts', ['daemon/commands/offline/check.ts', 'daemon/commands/offline/repair.ts']),
+    command('commands/generals/audit-verify.ts', ['daemon/commands/offline/audit.ts']),
+    command('commands/maintenance/restore.ts', ['daemon/commands/offline/restore.ts']),
     // These commands work on directories of generals, without a node.
-    {
-      path: 'daemon/commands/cli/commands/generals/new.ts',
-      imports: [...COMMAND, 'daemon/adapters/templates/generals.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/config/validate.ts',
-      imports: [
-        ...COMMAND,
-        'daemon/adapters/templates/generals.ts',
-        'daemon/adapters/orgs/load-policy.ts',
-        'daemon/node/models/model-concerns.ts',
-      ],
-      pure: false,
-    },
-    { path: 'daemon/commands/cli/commands/node/mcp.ts', imports: [...COMMAND, 'daemon/adapters/mcp/'], pure: false },
-    {
-      path: 'daemon/commands/cli/commands/review/',
-      imports: [
-        ...COMMAND,
-        'daemon/commands/review/review.ts',
-        'daemon/commands/review/proof/check-tests.ts',
-        'daemon/commands/review/checkout/checkout.ts',
-      ],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/backtest/',
-      imports: [...COMMAND, 'daemon/commands/backtest/backtest.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/init/',
-      imports: [
-        ...COMMAND,
-        'roles/ports/',
-        'daemon/commands/offline/setup.ts',
-        'daemon/adapters/forges/github/setup/',
-        'daemon/adapters/forges/github/addresses.ts',
-      ],
-      pure: false,
-    },
-    { path: 'daemon/commands/cli/commands/policy/', imports: [...COMMAND, 'daemon/adapters/orgs/'], pure: false },
-    {
-      path: 'daemon/commands/cli/commands/generals/eval.ts',
-      imports: [...COMMAND, 'daemon/commands/offline/evaluate.ts'],
-      pure: false,
-    },
-    {
-      path: 'daemon/commands/cli/commands/backup-keys.ts',
-      imports: [...COMMAND, 'daemon/adapters/backup/'],
-      pure: false,
-    },
+    command('commands/generals/new.ts', ['daemon/adapters/templates/generals.ts']),
+    command('commands/config/validate.ts', [
+      'daemon/adapters/templates/generals.ts',
+      'daemon/adapters/orgs/load-policy.ts',
+      'daemon/node/models/model-concerns.ts',
+    ]),
+    command('commands/node/mcp.ts', ['daemon/adapters/mcp/']),
+    command('commands/review/', [
+      'daemon/commands/review/review.ts',
+      'daemon/commands/review/proof/check-tests.ts',
+      'daemon/commands/review/checkout/checkout.ts',
+    ]),
+    command('commands/backtest/', ['daemon/commands/backtest/backtest.ts']),
+    command('commands/init/', [
+      'roles/ports/',
+      'daemon/commands/offline/setup.ts',
+      'daemon/adapters/forges/github/setup/',
+      'daemon/adapters/forges/github/addresses.ts',
+    ]),
+    command('commands/policy/', ['daemon/adapters/orgs/']),
+    command('commands/generals/eval.ts', ['daemon/commands/offline/evaluate.ts']),
+    command('commands/backup-keys.ts', ['daemon/adapters/backup/']),
     // reviewdog posts their texts as comments.
-    {
-      path: 'daemon/commands/cli/views/reports/',
-      imports: [...COMMAND, 'agents/context/markdown/outgoing.ts'],
-      pure: false,
-    },
-    { path: 'daemon/commands/cli/', imports: COMMAND, pure: false },
-    { path: 'daemon/main.ts', imports: COMMAND, pure: false },
-    {
-      path: 'daemon/adapters/runtime/runtime.ts',
-      imports: [...ADAPTER, 'daemon/adapters/runtime/clock.ts'],
-      pure: false,
-    },
+    command('views/reports/', ['agents/context/markdown/outgoing.ts']),
+    { path: 'daemon/commands/cli/', imports: COMMAND },
+    { path: 'daemon/main.ts', imports: COMMAND },
+    { path: 'daemon/adapters/runtime/runtime.ts', imports: [...ADAPTER, 'daemon/adapters/runtime/clock.ts'] },
     {
       path: 'daemon/adapters/runtime/metrics.ts',
       imports: [...ADAPTER, 'daemon/adapters/runtime/clock.ts', 'daemon/adapters/runtime/event-loop-lag.ts'],
-      pure: false,
     },
     // Both run commands in bubblewrap.
-    {
-      path: 'daemon/adapters/sandbox/launcher/',
-      imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/'],
-      pure: false,
-    },
-    { path: 'daemon/adapters/git/retrieval/', imports: ADAPTER, pure: false },
-    { path: 'daemon/adapters/git/', imports: GIT, pure: false },
+    { path: 'daemon/adapters/sandbox/launcher/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/'] },
+    { path: 'daemon/adapters/git/retrieval/', imports: ADAPTER },
+    { path: 'daemon/adapters/git/', imports: GIT },
     {
       path: 'daemon/adapters/sandbox/workspace/',
       imports: [...GIT, 'daemon/adapters/git/', 'daemon/adapters/sandbox/shared/'],
-      pure: false,
     },
-    { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts'], pure: false },
+    { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts'] },
     // Shared by the forge adapters.
     {
       path: 'daemon/adapters/forges/shared/',
       imports: [...ADAPTER, CUT, 'roles/text/ci-log.ts', 'roles/policy/text-hash.ts'],
-      pure: false,
     },
     {
       path: 'daemon/adapters/forges/github/',
       imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts'],
-      pure: false,
     },
     {
       path: 'daemon/adapters/forges/gitea/',
       imports: [...ADAPTER, 'daemon/adapters/forges/shared/', DIFFS, 'roles/policy/failure.ts'],
-      pure: false,
     },
     // These send texts out of the node that no role sees, so they share the roles' filter for secrets.
     {
       path: 'daemon/adapters/runtime/log.ts',
       imports: [...ADAPTER, FILTER, 'daemon/adapters/runtime/log-line.ts'].filter((path) => path !== OWN),
-      pure: false,
     },
-    { path: 'daemon/web/http/', imports: [...ADAPTER, FILTER], pure: false },
+    { path: 'daemon/web/http/', imports: [...ADAPTER, FILTER] },
     // What makes a credential valid is a pure decision.
-    { path: 'daemon/adapters/credentials/', imports: [...ADAPTER, 'roles/policy/credential.ts'], pure: false },
-    { path: 'daemon/adapters/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER], pure: false },
+    { path: 'daemon/adapters/credentials/', imports: [...ADAPTER, 'roles/policy/credential.ts'] },
+    { path: 'daemon/adapters/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER] },
     ...['daemon/web/*/', 'daemon/adapters/forges/*/', 'daemon/adapters/chat/*/', 'daemon/adapters/sandbox/*/'].map(
-      (path) => ({ path, imports: ADAPTER, pure: false }),
+      (path) => ({ path, imports: ADAPTER }),
     ),
-    { path: 'daemon/adapters/*/', imports: ADAPTER, pure: false },
-    {
-      path: 'bench/',
-      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'scripts/', 'test/'],
-      pure: false,
-    },
-    {
-      path: 'scripts/',
-      imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'],
-      pure: false,
-    },
+    { path: 'daemon/adapters/*/', imports: ADAPTER },
+    { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'scripts/', 'test/'] },
+    { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'] },
   ],
   common: ['lib/'],
+  pure: ['lib/', 'protocols/', 'roles/', 'agents/', 'operator/'],
   pureBuiltins: ['node:buffer', 'node:crypto'],
   homes: {
     '@discordjs/rest': ['daemon/adapters/chat/discord/'],
