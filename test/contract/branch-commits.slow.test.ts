@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { GitHub } from '../../daemon/adapters/forges/github/client.ts';
-import { BranchEffect } from '../../daemon/adapters/forges/github/effects/branch.ts';
-import { PullRequestEffect } from '../../daemon/adapters/forges/github/effects/pull-request.ts';
+import { writeBranch } from '../../daemon/adapters/forges/github/effects/branch.ts';
+import { openPull } from '../../daemon/adapters/forges/github/effects/pull-request.ts';
 import { createOwnLogin } from '../../daemon/adapters/forges/github/own-login.ts';
+import { toExactAdapter } from '../../daemon/adapters/forges/shared/effects/exact.ts';
 import type { CommitBody } from '../../protocols/effects/effect-bodies.ts';
 import { parseEffectKey } from '../../protocols/effects/marker.ts';
 import { isVerified } from '../support/github-lab/git-objects.ts';
@@ -21,7 +22,7 @@ describe('effects / commits and review requests at GitHub', () => {
   });
   after(() => lab.stop());
 
-  const asApp = (github: GitHub = lab.client('app')) => new BranchEffect({ github }, { isSigned: true });
+  const asApp = (github: GitHub = lab.client('app')) => toExactAdapter(writeBranch, { github, isSigned: true });
   const tip = async (branch: string) => (await lab.bare().tip(branch)) ?? '';
   const show = (format: string, sha: string) => lab.bare().text(['log', '-1', `--format=${format}`, sha]);
   /** A branch of a person, and a commit for it. */
@@ -40,7 +41,7 @@ describe('effects / commits and review requests at GitHub', () => {
   test('the commit of an App is verified, and that of a token is not', async () => {
     const [one, two] = [await prepare(), await prepare()];
     const signed = refOf(await asApp().create(one.target, MARKER, one.body, SIGNAL)).id;
-    const byToken = new BranchEffect({ github: lab.client('mesh-bot') });
+    const byToken = toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), isSigned: false });
     const plain = refOf(await byToken.create(two.target, MARKER, two.body, SIGNAL)).id;
     assert.deepEqual([await isVerified(lab.bare(), signed), await isVerified(lab.bare(), plain)], [true, false]);
     assert.equal(await show('%an', signed), 'my-mesh[bot]');
@@ -73,7 +74,7 @@ describe('effects / commits and review requests at GitHub', () => {
   });
 
   test('the sign-off names the author of the commit, and is a trailer', async () => {
-    for (const adapter of [asApp(), new BranchEffect({ github: lab.client('mesh-bot') })]) {
+    for (const adapter of [asApp(), toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), isSigned: false })]) {
       const { target, body } = await prepare({ signOff: true });
       const { id } = refOf(await adapter.create(target, MARKER, body, SIGNAL));
       assert.equal(await show('%(trailers:key=Signed-off-by,valueonly)', id), await show('%an <%ae>', id));
@@ -102,7 +103,7 @@ describe('effects / commits and review requests at GitHub', () => {
         return github.request(route, parameters, signal);
       },
     };
-    const adapter = new PullRequestEffect({ github: watched, self: createOwnLogin({ as: 'app' }, { github }) });
+    const adapter = toExactAdapter(openPull, { github: watched, self: createOwnLogin({ as: 'app' }, { github }) });
     const open = (reviewers: string[]) =>
       adapter.create({ repository, head, base: 'main' }, MARKER, { title: 'X', text: '', reviewers }, SIGNAL);
     const pull = { pull_number: Number(refOf(await open(['nobody-here', 'alice'])).id) };

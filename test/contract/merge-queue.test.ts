@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MergeEffect } from '../../daemon/adapters/forges/github/effects/merge.ts';
+import { mergePull } from '../../daemon/adapters/forges/github/effects/merge.ts';
+import { toExactAdapter } from '../../daemon/adapters/forges/shared/effects/exact.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { MARKER } from './exact.suite.ts';
 
@@ -13,7 +14,7 @@ test('effects / merge / where a merge queue is required, the approved head joins
   const old = await alice.push({ branch: 'topic', files: { 'b.txt': 'b\n' } });
   const number = await alice.openPull({ head: 'topic' });
   const head = await alice.push({ branch: 'topic', files: { 'c.txt': 'c\n' } });
-  const adapter = new MergeEffect({ github: lab.client('app') });
+  const adapter = toExactAdapter(mergePull, lab.client('app'));
   const merge = (sha: string) => adapter.create({ repository, number }, MARKER, { sha }, t.signal);
 
   assert.equal((await merge(old)).outcome, 'conflict');

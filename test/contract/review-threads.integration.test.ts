@@ -3,10 +3,11 @@ import { after, before, describe, test } from 'node:test';
 import { createGitHubAddresses } from '../../daemon/adapters/forges/github/addresses.ts';
 import { CheckRunEffect } from '../../daemon/adapters/forges/github/effects/check-run.ts';
 import { ReviewEffect } from '../../daemon/adapters/forges/github/effects/review.ts';
-import { ReviewThreadEffect } from '../../daemon/adapters/forges/github/effects/review-thread.ts';
+import { resolveThread } from '../../daemon/adapters/forges/github/effects/review-thread.ts';
 import { createOwnLogin, toOwnAccount } from '../../daemon/adapters/forges/github/own-login.ts';
 import { GitHubReviewThreads } from '../../daemon/adapters/forges/github/review-threads.ts';
 import { CheckStatusEffect } from '../../daemon/adapters/forges/shared/effects/check-status.ts';
+import { toExactAdapter } from '../../daemon/adapters/forges/shared/effects/exact.ts';
 import type { ReviewBody } from '../../protocols/effects/effect-bodies.ts';
 import { sharedKey } from '../../protocols/effects/effects.ts';
 import { APP } from '../support/github-lab/accounts.ts';
@@ -50,7 +51,7 @@ describe('remarks at GitHub and what comes of them', () => {
       const state = { isResolved: false, isAnswered: false };
       assert.deepEqual(told, { remark: '000001', ...state, path: 'a.txt', line: 1, head: sha, text: 'Why 1?' });
 
-      const resolving = new ReviewThreadEffect(parts);
+      const resolving = toExactAdapter(resolveThread, parts.github);
       for (let again = 0; again < 2; again++) {
         await resolving.create(target, MARKER, { thread: first?.id }, SIGNAL);
       }
@@ -85,7 +86,7 @@ describe('remarks at GitHub and what comes of them', () => {
         for (const content of ['+1', who === 'bob' ? 'heart' : '-1'] as const) {
           await github.request(route, { owner: 'acme', repo: 'app', comment_id: comment, content }, SIGNAL);
         }
-        await new ReviewThreadEffect({ github }).create(target, MARKER, { thread: ids[i] }, SIGNAL);
+        await toExactAdapter(resolveThread, github).create(target, MARKER, { thread: ids[i] }, SIGNAL);
       }
       const now = await threads.ours(target, SIGNAL);
       assert.deepEqual(

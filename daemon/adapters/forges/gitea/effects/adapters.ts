@@ -5,24 +5,25 @@ import type { Config } from '../../../../node/config/config.ts';
 import { selectAllowed } from '../../shared/effects/allowed.ts';
 import { CheckStatusEffect } from '../../shared/effects/check-status.ts';
 import { CommentEffect } from '../../shared/effects/comment.ts';
-import { DescriptionEffect } from '../../shared/effects/description.ts';
+import { updateDescription } from '../../shared/effects/description.ts';
+import { toExactAdapter } from '../../shared/effects/exact.ts';
 import { IssueEffect } from '../../shared/effects/issue.ts';
-import { RemarkNoteEffect } from '../../shared/effects/remark-note.ts';
-import { StatusEffect } from '../../shared/effects/status.ts';
+import { setRemarkNote } from '../../shared/effects/remark-note.ts';
+import { setStatus } from '../../shared/effects/status.ts';
 import type { OwnAccount } from '../../shared/own-account.ts';
 import { createGiteaAddresses } from '../addresses.ts';
-import { BranchEffect } from './branch.ts';
-import { LabelEffect } from './label.ts';
+import { writeBranch } from './branch.ts';
+import { setLabels } from './label.ts';
 import { createLineCommentRoutes } from './line-comments.ts';
-import { MergeEffect } from './merge.ts';
-import { PullRequestEffect } from './pull-request.ts';
-import { ReactionEffect } from './reaction.ts';
-import { ReadyEffect } from './ready.ts';
+import { mergePull } from './merge.ts';
+import { openPull } from './pull-request.ts';
+import { addReaction } from './reaction.ts';
+import { markReady } from './ready.ts';
 import { ReviewEffect } from './review.ts';
-import { ReviewDismissalEffect } from './review-dismissal.ts';
-import { ReviewThreadEffect } from './review-thread.ts';
+import { dismissReview } from './review-dismissal.ts';
+import { resolveThread } from './review-thread.ts';
 import { ReviewWriter } from './review-writer.ts';
-import { SubIssueEffect } from './sub-issue.ts';
+import { linkSubIssue } from './sub-issue.ts';
 import { ThreadReplyEffect } from './thread-reply.ts';
 
 interface EffectsParts extends OwnAccount {
@@ -40,20 +41,20 @@ export function createGiteaEffects(
   return selectAllowed(effects, {
     comment: new CommentEffect(parts),
     reply: new ThreadReplyEffect(api, writer),
-    reaction: new ReactionEffect(api),
+    reaction: toExactAdapter(addReaction, api),
     review: new ReviewEffect({ verdicts: effects.reviews === 'verdicts' }, { ...parts, writer }),
-    'remark-note': new RemarkNoteEffect(createLineCommentRoutes(api), parts),
-    'resolved-thread': new ReviewThreadEffect(api),
-    dismissal: new ReviewDismissalEffect(parts),
-    label: new LabelEffect(api),
+    'remark-note': toExactAdapter(setRemarkNote, { ...parts, routes: createLineCommentRoutes(api) }),
+    'resolved-thread': toExactAdapter(resolveThread, api),
+    dismissal: toExactAdapter(dismissReview, parts),
+    label: toExactAdapter(setLabels, api),
     issue: new IssueEffect(parts),
-    'sub-issue': new SubIssueEffect(api),
+    'sub-issue': toExactAdapter(linkSubIssue, api),
     'check-run': new CheckStatusEffect(createGiteaAddresses(siteUrl), parts),
-    status: new StatusEffect(parts),
-    ...(clones && { branch: new BranchEffect(clones) }),
-    'pull-request': new PullRequestEffect(parts),
-    description: new DescriptionEffect(parts),
-    'ready-for-review': new ReadyEffect(api),
-    merge: new MergeEffect(api),
+    status: toExactAdapter(setStatus, parts),
+    ...(clones && { branch: toExactAdapter(writeBranch, clones) }),
+    'pull-request': toExactAdapter(openPull, parts),
+    description: toExactAdapter(updateDescription, parts),
+    'ready-for-review': toExactAdapter(markReady, api),
+    merge: toExactAdapter(mergePull, api),
   });
 }

@@ -1,11 +1,10 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import * as z from 'zod';
 import { MergeBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
 import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import {
   decodeInput,
@@ -38,76 +37,63 @@ const NOT_MERGEABLE = /try again later/i;
 const RETRY_DELAYS_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000];
 
 /** Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base. */
-export class MergeEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #api: RestApi;
-
-  constructor(api: RestApi) {
-    this.#api = api;
-  }
-
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const ref = decodeInput('merge', ThreadTargetSchema, target);
-    const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
-    const findOutcome = async () => findClosedOutcome(await readPull(this.#api, ref, signal), ref.number, sha);
-    const earlier = await findOutcome();
-    if (earlier !== undefined) return earlier;
-    const fields = {
-      Do: method ?? (await this.#chooseStyle(ref, signal)),
-      head_commit_id: sha,
-      MergeTitleField: title,
-    };
-    const merge = () => this.#merge({ ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
-    // Git itself rejects a second merge commit.
-    const merging = fields.Do === 'merge' ? merge() : withMergeLease(this.#api, ref, signal, merge);
-    const problem = await merging.catch(async (error: unknown) => {
-      // Gitea returns 500 to the second of two concurrent writers.
-      if ((await findOutcome()) === undefined) throw error;
-      return errorMessage(error);
-    });
-    const outcome = await findOutcome();
-    if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
-    if (outcome === undefined)
-      throw new MeshError(
-        'gitea-nonsense',
-        {
-          request: `the merge of #${ref.number}`,
-          problem: 'the pull request is still open',
-        },
-        {
-          fix: 'The merge is retried. If this persists, merge the pull request manually and check the Gitea server’s log.',
-        },
-      );
-    return outcome.outcome === 'exists' ? { ...outcome, outcome: 'created' } : outcome;
-  }
-
-  /** Returns the reason if Gitea rejects the merge, or undefined if it merged. */
-  async #merge(
-    parameters: RestParameters,
-    [delayMs, ...later]: readonly number[],
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
-    try {
-      await this.#api.request(`POST ${PULL_PATH}/merge`, parameters, signal);
-      return undefined;
-    } catch (error) {
-      if (!hasCode(error, 'gitea-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
-      if (!NOT_MERGEABLE.test(error.message)) return String(error.facts.problem);
-      if (delayMs === undefined) return 'the pull request has merge conflicts, or Gitea is still checking for them';
-      await wait(delayMs, undefined, { signal });
-      return this.#merge(parameters, later, signal);
-    }
-  }
-
-  async #chooseStyle({ repository }: IssueRef, signal: AbortSignal): Promise<string> {
-    const settings = await this.#api.fetchOne(
-      `GET ${REPOSITORY_PATH}`,
-      splitRepository(repository),
-      z.looseObject({}),
-      signal,
+export async function mergePull(api: RestApi, { target, body, signal }: Creation): Promise<CreationOutcome> {
+  const ref = decodeInput('merge', ThreadTargetSchema, target);
+  const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
+  const findOutcome = async () => findClosedOutcome(await readPull(api, ref, signal), ref.number, sha);
+  const earlier = await findOutcome();
+  if (earlier !== undefined) return earlier;
+  const fields = {
+    Do: method ?? (await chooseStyle(api, ref, signal)),
+    head_commit_id: sha,
+    MergeTitleField: title,
+  };
+  const merge = () => requestMerge(api, { ...toPullParameters(ref), ...fields }, RETRY_DELAYS_MS, signal);
+  // Git itself rejects a second merge commit.
+  const merging = fields.Do === 'merge' ? merge() : withMergeLease(api, ref, signal, merge);
+  const problem = await merging.catch(async (error: unknown) => {
+    // Gitea returns 500 to the second of two concurrent writers.
+    if ((await findOutcome()) === undefined) throw error;
+    return errorMessage(error);
+  });
+  const outcome = await findOutcome();
+  if (problem !== undefined) return outcome ?? { outcome: 'conflict', problem };
+  if (outcome === undefined)
+    throw new MeshError(
+      'gitea-nonsense',
+      {
+        request: `the merge of #${ref.number}`,
+        problem: 'the pull request is still open',
+      },
+      {
+        fix: 'The merge is retried. If this persists, merge the pull request manually and check the Gitea server’s log.',
+      },
     );
-    return STYLES.find(([, setting]) => settings[setting] === true)?.[0] ?? 'merge';
+  return outcome.outcome === 'exists' ? { ...outcome, outcome: 'created' } : outcome;
+}
+
+/** Returns the reason if Gitea rejects the merge, or undefined if it merged. */
+async function requestMerge(
+  api: RestApi,
+  parameters: RestParameters,
+  [delayMs, ...later]: readonly number[],
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  try {
+    await api.request(`POST ${PULL_PATH}/merge`, parameters, signal);
+    return undefined;
+  } catch (error) {
+    if (!hasCode(error, 'gitea-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
+    if (!NOT_MERGEABLE.test(error.message)) return String(error.facts.problem);
+    if (delayMs === undefined) return 'the pull request has merge conflicts, or Gitea is still checking for them';
+    await wait(delayMs, undefined, { signal });
+    return requestMerge(api, parameters, later, signal);
   }
+}
+
+async function chooseStyle(api: RestApi, { repository }: IssueRef, signal: AbortSignal): Promise<string> {
+  const settings = await api.fetchOne(`GET ${REPOSITORY_PATH}`, splitRepository(repository), z.looseObject({}), signal);
+  return STYLES.find(([, setting]) => settings[setting] === true)?.[0] ?? 'merge';
 }
 
 /**

@@ -1,9 +1,9 @@
 import { withOwnNotes } from '../../../../../protocols/effects/description.ts';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { formatTitle, requestReviews } from '../../shared/effects/pull-request.ts';
 import { isSameLogin, type OwnAccount } from '../../shared/own-account.ts';
 import { decodeInput, type RestParameters, splitRepository, toPullParameters } from '../../shared/rest.ts';
@@ -17,63 +17,60 @@ const MAX_TITLE_CHARS = 255;
  * Opens pull requests (E1); the title of a draft starts with `WIP:`. Gitea rejects a second open pull request between
  * two branches, unless both requests arrive together. Then the lowest number wins, and the others are closed.
  */
-export class PullRequestEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #account: OwnAccount;
-
-  constructor(account: OwnAccount) {
-    this.#account = account;
+export async function openPull(
+  account: OwnAccount,
+  { target, marker, body, signal }: Creation,
+): Promise<CreationOutcome> {
+  const pair = decodeInput('pull-request', PullRequestTargetSchema, target);
+  const { title, text, notes, draft, reviewers = [] } = decodeInput('pull-request', PullRequestBodySchema, body);
+  const { repository, head, base } = pair;
+  let created: GiteaPull | undefined;
+  let pull = await keepLowest(account, pair, marker, signal);
+  if (pull === undefined) {
+    const fields = {
+      title: formatTitle(draft ? `WIP: ${title}` : title, MAX_TITLE_CHARS),
+      body: withOwnNotes(withMarker(truncateBody(text), marker), notes),
+    };
+    created = await requestPull(account, { ...splitRepository(repository), head, base, ...fields }, signal);
+    pull = (await keepLowest(account, pair, marker, signal, 'open')) ?? created;
   }
+  if (pull === undefined)
+    return { outcome: 'conflict', problem: `another pull request is open from ${head} to ${base}` };
+  const { number, html_url: url } = pull;
+  if (reviewers.length > 0) await requestReviews(account.api, { repository, number }, reviewers, signal);
+  return { outcome: number === created?.number ? 'created' : 'exists', ref: { id: String(number), url } };
+}
 
-  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const { api } = this.#account;
-    const pair = decodeInput('pull-request', PullRequestTargetSchema, target);
-    const { title, text, notes, draft, reviewers = [] } = decodeInput('pull-request', PullRequestBodySchema, body);
-    const { repository, head, base } = pair;
-    let created: GiteaPull | undefined;
-    let pull = await this.#keepLowest(pair, marker, signal);
-    if (pull === undefined) {
-      const fields = {
-        title: formatTitle(draft ? `WIP: ${title}` : title, MAX_TITLE_CHARS),
-        body: withOwnNotes(withMarker(truncateBody(text), marker), notes),
-      };
-      created = await this.#open({ ...splitRepository(repository), head, base, ...fields }, signal);
-      pull = (await this.#keepLowest(pair, marker, signal, 'open')) ?? created;
-    }
-    if (pull === undefined)
-      return { outcome: 'conflict', problem: `another pull request is open from ${head} to ${base}` };
-    const { number, html_url: url } = pull;
-    if (reviewers.length > 0) await requestReviews(api, { repository, number }, reviewers, signal);
-    return { outcome: number === created?.number ? 'created' : 'exists', ref: { id: String(number), url } };
+/** Returns undefined if a pull request is already open. */
+async function requestPull(
+  account: OwnAccount,
+  parameters: RestParameters,
+  signal: AbortSignal,
+): Promise<GiteaPull | undefined> {
+  try {
+    return await account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
+  } catch (error) {
+    if (hasCode(error, 'gitea-refused') && error.facts.status === 409) return undefined;
+    throw error;
   }
+}
 
-  /** Returns undefined if a pull request is already open. */
-  async #open(parameters: RestParameters, signal: AbortSignal): Promise<GiteaPull | undefined> {
-    try {
-      return await this.#account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
-    } catch (error) {
-      if (hasCode(error, 'gitea-refused') && error.facts.status === 409) return undefined;
-      throw error;
-    }
+/** Includes closed pull requests by default: the one from an earlier attempt may have been merged. */
+async function keepLowest(
+  { api, self }: OwnAccount,
+  pair: BranchPair,
+  { key }: Marker,
+  signal: AbortSignal,
+  state = 'all',
+): Promise<GiteaPull | undefined> {
+  const poster = await self();
+  const pulls = await listPullsBetween(api, pair, { state, poster }, signal);
+  const [first, ...surplus] = pulls.filter(
+    ({ body, user }) => parseEffectKey(body) === key && isSameLogin(user?.login, poster),
+  );
+  for (const { number } of surplus.filter((pull) => pull.state === 'open')) {
+    const change = { state: 'closed', body: 'Closed as a duplicate: mindmesh opened this pull request twice.' };
+    await api.request(`PATCH ${PULL_PATH}`, { ...toPullParameters({ ...pair, number }), ...change }, signal);
   }
-
-  /** Includes closed pull requests by default: the one from an earlier attempt may have been merged. */
-  async #keepLowest(
-    pair: BranchPair,
-    { key }: Marker,
-    signal: AbortSignal,
-    state = 'all',
-  ): Promise<GiteaPull | undefined> {
-    const { api, self } = this.#account;
-    const poster = await self();
-    const pulls = await listPullsBetween(api, pair, { state, poster }, signal);
-    const [first, ...surplus] = pulls.filter(
-      ({ body, user }) => parseEffectKey(body) === key && isSameLogin(user?.login, poster),
-    );
-    for (const { number } of surplus.filter((pull) => pull.state === 'open')) {
-      const change = { state: 'closed', body: 'Closed as a duplicate: mindmesh opened this pull request twice.' };
-      await api.request(`PATCH ${PULL_PATH}`, { ...toPullParameters({ ...pair, number }), ...change }, signal);
-    }
-    return first;
-  }
+  return first;
 }

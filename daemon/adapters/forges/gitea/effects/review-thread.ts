@@ -1,7 +1,6 @@
 import { ThreadBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, ifFound, type RestApi, splitRepository } from '../../shared/rest.ts';
 import { ifSupported, ifVisible } from '../gitea-error.ts';
 import { parseField, splitMarker, withField } from '../marker-fields.ts';
@@ -12,28 +11,19 @@ import { COMMENT_PATH, listThreads } from '../reviews.ts';
 const RESOLVE = `POST ${REPOSITORY_PATH}/pulls/comments/{id}/resolve`;
 
 /** Marks a remark as resolved in its text, and also resolves its thread on Gitea 1.26 and later (E1). */
-export class ReviewThreadEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #api: RestApi;
-
-  constructor(api: RestApi) {
-    this.#api = api;
-  }
-
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const pull = decodeInput('resolved-thread', ThreadTargetSchema, target);
-    const { thread: id } = decodeInput('resolved-thread', ThreadBodySchema, body);
-    const root = (await listThreads(this.#api, pull, signal)).items.find((each) => String(each.root.id) === id)?.root;
-    if (root === undefined || root.resolver || parseField(root.body, 'resolved'))
-      return { outcome: 'exists', ref: { id } };
-    const { text, marker } = splitMarker(root.body);
-    const change = {
-      ...splitRepository(pull.repository),
-      id,
-      body: `${text}${RESOLVED_NOTE}\n\n${withField(marker, 'resolved', 1)}`,
-    };
-    await ifFound(this.#api.request(`PATCH ${COMMENT_PATH}`, change, signal));
-    await ifVisible(ifSupported(this.#api.request(RESOLVE, { ...splitRepository(pull.repository), id }, signal)));
-    return { outcome: 'created', ref: { id } };
-  }
+export async function resolveThread(api: RestApi, { target, body, signal }: Creation): Promise<CreationOutcome> {
+  const pull = decodeInput('resolved-thread', ThreadTargetSchema, target);
+  const { thread: id } = decodeInput('resolved-thread', ThreadBodySchema, body);
+  const root = (await listThreads(api, pull, signal)).items.find((each) => String(each.root.id) === id)?.root;
+  if (root === undefined || root.resolver || parseField(root.body, 'resolved'))
+    return { outcome: 'exists', ref: { id } };
+  const { text, marker } = splitMarker(root.body);
+  const change = {
+    ...splitRepository(pull.repository),
+    id,
+    body: `${text}${RESOLVED_NOTE}\n\n${withField(marker, 'resolved', 1)}`,
+  };
+  await ifFound(api.request(`PATCH ${COMMENT_PATH}`, change, signal));
+  await ifVisible(ifSupported(api.request(RESOLVE, { ...splitRepository(pull.repository), id }, signal)));
+  return { outcome: 'created', ref: { id } };
 }

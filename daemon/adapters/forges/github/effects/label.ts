@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import { LabelBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { planLabels } from '../../shared/effects/label-plan.ts';
 import { decodeInput, ifFound, toIssueParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
@@ -16,22 +15,13 @@ const LabelSchema = z.object({ name: z.string() });
  * creates labels that the repository does not have yet, and ignores case.
  * https://docs.github.com/rest/issues/labels
  */
-export class LabelEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #github: GitHub;
-
-  constructor({ github }: { readonly github: GitHub }) {
-    this.#github = github;
-  }
-
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const change = decodeInput('label', LabelBodySchema, body);
-    const issue = toIssueParameters(decodeInput('label', ThreadTargetSchema, target));
-    const pages = { route: `GET ${LABELS_PATH}`, parameters: issue, schema: LabelSchema, limit: 1_000 };
-    const { missing, surplus, outcome } = planLabels(change, (await fetchAllPages(this.#github, pages, signal)).items);
-    if (missing.length > 0) await this.#github.request(`POST ${LABELS_PATH}`, { ...issue, labels: missing }, signal);
-    for (const { name } of surplus)
-      await ifFound(this.#github.request(`DELETE ${LABELS_PATH}/{name}`, { ...issue, name }, signal));
-    return outcome;
-  }
+export async function setLabels(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
+  const change = decodeInput('label', LabelBodySchema, body);
+  const issue = toIssueParameters(decodeInput('label', ThreadTargetSchema, target));
+  const pages = { route: `GET ${LABELS_PATH}`, parameters: issue, schema: LabelSchema, limit: 1_000 };
+  const { missing, surplus, outcome } = planLabels(change, (await fetchAllPages(github, pages, signal)).items);
+  if (missing.length > 0) await github.request(`POST ${LABELS_PATH}`, { ...issue, labels: missing }, signal);
+  for (const { name } of surplus)
+    await ifFound(github.request(`DELETE ${LABELS_PATH}/{name}`, { ...issue, name }, signal));
+  return outcome;
 }

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, stripHtmlComments } from '../../../../../protocols/effects/marker.ts';
+import { stripHtmlComments } from '../../../../../protocols/effects/marker.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
@@ -54,60 +54,60 @@ const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
  * Merges a pull request if its head is still the approved one (E1). The id of the effect is the commit on the base
  * branch. Where the branch has a merge queue, the pull request joins that instead.
  */
-export class MergeEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #github: GitHub;
-
-  constructor({ github }: { readonly github: GitHub }) {
-    this.#github = github;
+export async function mergePull(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
+  const pullRef = toPullParameters(decodeInput('merge', ThreadTargetSchema, target));
+  const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
+  const pull = await readPull(github, pullRef, signal);
+  const result = findClosedOutcome(pull, pullRef.pull_number, sha);
+  if (result !== undefined) return result;
+  const mergeParameters = { sha, commit_title: title };
+  const settings = await readSettings(github, pullRef, signal);
+  const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
+    merge_method: attempt,
+    ...buildCommitMessage(attempt, settings, pull.body ?? ''),
+  }));
+  try {
+    return await requestMerge(github, { ...pullRef, ...mergeParameters }, attempts, signal);
+  } catch (error) {
+    if (isQueueRequired(error)) return enqueue(github, { ...pullRef, id: pull.node_id, sha }, signal);
+    if (!hasCode(error, 'github-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
+    const current = findClosedOutcome(await readPull(github, pullRef, signal), pullRef.pull_number, sha);
+    return current ?? { outcome: 'conflict', problem: String(error.facts.problem) };
   }
+}
 
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const pullRef = toPullParameters(decodeInput('merge', ThreadTargetSchema, target));
-    const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
-    const pull = await this.#readPull(pullRef, signal);
-    const result = findClosedOutcome(pull, pullRef.pull_number, sha);
-    if (result !== undefined) return result;
-    const mergeParameters = { sha, commit_title: title };
-    const settings = await this.#readSettings(pullRef, signal);
-    const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
-      merge_method: attempt,
-      ...buildCommitMessage(attempt, settings, pull.body ?? ''),
-    }));
-    try {
-      return await this.#merge({ ...pullRef, ...mergeParameters }, attempts, signal);
-    } catch (error) {
-      if (isQueueRequired(error)) return enqueue(this.#github, { ...pullRef, id: pull.node_id, sha }, signal);
-      if (!hasCode(error, 'github-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
-      const current = findClosedOutcome(await this.#readPull(pullRef, signal), pullRef.pull_number, sha);
-      return current ?? { outcome: 'conflict', problem: String(error.facts.problem) };
-    }
+/** Tries the methods in turn, because a branch may forbid what its repository allows. */
+async function requestMerge(
+  github: GitHub,
+  parameters: GitHubParameters,
+  [attempt = { merge_method: 'merge' }, ...others]: readonly MergeOptions[],
+  signal: AbortSignal,
+): Promise<CreationOutcome> {
+  try {
+    const reply = await github.request(MERGE, { ...parameters, ...attempt }, signal);
+    return { outcome: 'created', ref: { id: decodeResponse(MergedSchema, reply, MERGE).sha } };
+  } catch (error) {
+    const isMethodForbidden =
+      hasCode(error, 'github-refused') && error.facts.status === 405 && METHOD_FORBIDDEN.test(error.message);
+    if (!isMethodForbidden || others.length === 0) throw error;
+    return requestMerge(github, parameters, others, signal);
   }
+}
 
-  /** Tries the methods in turn, because a branch may forbid what its repository allows. */
-  async #merge(
-    parameters: GitHubParameters,
-    [attempt = { merge_method: 'merge' }, ...others]: readonly MergeOptions[],
-    signal: AbortSignal,
-  ): Promise<CreationOutcome> {
-    try {
-      const reply = await this.#github.request(MERGE, { ...parameters, ...attempt }, signal);
-      return { outcome: 'created', ref: { id: decodeResponse(MergedSchema, reply, MERGE).sha } };
-    } catch (error) {
-      const isMethodForbidden =
-        hasCode(error, 'github-refused') && error.facts.status === 405 && METHOD_FORBIDDEN.test(error.message);
-      if (!isMethodForbidden || others.length === 0) throw error;
-      return this.#merge(parameters, others, signal);
-    }
-  }
+async function readSettings(
+  github: GitHub,
+  { owner, repo }: ReturnType<typeof toPullParameters>,
+  signal: AbortSignal,
+): Promise<Settings> {
+  return decodeResponse(SettingsSchema, await github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
+}
 
-  async #readSettings({ owner, repo }: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Settings> {
-    return decodeResponse(SettingsSchema, await this.#github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
-  }
-
-  async #readPull(pullRef: ReturnType<typeof toPullParameters>, signal: AbortSignal): Promise<Pull> {
-    return decodeResponse(PullSchema, await this.#github.request(GET, pullRef, signal), GET);
-  }
+async function readPull(
+  github: GitHub,
+  pullRef: ReturnType<typeof toPullParameters>,
+  signal: AbortSignal,
+): Promise<Pull> {
+  return decodeResponse(PullSchema, await github.request(GET, pullRef, signal), GET);
 }
 
 interface MergeOptions {

@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { withOwnNotes } from '../../../../../protocols/effects/description.ts';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { formatTitle, requestReviews } from '../../shared/effects/pull-request.ts';
 import { isSameLogin } from '../../shared/own-account.ts';
 import { decodeInput, splitRepository, toEffectRef } from '../../shared/rest.ts';
@@ -33,81 +33,69 @@ const NO_DRAFTS_NOTE = 'This repository does not support draft pull requests, so
  * pull request and says so in its text.
  * https://docs.github.com/rest/pulls/pulls
  */
-export class PullRequestEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #parts: OwnParts;
+export async function openPull(parts: OwnParts, { target, marker, body, signal }: Creation): Promise<CreationOutcome> {
+  const pullTarget = decodeInput('pull-request', PullRequestTargetSchema, target);
+  const { reviewers = [], ...pull } = decodeInput('pull-request', PullRequestBodySchema, body);
+  const opened = await findOrOpen(parts, pullTarget, marker, pull, signal);
+  if (opened.outcome === 'conflict' || reviewers.length === 0) return opened;
+  const number = Number(opened.ref.id);
+  await requestReviews(toOwnAccount(parts).api, { repository: pullTarget.repository, number }, reviewers, signal);
+  return opened;
+}
 
-  constructor(parts: OwnParts) {
-    this.#parts = parts;
+async function findOrOpen(
+  parts: OwnParts,
+  pullTarget: z.infer<typeof PullRequestTargetSchema>,
+  marker: Marker,
+  { title, text, notes, draft }: z.infer<typeof PullRequestBodySchema>,
+  signal: AbortSignal,
+): Promise<CreationOutcome> {
+  const existing = await findExisting(parts, pullTarget, marker, signal);
+  if (existing !== undefined) return existing;
+  const fields = {
+    ...splitRepository(pullTarget.repository),
+    head: pullTarget.head,
+    base: pullTarget.base,
+    title: formatTitle(title, MAX_TITLE_CHARS),
+  };
+  const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
+    const body = withOwnNotes(withMarker(truncateBody(description), marker), notes);
+    const parameters = { ...fields, body, draft: isDraft };
+    const reply = await parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
+    return { outcome: 'created', ref: toRef(decodeResponse(PullSchema, reply, `POST ${PULLS_PATH}`)) };
+  };
+  try {
+    return await open(draft, text).catch((error: unknown) => {
+      if (!draft || !isDraftUnsupported(error)) throw error;
+      return open(false, `${NO_DRAFTS_NOTE}\n\n${text}`);
+    });
+  } catch (error) {
+    const current = hasCode(error, 'github-refused')
+      ? await findExisting(parts, pullTarget, marker, signal)
+      : undefined;
+    if (current === undefined) throw error;
+    return current;
   }
+}
 
-  async create(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const pullTarget = decodeInput('pull-request', PullRequestTargetSchema, target);
-    const { reviewers = [], ...pull } = decodeInput('pull-request', PullRequestBodySchema, body);
-    const opened = await this.#open(pullTarget, marker, pull, signal);
-    if (opened.outcome === 'conflict' || reviewers.length === 0) return opened;
-    const number = Number(opened.ref.id);
-    await requestReviews(
-      toOwnAccount(this.#parts).api,
-      { repository: pullTarget.repository, number },
-      reviewers,
-      signal,
-    );
-    return opened;
-  }
-
-  async #open(
-    pullTarget: z.infer<typeof PullRequestTargetSchema>,
-    marker: Marker,
-    { title, text, notes, draft }: z.infer<typeof PullRequestBodySchema>,
-    signal: AbortSignal,
-  ): Promise<CreationOutcome> {
-    const existing = await this.#findExisting(pullTarget, marker, signal);
-    if (existing !== undefined) return existing;
-    const fields = {
-      ...splitRepository(pullTarget.repository),
-      head: pullTarget.head,
-      base: pullTarget.base,
-      title: formatTitle(title, MAX_TITLE_CHARS),
-    };
-    const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
-      const body = withOwnNotes(withMarker(truncateBody(description), marker), notes);
-      const parameters = { ...fields, body, draft: isDraft };
-      const reply = await this.#parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
-      return { outcome: 'created', ref: toRef(decodeResponse(PullSchema, reply, `POST ${PULLS_PATH}`)) };
-    };
-    try {
-      return await open(draft, text).catch((error: unknown) => {
-        if (!draft || !isDraftUnsupported(error)) throw error;
-        return open(false, `${NO_DRAFTS_NOTE}\n\n${text}`);
-      });
-    } catch (error) {
-      const current = hasCode(error, 'github-refused')
-        ? await this.#findExisting(pullTarget, marker, signal)
-        : undefined;
-      if (current === undefined) throw error;
-      return current;
-    }
-  }
-
-  async #findExisting(
-    { repository, head, base }: z.infer<typeof PullRequestTargetSchema>,
-    { key }: Marker,
-    signal: AbortSignal,
-  ): Promise<CreationOutcome | undefined> {
-    const repoRef = splitRepository(repository);
-    const parameters = { ...repoRef, head: `${repoRef.owner}:${head}`, base, state: 'all' };
-    const { items } = await fetchAllPages(
-      this.#parts.github,
-      { route: `GET ${PULLS_PATH}`, parameters, schema: PullSchema, limit: 1_000 },
-      signal,
-    );
-    const login = await this.#parts.self();
-    const ours = items.find(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login));
-    if (ours !== undefined) return { outcome: 'exists', ref: toRef(ours) };
-    const open = items.find(({ state }) => state === 'open');
-    return open && { outcome: 'conflict', problem: `pull request #${open.number} is open from ${head} to ${base}` };
-  }
+async function findExisting(
+  parts: OwnParts,
+  { repository, head, base }: z.infer<typeof PullRequestTargetSchema>,
+  { key }: Marker,
+  signal: AbortSignal,
+): Promise<CreationOutcome | undefined> {
+  const repoRef = splitRepository(repository);
+  const parameters = { ...repoRef, head: `${repoRef.owner}:${head}`, base, state: 'all' };
+  const { items } = await fetchAllPages(
+    parts.github,
+    { route: `GET ${PULLS_PATH}`, parameters, schema: PullSchema, limit: 1_000 },
+    signal,
+  );
+  const login = await parts.self();
+  const ours = items.find(({ body, user }) => parseEffectKey(body ?? '') === key && isSameLogin(user?.login, login));
+  if (ours !== undefined) return { outcome: 'exists', ref: toRef(ours) };
+  const open = items.find(({ state }) => state === 'open');
+  return open && { outcome: 'conflict', problem: `pull request #${open.number} is open from ${head} to ${base}` };
 }
 
 function isDraftUnsupported(error: unknown): boolean {

@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import { ReactionBodySchema, ReactionTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, IdSchema, splitRepository } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
@@ -18,24 +17,11 @@ const ReactionSchema = z.object({ id: IdSchema });
  * already.
  * https://docs.github.com/rest/reactions/reactions#create-reaction-for-an-issue-comment
  */
-export class ReactionEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #github: GitHub;
-
-  constructor({ github }: { readonly github: GitHub }) {
-    this.#github = github;
-  }
-
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const { repository, comment, on } = decodeInput('reaction', ReactionTargetSchema, target);
-    const { content } = decodeInput('reaction', ReactionBodySchema, body);
-    const route = REACTIONS[on];
-    const reply = await this.#github.request(
-      route,
-      { ...splitRepository(repository), comment_id: comment, content },
-      signal,
-    );
-    const ref = { id: String(decodeResponse(ReactionSchema, reply, route).id) };
-    return { outcome: reply.status === 201 ? 'created' : 'exists', ref };
-  }
+export async function addReaction(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
+  const { repository, comment, on } = decodeInput('reaction', ReactionTargetSchema, target);
+  const { content } = decodeInput('reaction', ReactionBodySchema, body);
+  const route = REACTIONS[on];
+  const reply = await github.request(route, { ...splitRepository(repository), comment_id: comment, content }, signal);
+  const ref = { id: String(decodeResponse(ReactionSchema, reply, route).id) };
+  return { outcome: reply.status === 201 ? 'created' : 'exists', ref };
 }

@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import { ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, toEffectRef, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
@@ -20,24 +19,15 @@ const GET = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
  * Marks a draft as ready for review (E1), which REST cannot do.
  * https://docs.github.com/graphql/reference/mutations#markpullrequestreadyforreview
  */
-export class ReadyEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #github: GitHub;
-
-  constructor({ github }: { readonly github: GitHub }) {
-    this.#github = github;
-  }
-
-  async create(target: EffectTarget, _marker: Marker, _body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const { pull_number: number, ...repoRef } = toPullParameters(
-      decodeInput('ready-for-review', ThreadTargetSchema, target),
-    );
-    const reply = await this.#github.request(GET, { ...repoRef, pull_number: number }, signal);
-    const { node_id, state, draft, html_url } = decodeResponse(PullSchema, reply, GET);
-    const ref = toEffectRef({ id: number, html_url });
-    if (!draft) return { outcome: 'exists', ref };
-    if (state !== 'open') return { outcome: 'conflict', problem: `#${number} is closed` };
-    await mutate(this.#github, repoRef, 'markPullRequestReadyForReview', { pullRequestId: node_id }, signal);
-    return { outcome: 'created', ref };
-  }
+export async function markReady(github: GitHub, { target, signal }: Creation): Promise<CreationOutcome> {
+  const { pull_number: number, ...repoRef } = toPullParameters(
+    decodeInput('ready-for-review', ThreadTargetSchema, target),
+  );
+  const reply = await github.request(GET, { ...repoRef, pull_number: number }, signal);
+  const { node_id, state, draft, html_url } = decodeResponse(PullSchema, reply, GET);
+  const ref = toEffectRef({ id: number, html_url });
+  if (!draft) return { outcome: 'exists', ref };
+  if (state !== 'open') return { outcome: 'conflict', problem: `#${number} is closed` };
+  await mutate(github, repoRef, 'markPullRequestReadyForReview', { pullRequestId: node_id }, signal);
+  return { outcome: 'created', ref };
 }

@@ -1,12 +1,11 @@
 import * as z from 'zod';
 import { truncate } from '../../../../../lib/truncate.ts';
 import { CommitTargetSchema, StatusBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import { byId, decodeInput, IdSchema, splitRepository } from '../rest.ts';
+import type { Creation } from './exact.ts';
 
 const StatusFieldsSchema = z.object({
   id: IdSchema,
@@ -33,30 +32,24 @@ export const MAX_DESCRIPTION_CHARS = 140;
  * identical one is not written again.
  * https://docs.github.com/rest/commits/statuses
  */
-export class StatusEffect implements ExactAdapter {
-  readonly class = 'exact';
-  readonly #parts: OwnAccount;
-
-  constructor(parts: OwnAccount) {
-    this.#parts = parts;
+export async function setStatus(
+  { api, self }: OwnAccount,
+  { target, body, signal }: Creation,
+): Promise<CreationOutcome> {
+  const { repository, sha } = decodeInput('status', CommitTargetSchema, target);
+  const { context, state, url, ...fields } = decodeInput('status', StatusBodySchema, body);
+  const repoRef = splitRepository(repository);
+  const description = truncateDescription(fields.description);
+  const pages = { route: LIST_STATUSES, parameters: { ...repoRef, ref: sha }, schema: StatusSchema, limit: 1_000 };
+  const { items } = await api.fetchAll(pages, signal);
+  const latest = items.toSorted(byId).findLast((each) => each.context === context);
+  const isSame = latest?.state === state && latest.description === description;
+  if (isSame && isSameLogin(latest.creator?.login, await self())) {
+    return { outcome: 'exists', ref: { id: String(latest.id) } };
   }
-
-  async create(target: EffectTarget, _marker: Marker, body: unknown, signal: AbortSignal): Promise<CreationOutcome> {
-    const { repository, sha } = decodeInput('status', CommitTargetSchema, target);
-    const { context, state, url, ...fields } = decodeInput('status', StatusBodySchema, body);
-    const repoRef = splitRepository(repository);
-    const description = truncateDescription(fields.description);
-    const pages = { route: LIST_STATUSES, parameters: { ...repoRef, ref: sha }, schema: StatusSchema, limit: 1_000 };
-    const { items } = await this.#parts.api.fetchAll(pages, signal);
-    const latest = items.toSorted(byId).findLast((each) => each.context === context);
-    const isSame = latest?.state === state && latest.description === description;
-    if (isSame && isSameLogin(latest.creator?.login, await this.#parts.self())) {
-      return { outcome: 'exists', ref: { id: String(latest.id) } };
-    }
-    const parameters = { ...repoRef, sha, context, state, description, target_url: url };
-    const { id } = await this.#parts.api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal);
-    return { outcome: 'created', ref: { id: String(id) } };
-  }
+  const parameters = { ...repoRef, sha, context, state, description, target_url: url };
+  const { id } = await api.fetchOne(CREATE_STATUS, parameters, StatusSchema, signal);
+  return { outcome: 'created', ref: { id: String(id) } };
 }
 
 /**

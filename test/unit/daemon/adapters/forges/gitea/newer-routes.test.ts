@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { GiteaClient } from '../../../../../../daemon/adapters/forges/gitea/client.ts';
-import { ReviewThreadEffect } from '../../../../../../daemon/adapters/forges/gitea/effects/review-thread.ts';
+import { resolveThread } from '../../../../../../daemon/adapters/forges/gitea/effects/review-thread.ts';
 import { ReviewWriter } from '../../../../../../daemon/adapters/forges/gitea/effects/review-writer.ts';
 import { withField } from '../../../../../../daemon/adapters/forges/gitea/marker-fields.ts';
+import { toExactAdapter } from '../../../../../../daemon/adapters/forges/shared/effects/exact.ts';
 import { withMarker } from '../../../../../../protocols/effects/marker.ts';
 import { MARKER } from '../../../../../contract/exact.suite.ts';
 import { scriptedHttp } from '../../../../../support/scripted-http.ts';
@@ -36,7 +37,7 @@ async function connect(t: TestContext, statusOfPost = 204) {
 test('gitea threads / a resolved remark is edited, and its thread is resolved where the server can', async (t) => {
   for (const status of [204, 403, 404, 405]) {
     const { api, listWrites } = await connect(t, status);
-    const { outcome } = await new ReviewThreadEffect(api).create(PULL, MARKER, { thread: '9' }, t.signal);
+    const { outcome } = await toExactAdapter(resolveThread, api).create(PULL, MARKER, { thread: '9' }, t.signal);
     assert.deepEqual(
       [outcome, ...listWrites()],
       ['created', 'PATCH /issues/comments/9', 'POST /pulls/comments/9/resolve'],

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { createGitHubAddresses } from '../../../../../../daemon/adapters/forges/github/addresses.ts';
-import { BranchEffect } from '../../../../../../daemon/adapters/forges/github/effects/branch.ts';
-import { MergeEffect } from '../../../../../../daemon/adapters/forges/github/effects/merge.ts';
-import { PullRequestEffect } from '../../../../../../daemon/adapters/forges/github/effects/pull-request.ts';
+import { writeBranch } from '../../../../../../daemon/adapters/forges/github/effects/branch.ts';
+import { mergePull } from '../../../../../../daemon/adapters/forges/github/effects/merge.ts';
+import { openPull } from '../../../../../../daemon/adapters/forges/github/effects/pull-request.ts';
 import { ReviewEffect } from '../../../../../../daemon/adapters/forges/github/effects/review.ts';
 import { toOwnAccount } from '../../../../../../daemon/adapters/forges/github/own-login.ts';
 import { CheckStatusEffect } from '../../../../../../daemon/adapters/forges/shared/effects/check-status.ts';
-import { StatusEffect } from '../../../../../../daemon/adapters/forges/shared/effects/status.ts';
+import { toExactAdapter } from '../../../../../../daemon/adapters/forges/shared/effects/exact.ts';
+import { setStatus } from '../../../../../../daemon/adapters/forges/shared/effects/status.ts';
 import { Secret } from '../../../../../../daemon/node/config/secret.ts';
 import { hasCode, MeshError } from '../../../../../../protocols/errors.ts';
 import { keyNumber } from '../../../../../contract/converging.suite.ts';
@@ -37,7 +38,7 @@ test('github / pull requests / opens a normal one where drafts are not supported
   });
   const target = { repository, head: 'feature/7', base: 'main' };
   const pull = { title: 'Add x', text: 'What it does.', draft: true };
-  const made = await new PullRequestEffect(parts).create(target, MARKER, pull, SIGNAL);
+  const made = await toExactAdapter(openPull, parts).create(target, MARKER, pull, SIGNAL);
   assert.deepEqual(made, { outcome: 'created', ref: { id: '5' } });
   const [first, second] = written();
   assert.deepEqual([first.draft, second.draft], [true, false]);
@@ -55,7 +56,7 @@ for (const { id, title, made } of TITLES) {
       json: method === 'GET' ? '[]' : '{"number":5,"state":"open"}',
     }));
     const target = { repository, head: 'feature/7', base: 'main' };
-    await new PullRequestEffect(parts).create(target, MARKER, { title, text: '' }, SIGNAL);
+    await toExactAdapter(openPull, parts).create(target, MARKER, { title, text: '' }, SIGNAL);
     assert.match(written()[0].title, made);
     assert.ok([...written()[0].title].length <= 256);
   });
@@ -78,7 +79,7 @@ test('github / statuses / removes characters that GitHub refuses in descriptions
     check,
     SIGNAL,
   );
-  await new StatusEffect(toOwnAccount(parts)).create(
+  await toExactAdapter(setStatus, toOwnAccount(parts)).create(
     at,
     MARKER,
     { context: 'c', state: 'success', description: title },
@@ -126,7 +127,12 @@ for (const { id, refused, with: message, tried } of MERGES) {
       if (path.includes('/pulls/')) return { json: `{"state":"open","merged":false,"head":{"sha":"${SHA}"}}` };
       return { json: '{"allow_merge_commit":true,"allow_squash_merge":true,"allow_rebase_merge":true}' };
     });
-    const { outcome } = await new MergeEffect(parts).create({ repository, number: 7 }, MARKER, { sha: SHA }, SIGNAL);
+    const { outcome } = await toExactAdapter(mergePull, parts.github).create(
+      { repository, number: 7 },
+      MARKER,
+      { sha: SHA },
+      SIGNAL,
+    );
     assert.equal(outcome, refused.length < tried.length ? 'created' : 'conflict');
     assert.deepEqual(
       written().map((each) => each.merge_method),
@@ -144,7 +150,7 @@ test('github / merges / removes hidden comments when the description becomes the
       return { json: JSON.stringify({ state: 'open', merged: false, head: { sha: SHA }, body }) };
     return { json: '{"allow_merge_commit":false,"squash_merge_commit_message":"PR_BODY"}' };
   });
-  await new MergeEffect(parts).create({ repository, number: 7 }, MARKER, { sha: SHA }, SIGNAL);
+  await toExactAdapter(mergePull, parts.github).create({ repository, number: 7 }, MARKER, { sha: SHA }, SIGNAL);
   assert.deepEqual(written(), [{ sha: SHA, merge_method: 'squash', commit_message: 'Adds totals.' }]);
 });
 
@@ -179,7 +185,7 @@ for (const status of [403, 404]) {
       files: [{ path, text: 'on: push\n' }],
     });
     const create = (path: string) =>
-      new BranchEffect(parts).create(
+      toExactAdapter(writeBranch, { ...parts, isSigned: false }).create(
         { repository, branch: 'b' },
         MARKER,
         { expected: null, commit: commit(path) },
