@@ -3,7 +3,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { CheckOutput, CheckRef } from '../../../../roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './decode-response.ts';
+import { fetchOne } from './fetch-one.ts';
 
 const RUNS = 'GET /repos/{owner}/{repo}/commits/{ref}/check-runs';
 const ANNOTATIONS = 'GET /repos/{owner}/{repo}/check-runs/{check_run_id}/annotations';
@@ -39,14 +39,12 @@ export async function readCheckOutput(
   signal: AbortSignal,
 ): Promise<CheckOutput> {
   const place = splitRepository(repository);
-  const listed = await github.request(RUNS, { ...place, ref: sha, check_name: name }, signal);
-  const failed = decodeResponse(RunsSchema, listed, RUNS).check_runs.filter(
-    ({ conclusion }) => conclusion === 'failure' || conclusion === 'timed_out',
-  );
+  const listed = await fetchOne(github, RUNS, { ...place, ref: sha, check_name: name }, RunsSchema, signal);
+  const failed = listed.check_runs.filter(({ conclusion }) => conclusion === 'failure' || conclusion === 'timed_out');
   const run = failed.find((each) => each.html_url === url) ?? failed[0];
   if (run === undefined) return { text: '', annotations: [] };
-  const reply = await github.request(ANNOTATIONS, { ...place, check_run_id: run.id, per_page: 100 }, signal);
-  const annotations = decodeResponse(AnnotationsSchema, reply, ANNOTATIONS)
+  const query = { ...place, check_run_id: run.id, per_page: 100 };
+  const annotations = (await fetchOne(github, ANNOTATIONS, query, AnnotationsSchema, signal))
     .toSorted((a, b) => Number(b.annotation_level === 'failure') - Number(a.annotation_level === 'failure'))
     .map(({ path, start_line: line, message }) => ({ path, line, message: message ?? '' }));
   // An Actions job has the same id as its check run.

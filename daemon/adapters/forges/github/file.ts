@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import * as z from 'zod';
 import type { ForgeFile } from '../../../../roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../shared/file-content.ts';
-import { formatRequest, ifFound, splitRepository } from '../shared/rest.ts';
+import { ifFound, splitRepository } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './decode-response.ts';
+import { fetchOne } from './fetch-one.ts';
 
 const LINK_MODE = '120000';
 
@@ -33,10 +33,9 @@ export async function readFile(
   { repository, path, ref }: { readonly repository: string; readonly path: string; readonly ref: string },
   signal: AbortSignal,
 ): Promise<ForgeFile | undefined> {
-  const get = async <T>(resource: string, query: GitHubParameters, schema: z.ZodType<T>) => {
+  const get = <T>(resource: string, query: GitHubParameters, schema: z.ZodType<T>) => {
     const route = `GET /repos/{owner}/{repo}/${resource}`;
-    const parameters = { ...splitRepository(repository), ...query };
-    return decodeResponse(schema, await github.request(route, parameters, signal), formatRequest(route, parameters));
+    return fetchOne(github, route, { ...splitRepository(repository), ...query }, schema, signal);
   };
   const found = await ifFound(get('contents/{path}', { path, ref }, ContentSchema));
   if (found?.type === 'symlink') return toLinkFile(found.target ?? '');

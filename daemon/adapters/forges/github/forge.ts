@@ -19,13 +19,12 @@ import type {
 } from '../../../../roles/ports/forge/forge.ts';
 import { readNames } from '../shared/activity.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
-import { formatRequest, ifFound, splitRepository, toIssueParameters, toPullParameters } from '../shared/rest.ts';
+import { ifFound, type RestApi, splitRepository, toIssueParameters, toPullParameters } from '../shared/rest.ts';
 import { openGitHubActivity } from './activity.ts';
 import { readBaseLag } from './base-lag.ts';
 import { ifChecksReadable } from './check-access.ts';
 import { readCheckOutput } from './check-output.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './decode-response.ts';
 import { GitHubDiffs, type GitHubDiffsParts } from './diffs/github-diffs.ts';
 import { readFile } from './file.ts';
 import {
@@ -63,16 +62,18 @@ const RefSchema = z.object({ object: z.object({ sha: z.string() }) });
 /** Reads from GitHub. Lists are paginated up to a limit and report whether they were truncated. */
 export class GitHubForge implements Forge {
   readonly #github: GitHub;
+  readonly #api: RestApi;
   readonly #diffs: GitHubDiffs;
 
   constructor(parts: GitHubDiffsParts) {
     this.#github = parts.github;
+    this.#api = toRestApi(parts.github);
     this.#diffs = new GitHubDiffs(parts);
   }
 
   async pullRequest(target: IssueRef, signal: AbortSignal): Promise<ForgePullRequest> {
     return toPullRequest(
-      await this.#fetchOne(
+      await this.#api.fetchOne(
         'GET /repos/{owner}/{repo}/pulls/{pull_number}',
         toPullParameters(target),
         PullRequestSchema,
@@ -96,7 +97,7 @@ export class GitHubForge implements Forge {
     signal: AbortSignal,
   ): Promise<readonly ForgeCommit[]> {
     const query = { ...splitRepository(repository), sha: branch, per_page: limit };
-    return this.#fetchOne('GET /repos/{owner}/{repo}/commits', query, z.array(CommitSchema), signal);
+    return this.#api.fetchOne('GET /repos/{owner}/{repo}/commits', query, z.array(CommitSchema), signal);
   }
 
   compare(target: CompareQuery, signal: AbortSignal): Promise<Comparison> {
@@ -135,7 +136,7 @@ export class GitHubForge implements Forge {
   async issue(target: IssueRef, signal: AbortSignal): Promise<ForgeIssue> {
     return toIssue(
       target.repository,
-      await this.#fetchOne(
+      await this.#api.fetchOne(
         'GET /repos/{owner}/{repo}/issues/{issue_number}',
         toIssueParameters(target),
         IssueSchema,
@@ -196,42 +197,29 @@ export class GitHubForge implements Forge {
   }
 
   names({ repository }: { repository: string }, signal: AbortSignal) {
-    return readNames(toRestApi(this.#github), repository, signal);
+    return readNames(this.#api, repository, signal);
   }
 
   activity({ repository }: { repository: string }, signal: AbortSignal) {
-    return openGitHubActivity(toRestApi(this.#github), this, repository, signal);
+    return openGitHubActivity(this.#api, this, repository, signal);
   }
 
   async tip(target: { repository: string; branch: string }, signal: AbortSignal): Promise<string | undefined> {
     const query = { ...splitRepository(target.repository), ref: `heads/${target.branch}` };
-    return (await ifFound(this.#fetchOne('GET /repos/{owner}/{repo}/git/ref/{ref}', query, RefSchema, signal)))?.object
-      .sha;
+    return (await ifFound(this.#api.fetchOne('GET /repos/{owner}/{repo}/git/ref/{ref}', query, RefSchema, signal)))
+      ?.object.sha;
   }
 
   async isPrivate({ repository }: { repository: string }, signal: AbortSignal): Promise<boolean> {
     const query = splitRepository(repository);
-    const found = await ifFound(this.#fetchOne('GET /repos/{owner}/{repo}', query, VisibilitySchema, signal));
+    const found = await ifFound(this.#api.fetchOne('GET /repos/{owner}/{repo}', query, VisibilitySchema, signal));
     return found?.private === true;
   }
 
   async permission({ repository, login }: { repository: string; login: string }, signal: AbortSignal) {
     const route = 'GET /repos/{owner}/{repo}/collaborators/{username}/permission';
     const query = { ...splitRepository(repository), username: login };
-    return (await ifFound(this.#fetchOne(route, query, PermissionSchema, signal)))?.permission;
-  }
-
-  async #fetchOne<T>(
-    route: string,
-    parameters: GitHubParameters,
-    schema: z.ZodType<T>,
-    signal: AbortSignal,
-  ): Promise<T> {
-    return decodeResponse(
-      schema,
-      await this.#github.request(route, parameters, signal),
-      formatRequest(route, parameters),
-    );
+    return (await ifFound(this.#api.fetchOne(route, query, PermissionSchema, signal)))?.permission;
   }
 
   #fetchAll<T>(

@@ -3,7 +3,7 @@ import { hasCode } from '../../../../protocols/errors.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../shared/branches/git-objects.ts';
 import { ifFound } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
-import { decodeResponse } from './decode-response.ts';
+import { fetchOne } from './fetch-one.ts';
 import { fetchAllPages } from './pages.ts';
 import { WORKFLOWS_DIR, workflowsPermissionError } from './workflows.ts';
 
@@ -119,10 +119,6 @@ export class GitData implements GitObjects {
   }
 
   async #request<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>): Promise<T> {
-    return decodeResponse(
-      schema,
-      await this.#github.request(route, { ...this.#repoRef, ...parameters }, this.#signal),
-      route,
-    );
+    return fetchOne(this.#github, route, { ...this.#repoRef, ...parameters }, schema, this.#signal);
   }
 }

@@ -4,9 +4,10 @@ import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.t
 import { isUnavailable } from '../../../../roles/policy/failure.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import type { OwnAccount } from '../shared/own-account.ts';
-import { formatRequest, type RestApi } from '../shared/rest.ts';
+import type { RestApi } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
+import { fetchOne } from './fetch-one.ts';
 import { requestGraphql } from './graphql.ts';
 import { fetchAllPages } from './pages.ts';
 
@@ -78,8 +79,7 @@ export function toOwnAccount({ github, self }: OwnParts): OwnAccount {
 export function toRestApi(github: GitHub): RestApi {
   return {
     request: (route, parameters, signal) => github.request(route, parameters, signal),
-    fetchOne: async (route, parameters, schema, signal) =>
-      decodeResponse(schema, await github.request(route, parameters, signal), formatRequest(route, parameters)),
+    fetchOne: (route, parameters, schema, signal) => fetchOne(github, route, parameters, schema, signal),
     fetchAll: (options, signal) => fetchAllPages(github, options, signal),
   };
 }

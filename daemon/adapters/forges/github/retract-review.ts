@@ -3,7 +3,7 @@ import { hasCode } from '../../../../protocols/errors.ts';
 import { RETRACTION_NOTE } from '../shared/effects/review-text.ts';
 import { IdSchema, ifFound, type toPullParameters } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';
-import { decodeResponse } from './decode-response.ts';
+import { fetchOne } from './fetch-one.ts';
 import { mutate } from './graphql.ts';
 import { ReviewSchema } from './own-reviews.ts';
 import { fetchAllPages } from './pages.ts';
@@ -25,11 +25,7 @@ export async function retractReview(github: GitHub, review: ReviewParameters, si
 
 async function retract(github: GitHub, review: ReviewParameters, signal: AbortSignal): Promise<void> {
   const { owner, repo } = review;
-  const { node_id, state } = decodeResponse(
-    ReviewSchema,
-    await github.request(`GET ${REVIEW_PATH}`, review, signal),
-    REVIEW_PATH,
-  );
+  const { node_id, state } = await fetchOne(github, `GET ${REVIEW_PATH}`, review, ReviewSchema, signal);
   if (state === 'PENDING') {
     await github.request(`DELETE ${REVIEW_PATH}`, review, signal);
     return;

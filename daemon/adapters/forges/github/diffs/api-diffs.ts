@@ -10,7 +10,7 @@ import type {
 import { CommitSchema } from '../../shared/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { hasResponse } from '../github-error.ts';
 import { fetchAllPages, PER_PAGE } from '../pages.ts';
 import { type FileEntry, FileSchema, toChangedFile } from './file-shape.ts';
@@ -53,8 +53,7 @@ export async function readComparison(
     basehead: `${base}...${head}`,
     per_page: Math.min(PER_PAGE, maxCommits),
   };
-  const read = async (page: number) =>
-    decodeResponse(ComparisonSchema, await github.request(COMPARE, { ...query, page }, signal), COMPARE);
+  const read = (page: number) => fetchOne(github, COMPARE, { ...query, page }, ComparisonSchema, signal);
   // Only the first page lists the files.
   const { commits, total_commits: total, files, status, merge_base_commit: mergeBase } = await read(1);
   for (let page = 2; commits.length < Math.min(total, maxCommits); page++) {
@@ -71,7 +70,7 @@ export async function readComparison(
 }
 
 export async function readPull(github: GitHub, ref: IssueRef, signal: AbortSignal) {
-  return decodeResponse(PullSchema, await github.request(PULL, toPullParameters(ref), signal), PULL);
+  return fetchOne(github, PULL, toPullParameters(ref), PullSchema, signal);
 }
 
 /** Returns the files that a pull request shows now. */

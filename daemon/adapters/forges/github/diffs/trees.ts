@@ -3,7 +3,7 @@ import { SingleFlight } from '../../../../../lib/single-flight.ts';
 import { type FileMode, parseGitMode } from '../../../../../protocols/repositories/file-mode.ts';
 import { splitRepository } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { TreeSchema } from '../forge-shapes.ts';
 
 export interface Tree {
@@ -42,7 +42,7 @@ export class GitHubTrees {
 
   async #fetch(repository: string, ref: string, signal: AbortSignal): Promise<Tree> {
     const query = { ...splitRepository(repository), tree_sha: ref, recursive: '1' };
-    const { tree, truncated } = decodeResponse(TreeSchema, await this.#github.request(TREE, query, signal), TREE);
+    const { tree, truncated } = await fetchOne(this.#github, TREE, query, TreeSchema, signal);
     const entries = tree
       .filter(({ type }) => type !== 'tree')
       .map(({ path, sha, mode }) => [path, { id: sha, mode: mode ? parseGitMode(mode) : 'unknown' }] as const);

@@ -8,7 +8,7 @@ import { isSameLogin } from '../../shared/own-account.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../shared/rest.ts';
 import { truncateCheckSummary } from '../../shared/truncate.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import type { OwnLogin, OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 
@@ -57,8 +57,8 @@ export class CheckRunEffect implements ConvergingAdapter {
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
     const { repository, sha } = decodeTarget(target);
     const run = { head_sha: sha, external_id: marker.key, ...buildFields(target, marker, body, this.#addresses) };
-    const reply = await this.#github.request(CREATE, { ...splitRepository(repository), ...run }, signal);
-    const created = decodeResponse(CheckRunSchema, reply, CREATE);
+    const parameters = { ...splitRepository(repository), ...run };
+    const created = await fetchOne(this.#github, CREATE, parameters, CheckRunSchema, signal);
     if (isCompleted(created)) await this.#completeOlder(target, created, await this.#listRuns(target, signal), signal);
     return toEffectRef(created);
   }

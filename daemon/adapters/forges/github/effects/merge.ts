@@ -7,7 +7,7 @@ import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { enqueue, isQueueRequired } from '../merge-queue.ts';
 
 const PullSchema = z.object({
@@ -34,7 +34,6 @@ const SettingsSchema = z
   .partial();
 type Settings = z.infer<typeof SettingsSchema>;
 const REPOSITORY = 'GET /repos/{owner}/{repo}';
-type Pull = z.infer<typeof PullSchema>;
 const MergedSchema = z.object({ sha: z.string() });
 type MergeMethod = (typeof MERGE_METHODS)[number];
 const GET = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
@@ -57,11 +56,13 @@ const CONFLICT_STATUSES: readonly unknown[] = [405, 409];
 export async function mergePull(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
   const pullRef = toPullParameters(decodeInput('merge', ThreadTargetSchema, target));
   const { sha, method, title } = decodeInput('merge', MergeBodySchema, body);
-  const pull = await readPull(github, pullRef, signal);
+  const readPull = () => fetchOne(github, GET, pullRef, PullSchema, signal);
+  const pull = await readPull();
   const result = findClosedOutcome(pull, pullRef.pull_number, sha);
   if (result !== undefined) return result;
   const mergeParameters = { sha, commit_title: title };
-  const settings = await readSettings(github, pullRef, signal);
+  const { owner, repo } = pullRef;
+  const settings = await fetchOne(github, REPOSITORY, { owner, repo }, SettingsSchema, signal);
   const attempts = (method ? [method] : allowedMethods(settings)).map((attempt) => ({
     merge_method: attempt,
     ...buildCommitMessage(attempt, settings, pull.body ?? ''),
@@ -71,7 +72,7 @@ export async function mergePull(github: GitHub, { target, body, signal }: Creati
   } catch (error) {
     if (isQueueRequired(error)) return enqueue(github, { ...pullRef, id: pull.node_id, sha }, signal);
     if (!hasCode(error, 'github-refused') || !CONFLICT_STATUSES.includes(error.facts.status)) throw error;
-    const current = findClosedOutcome(await readPull(github, pullRef, signal), pullRef.pull_number, sha);
+    const current = findClosedOutcome(await readPull(), pullRef.pull_number, sha);
     return current ?? { outcome: 'conflict', problem: String(error.facts.problem) };
   }
 }
@@ -84,30 +85,14 @@ async function requestMerge(
   signal: AbortSignal,
 ): Promise<CreationOutcome> {
   try {
-    const reply = await github.request(MERGE, { ...parameters, ...attempt }, signal);
-    return { outcome: 'created', ref: { id: decodeResponse(MergedSchema, reply, MERGE).sha } };
+    const { sha } = await fetchOne(github, MERGE, { ...parameters, ...attempt }, MergedSchema, signal);
+    return { outcome: 'created', ref: { id: sha } };
   } catch (error) {
     const isMethodForbidden =
       hasCode(error, 'github-refused') && error.facts.status === 405 && METHOD_FORBIDDEN.test(error.message);
     if (!isMethodForbidden || others.length === 0) throw error;
     return requestMerge(github, parameters, others, signal);
   }
-}
-
-async function readSettings(
-  github: GitHub,
-  { owner, repo }: ReturnType<typeof toPullParameters>,
-  signal: AbortSignal,
-): Promise<Settings> {
-  return decodeResponse(SettingsSchema, await github.request(REPOSITORY, { owner, repo }, signal), REPOSITORY);
-}
-
-async function readPull(
-  github: GitHub,
-  pullRef: ReturnType<typeof toPullParameters>,
-  signal: AbortSignal,
-): Promise<Pull> {
-  return decodeResponse(PullSchema, await github.request(GET, pullRef, signal), GET);
 }
 
 interface MergeOptions {

@@ -9,7 +9,7 @@ import { formatTitle, requestReviews } from '../../shared/effects/pull-request.t
 import { isSameLogin } from '../../shared/own-account.ts';
 import { decodeInput, splitRepository, toEffectRef } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import type { OwnParts } from '../own-login.ts';
 import { toOwnAccount } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
@@ -61,8 +61,8 @@ async function findOrOpen(
   const open = async (isDraft: boolean, description: string): Promise<CreationOutcome> => {
     const body = withOwnNotes(withMarker(truncateBody(description), marker), notes);
     const parameters = { ...fields, body, draft: isDraft };
-    const reply = await parts.github.request(`POST ${PULLS_PATH}`, parameters, signal);
-    return { outcome: 'created', ref: toRef(decodeResponse(PullSchema, reply, `POST ${PULLS_PATH}`)) };
+    const pull = await fetchOne(parts.github, `POST ${PULLS_PATH}`, parameters, PullSchema, signal);
+    return { outcome: 'created', ref: toRef(pull) };
   };
   try {
     return await open(draft, text).catch((error: unknown) => {

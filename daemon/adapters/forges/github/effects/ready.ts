@@ -4,7 +4,7 @@ import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, toEffectRef, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { mutate } from '../graphql.ts';
 
 const PullSchema = z.object({
@@ -20,11 +20,9 @@ const GET = 'GET /repos/{owner}/{repo}/pulls/{pull_number}';
  * https://docs.github.com/graphql/reference/mutations#markpullrequestreadyforreview
  */
 export async function markReady(github: GitHub, { target, signal }: Creation): Promise<CreationOutcome> {
-  const { pull_number: number, ...repoRef } = toPullParameters(
-    decodeInput('ready-for-review', ThreadTargetSchema, target),
-  );
-  const reply = await github.request(GET, { ...repoRef, pull_number: number }, signal);
-  const { node_id, state, draft, html_url } = decodeResponse(PullSchema, reply, GET);
+  const pull = toPullParameters(decodeInput('ready-for-review', ThreadTargetSchema, target));
+  const { pull_number: number, ...repoRef } = pull;
+  const { node_id, state, draft, html_url } = await fetchOne(github, GET, pull, PullSchema, signal);
   const ref = toEffectRef({ id: number, html_url });
   if (!draft) return { outcome: 'exists', ref };
   if (state !== 'open') return { outcome: 'conflict', problem: `#${number} is closed` };

@@ -3,7 +3,7 @@ import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, ifFound, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { ReviewSchema } from '../own-reviews.ts';
 
 const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_id}';
@@ -16,10 +16,8 @@ const REVIEW_PATH = '/repos/{owner}/{repo}/pulls/{pull_number}/reviews/{review_i
 export async function dismissReview(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
   const { review, message } = decodeInput('dismissal', DismissalBodySchema, body);
   const parameters = { ...toPullParameters(decodeInput('dismissal', ThreadTargetSchema, target)), review_id: review };
-  const existing = await ifFound(github.request(`GET ${REVIEW_PATH}`, parameters, signal));
-  const isBlocking =
-    existing !== undefined && decodeResponse(ReviewSchema, existing, REVIEW_PATH).state === 'CHANGES_REQUESTED';
-  if (!isBlocking) return { outcome: 'exists', ref: { id: review } };
+  const existing = await ifFound(fetchOne(github, `GET ${REVIEW_PATH}`, parameters, ReviewSchema, signal));
+  if (existing?.state !== 'CHANGES_REQUESTED') return { outcome: 'exists', ref: { id: review } };
   await github.request(`PUT ${REVIEW_PATH}/dismissals`, { ...parameters, message, event: 'DISMISS' }, signal);
   return { outcome: 'created', ref: { id: review } };
 }

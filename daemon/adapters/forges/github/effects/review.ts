@@ -8,7 +8,7 @@ import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
 import { inlineLineComments, type ReviewBody } from '../../shared/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import type { OwnParts } from '../own-login.ts';
 import { type GitHubReview, getReviewEffectKey, isPending, listOwnReviews, ReviewSchema } from '../own-reviews.ts';
 import { retractReview } from '../retract-review.ts';
@@ -71,8 +71,8 @@ export class ReviewEffect implements ConvergingAdapter {
   async rewrite(target: EffectTarget, id: string, marker: Marker, body: unknown, signal: AbortSignal): Promise<void> {
     const pull = { ...decodeTarget(target), review_id: id };
     const text = withMarker(truncateBody(decodeInput('review', ReviewBodySchema, body).text), marker);
-    const current = await ifFound(this.#parts.github.request(GET, pull, signal));
-    if (current === undefined || decodeResponse(ReviewSchema, current, GET).body === text) return;
+    const current = await ifFound(fetchOne(this.#parts.github, GET, pull, ReviewSchema, signal));
+    if (current === undefined || current.body === text) return;
     await this.#parts.github.request(UPDATE, { ...pull, body: text }, signal);
   }
 
@@ -162,7 +162,7 @@ export class ReviewEffect implements ConvergingAdapter {
     const event = EVENTS[this.#options.verdicts ? verdict : 'comment'];
     const parameters = { ...pull, review_id: String(pending.id), event };
     try {
-      return decodeResponse(ReviewSchema, await this.#parts.github.request(SUBMIT, parameters, signal), SUBMIT);
+      return await fetchOne(this.#parts.github, SUBMIT, parameters, ReviewSchema, signal);
     } catch (error) {
       if (hasCode(error, 'github-not-found')) return undefined;
       if (!isInvalid(error)) throw error;

@@ -4,7 +4,7 @@ import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, IdSchema, toIssueParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { fetchAllPages } from '../pages.ts';
 
 const GET = 'GET /repos/{owner}/{repo}/issues/{issue_number}';
@@ -18,8 +18,7 @@ const IssueSchema = z.object({ id: IdSchema });
 export async function linkSubIssue(github: GitHub, { target, body, signal }: Creation): Promise<CreationOutcome> {
   const parent = toIssueParameters(decodeInput('sub-issue', ThreadTargetSchema, target));
   const { number } = decodeInput('sub-issue', SubIssueBodySchema, body);
-  const child = await github.request(GET, { ...parent, issue_number: number }, signal);
-  const { id } = decodeResponse(IssueSchema, child, GET);
+  const { id } = await fetchOne(github, GET, { ...parent, issue_number: number }, IssueSchema, signal);
   const pages = { route: `GET ${SUB_ISSUES_PATH}`, parameters: parent, schema: IssueSchema };
   const isLinked = (await fetchAllPages(github, pages, signal)).items.some((each) => each.id === id);
   if (!isLinked) await github.request(`POST ${SUB_ISSUES_PATH}`, { ...parent, sub_issue_id: id }, signal);

@@ -7,7 +7,7 @@ import { CommentSchema } from '../../shared/effects/comment.ts';
 import { isSameLogin } from '../../shared/own-account.ts';
 import { byId, decodeInput, ifFound, splitRepository, toEffectRef, toPullParameters } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';
-import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import type { OwnParts } from '../own-login.ts';
 import { fetchAllPages } from '../pages.ts';
 
@@ -42,9 +42,7 @@ export class ThreadReplyEffect implements ConvergingAdapter {
     const { comment, ...pull } = decodeTarget(target);
     const text = withMarker(truncateBody(decodeInput('reply', z.string(), body)), marker);
     const parameters = { ...toPullParameters(pull), comment_id: comment, body: text };
-    return toEffectRef(
-      decodeResponse(CommentSchema, await this.#parts.github.request(CREATE, parameters, signal), CREATE),
-    );
+    return toEffectRef(await fetchOne(this.#parts.github, CREATE, parameters, CommentSchema, signal));
   }
 
   async remove(target: EffectTarget, id: string, signal: AbortSignal): Promise<void> {

@@ -2,9 +2,10 @@ import * as z from 'zod';
 import type { JsonObject } from '../../../../../lib/json.ts';
 import type { DatedListing } from '../../../../../roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../shared/polled-thread.ts';
-import { formatRequest, type PaginationOptions, splitRepository } from '../../shared/rest.ts';
+import { type PaginationOptions, splitRepository } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 import { requestGraphql } from '../graphql.ts';
 import { fetchAllPages } from '../pages.ts';
 
@@ -24,11 +25,8 @@ export class RepositoryReader {
     this.#signal = signal;
   }
 
-  async get<T>(path: string, schema: z.ZodType<T>, query: GitHubParameters = {}): Promise<T> {
-    const route = ROUTE + path;
-    const parameters = { ...this.#where, ...query };
-    const reply = await this.#github.request(route, parameters, this.#signal);
-    return decodeResponse(schema, reply, formatRequest(route, parameters));
+  get<T>(path: string, schema: z.ZodType<T>, query: GitHubParameters = {}): Promise<T> {
+    return fetchOne(this.#github, ROUTE + path, { ...this.#where, ...query }, schema, this.#signal);
   }
 
   /** Reads fields of the repository with GraphQL, which has no conditional requests. */

@@ -4,6 +4,7 @@ import type { WebhookTarget } from '../../../../../roles/ports/forge/forge-setup
 import { ifFound, splitRepository } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';
+import { fetchOne } from '../fetch-one.ts';
 
 // https://docs.github.com/rest/apps/apps
 
@@ -98,6 +99,6 @@ export class AppSetup {
   }
 
   async #read<T>(schema: z.ZodType<T>, route: string, parameters: GitHubParameters = {}): Promise<T> {
-    return decodeResponse(schema, await this.#github.request(route, parameters, this.#signal), route);
+    return fetchOne(this.#github, route, parameters, schema, this.#signal);
   }
 }
