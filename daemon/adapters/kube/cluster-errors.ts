@@ -1,3 +1,4 @@
+import { ignoreError } from '../../../lib/ignore-error.ts';
 import { asObject, parseJson } from '../../../lib/json.ts';
 import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
 import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
@@ -71,6 +72,11 @@ export function clusterUnavailableError(request: string, cause: unknown): MeshEr
 /** 404: not found. 409: the object already exists or has changed. 410: the resource version is too old. */
 export function hasKubeStatus(error: unknown, status: 404 | 409 | 410): boolean {
   return hasCode(error, 'cluster-refused') && error.facts.status === status;
+}
+
+/** Returns undefined if the API server rejects the request with this status. */
+export function ignoreKubeStatus<T>(status: 404 | 409, request: Promise<T>): Promise<T | undefined> {
+  return ignoreError(request, (error) => hasKubeStatus(error, status));
 }
 
 function parseStatusMessage(body: string): string {

@@ -6,7 +6,7 @@ import type { JobName, JobSpec, Jobs, ObservedJob } from '../../../roles/ports/r
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { getClaimNames, isBlockingPod, isInGracePeriod, isPodActive } from './blocking-pod.ts';
 import type { KubeClient, Resource } from './client.ts';
-import { hasKubeStatus } from './cluster-errors.ts';
+import { ignoreKubeStatus } from './cluster-errors.ts';
 import { buildEditorManifests } from './editor-manifest.ts';
 import { Informer } from './informer.ts';
 import { checkJob } from './job-invariants.ts';
@@ -126,9 +126,7 @@ export class KubeJobs implements Jobs {
   }
 
   async remove(name: JobName, signal: AbortSignal): Promise<void> {
-    await this.#parts.client.remove({ resource: 'jobs', name, signal }).catch((error: unknown) => {
-      if (!hasKubeStatus(error, 404)) throw error;
-    });
+    await ignoreKubeStatus(404, this.#parts.client.remove({ resource: 'jobs', name, signal }));
   }
 
   async *output(
@@ -221,11 +219,6 @@ export class KubeJobs implements Jobs {
 
   /** Returns undefined if an object of that name already exists. */
   async #createIfAbsent(resource: Resource, manifest: object, signal: AbortSignal): Promise<unknown> {
-    try {
-      return await this.#parts.client.create({ resource, signal }, manifest);
-    } catch (error) {
-      if (hasKubeStatus(error, 409)) return undefined;
-      throw error;
-    }
+    return ignoreKubeStatus(409, this.#parts.client.create({ resource, signal }, manifest));
   }
 }

@@ -4,7 +4,7 @@ import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient } from './client.ts';
-import { hasKubeStatus } from './cluster-errors.ts';
+import { hasKubeStatus, ignoreKubeStatus } from './cluster-errors.ts';
 import { buildLeaseClaim, type LeaseObject, LeaseSchema } from './lease-claim.ts';
 
 export interface KubeLeaseOptions {
@@ -106,12 +106,8 @@ export class KubeLease implements Leadership {
   }
 
   async #read(): Promise<LeaseObject | undefined> {
-    try {
-      return LeaseSchema.parse(await this.#parts.client.read({ resource: 'leases', name: LEASE_NAME }));
-    } catch (error) {
-      if (hasKubeStatus(error, 404)) return undefined;
-      throw error;
-    }
+    const lease = this.#parts.client.read({ resource: 'leases', name: LEASE_NAME }).then(LeaseSchema.parse);
+    return ignoreKubeStatus(404, lease);
   }
 
   /** Returns false if another node was faster. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
-import { hasKubeStatus } from './cluster-errors.ts';
+import { ignoreKubeStatus } from './cluster-errors.ts';
 import type { JobSettings } from './job-manifest.ts';
 import { deriveJobState, type JobObjects, type JobProblemDetail } from './job-state.ts';
 import { KubeEventSchema, KubeJobSchema, KubePodSchema } from './object-schemas.ts';
@@ -39,9 +39,7 @@ export async function runProbe({ peer, targets, settings }: ProbeOptions, parts:
   const deadline = runtime.monotonic() + WAIT_TIMEOUT_MS;
   const manifest = buildProbeManifest(peer, targets, settings);
   const { name } = manifest.metadata;
-  await client.create({ resource: 'jobs' }, manifest).catch((error: unknown) => {
-    if (!hasKubeStatus(error, 409)) throw error;
-  });
+  await ignoreKubeStatus(409, client.create({ resource: 'jobs' }, manifest));
   const poll = async () => toProbeResult(await readObjects(name, client), settings, runtime.wall());
   let result = await poll();
   while (isTransient(result) && runtime.monotonic() < deadline) {
@@ -49,9 +47,7 @@ export async function runProbe({ peer, targets, settings }: ProbeOptions, parts:
     result = await poll();
   }
   if (result.state === 'starting') return result;
-  await client.remove({ resource: 'jobs', name }).catch((error: unknown) => {
-    if (!hasKubeStatus(error, 404)) throw error;
-  });
+  await ignoreKubeStatus(404, client.remove({ resource: 'jobs', name }));
   return result;
 }
 

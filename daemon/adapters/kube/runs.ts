@@ -4,7 +4,7 @@ import { RUN_KINDS } from '../../../protocols/work/run.ts';
 import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../../roles/ports/runs/run-resources.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
-import { hasKubeStatus } from './cluster-errors.ts';
+import { ignoreKubeStatus } from './cluster-errors.ts';
 import { Informer } from './informer.ts';
 import {
   buildPhaseEvent,
@@ -104,13 +104,9 @@ export class KubeRuns implements RunResources {
   async #create(view: RunResourceStatus, signal: AbortSignal): Promise<RunObject | undefined> {
     if (view.run === undefined || view.endedAt !== undefined) return undefined;
     const resource = RESOURCES[view.task.kind];
-    try {
-      return this.#applyWrite(await this.#parts.client.create({ resource, signal }, buildRunManifest(view.run, view)));
-    } catch (error) {
-      // The object exists already, and the watch will report it in a moment.
-      if (hasKubeStatus(error, 409)) return undefined;
-      throw error;
-    }
+    const write = this.#parts.client.create({ resource, signal }, buildRunManifest(view.run, view));
+    // If the object exists already, the watch will report it in a moment.
+    return ignoreKubeStatus(409, this.#applyWrite(write));
   }
 
   /** Failures are only logged, because the status has the same information. */
@@ -133,16 +129,12 @@ export class KubeRuns implements RunResources {
     patch: object,
     target: Pick<KubeRequest, 'part' | 'signal'>,
   ): Promise<void> {
-    try {
-      this.#applyWrite(
-        await this.#parts.client.merge({ resource: RESOURCES[toRunKind(kind)], name, ...target }, patch),
-      );
-    } catch (error) {
-      if (!hasKubeStatus(error, 404)) throw error;
-    }
+    const write = this.#parts.client.merge({ resource: RESOURCES[toRunKind(kind)], name, ...target }, patch);
+    await ignoreKubeStatus(404, this.#applyWrite(write));
   }
 
-  #applyWrite(response: unknown): RunObject {
+  async #applyWrite(write: Promise<unknown>): Promise<RunObject> {
+    const response = await write;
     const object = RunObjectSchema.parse(response);
     this.#informers[RUN_KINDS.indexOf(toRunKind(object.kind))]?.applyWrite(response);
     return object;

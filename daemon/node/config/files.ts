@@ -1,4 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
+import { ignoreError } from '../../../lib/ignore-error.ts';
 import { computeFileStamp } from './file-stamp.ts';
 
 /** The part of the file system that loading needs. */
@@ -15,14 +16,7 @@ export interface ConfigFileSystem {
 
 export const REAL_FILE_SYSTEM: ConfigFileSystem = {
   stamp: (path) => computeFileStamp([path]),
-  read: async (path) => {
-    try {
-      return await readFile(path);
-    } catch (error) {
-      if (isMissing(error)) return undefined;
-      throw error;
-    }
-  },
+  read: (path) => ignoreError(readFile(path), isMissing),
   owner: async (path) => {
     const { mode, gid } = await stat(path);
     return { mode, gid };

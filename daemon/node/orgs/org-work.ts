@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { skipRedundantReviews } from '../../../agents/review/routing/redundant-review.ts';
 import { loadLentRunEnd } from '../../../agents/runs/queries/lent-run-end.ts';
+import { ignoreError } from '../../../lib/ignore-error.ts';
 import type { PartnerQuotas } from '../../../operator/health/concerns/concern.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
@@ -227,11 +228,7 @@ function servePartners(core: OrgWorkCore, parts: OrgWorkParts, store: (event: Me
 /** The event is stored even if its owner does not decide in time. */
 function createEventStorer(orchestrator: Pick<Orchestrator, 'distribute'>) {
   return async (event: MeshEvent): Promise<void> => {
-    try {
-      await orchestrator.distribute(event);
-    } catch (error) {
-      if (!hasCode(error, 'request-timeout')) throw error;
-    }
+    await ignoreError(orchestrator.distribute(event), (error) => hasCode(error, 'request-timeout'));
   };
 }
 

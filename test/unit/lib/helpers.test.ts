@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exponentialBackoff, withEqualJitter } from '../../../lib/backoff.ts';
 import { BoundedMap } from '../../../lib/bounded-map.ts';
+import { ignoreError } from '../../../lib/ignore-error.ts';
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { resolvePath } from '../../../lib/resolve-path.ts';
 import { abortable, withTimeout } from '../../../lib/timeout.ts';
@@ -31,6 +32,13 @@ test('lib / backoff / doubles up to the maximum, after any number of failures', 
   const delays = [0, 1, 2, 3, 5_000].map((failures) => exponentialBackoff(failures, 100, 500));
   assert.deepEqual(delays, [100, 200, 400, 500, 500]);
   assert.deepEqual([withEqualJitter(100, 0), withEqualJitter(100, 0.5)], [50, 75]);
+});
+
+test('lib / ignore error / only an expected error becomes undefined', async () => {
+  const isExpected = (error: unknown) => error instanceof RangeError;
+  assert.equal(await ignoreError(Promise.resolve('done'), isExpected), 'done');
+  assert.equal(await ignoreError(Promise.reject(new RangeError()), isExpected), undefined);
+  await assert.rejects(ignoreError(Promise.reject(new TypeError()), isExpected), TypeError);
 });
 
 test('lib / timeout / work that ends in time leaves no timer', async () => {

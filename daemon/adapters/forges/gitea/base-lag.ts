@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import type { BaseLag, ChangedFile, IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import { parseHunkHeader } from '../../../../roles/text/diff/lines.ts';
-import { type RestApi, splitRepository } from '../shared/rest.ts';
+import { ifVisible, type RestApi, splitRepository } from '../shared/rest.ts';
 import type { GiteaDiffs } from './diffs.ts';
-import { ifVisible } from './gitea-error.ts';
 import { REPOSITORY_PATH, readPull } from './pulls.ts';
 
 const BranchSchema = z.object({ effective_branch_protection_name: z.string() });

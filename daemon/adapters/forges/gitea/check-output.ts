@@ -1,8 +1,7 @@
 import * as z from 'zod';
 import { findActionsRun } from '../../../../protocols/repositories/actions-run.ts';
 import type { CheckOutput, CheckRef } from '../../../../roles/ports/forge/forge.ts';
-import { type RestApi, splitRepository } from '../shared/rest.ts';
-import { ifVisible } from './gitea-error.ts';
+import { ifVisible, type RestApi, splitRepository } from '../shared/rest.ts';
 import { REPOSITORY_PATH } from './pulls.ts';
 
 const ACTIONS = `GET ${REPOSITORY_PATH}/actions`;

@@ -1,15 +1,16 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
 import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
 import { describeZodError } from '../../../../protocols/zod-error.ts';
 import type { Listing } from '../../../../roles/ports/forge/forge.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 import { limitJobLogs } from '../shared/job-log-limit.ts';
-import { formatRequest, type PaginationOptions, type RestApi, type RestParameters } from '../shared/rest.ts';
+import { formatRequest, ifVisible, type PaginationOptions, type RestApi, type RestParameters } from '../shared/rest.ts';
 import { createGiteaAddresses } from './addresses.ts';
-import { ifVisible, toConnectionError, toGiteaError } from './gitea-error.ts';
+import { toConnectionError, toGiteaError } from './gitea-error.ts';
 import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
 import { UserSchema } from './shapes.ts';
 
@@ -107,13 +108,9 @@ export class GiteaClient implements RestApi {
   /** Whether a read succeeds without a token. */
   async isPublic(route: string, parameters: RestParameters, signal: AbortSignal): Promise<boolean> {
     const anonymous = new GiteaClient({ ...this.#options, token: undefined }, { version: this.#version });
-    try {
-      // A sign-in page is returned as text.
-      return typeof (await ifVisible(anonymous.request(route, parameters, signal)))?.data === 'object';
-    } catch (error) {
-      if (hasCode(error, 'gitea-unauthorized')) return false;
-      throw error;
-    }
+    const request = ifVisible(anonymous.request(route, parameters, signal));
+    // A sign-in page is returned as text.
+    return typeof (await ignoreError(request, (error) => hasCode(error, 'gitea-unauthorized')))?.data === 'object';
   }
 
   /** A write to a renamed or transferred repository is redirected, and is repeated once with its method and body. */

@@ -1,6 +1,7 @@
 import * as z from 'zod';
-import { errorMessage, hasCategory, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { truncateMessage } from '../shared/rest.ts';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
+import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { ifFound, truncateMessage } from '../shared/rest.ts';
 
 const MessageSchema = z.object({ message: z.string().min(1) });
 /** Gitea's response to the second of two concurrent edits of a text. */
@@ -44,23 +45,11 @@ export function toConnectionError(error: unknown, request: string): MeshError {
   return new MeshError('gitea-unavailable', { request, problem }, { cause: error });
 }
 
-/** Returns undefined if the object does not exist, or our account may not see it. */
-export async function ifVisible<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCategory(error, 'not-found') || hasCategory(error, 'forbidden')) return undefined;
-    throw error;
-  }
+/** Returns undefined if the server does not support the route. It returns 405 if the path exists for another method. */
+export function ifSupported<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreError(ifFound(request), (error) => hasGiteaStatus(error, 405));
 }
 
-/** Returns undefined if the server does not support the route. It returns 405 if the path exists for another method. */
-export async function ifSupported<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCategory(error, 'not-found') || (hasCode(error, 'gitea-refused') && error.facts.status === 405))
-      return undefined;
-    throw error;
-  }
+export function hasGiteaStatus(error: unknown, status: number): boolean {
+  return hasCode(error, 'gitea-refused') && error.facts.status === status;
 }

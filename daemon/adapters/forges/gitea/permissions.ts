@@ -1,13 +1,13 @@
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
-import { hasCode } from '../../../../protocols/errors.ts';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
 import type { Association } from '../../../../protocols/events/event.ts';
 import type { Permission } from '../../../../protocols/repositories/permission.ts';
 import type { Runtime } from '../../../../roles/ports/runtime.ts';
 import { isSameLogin } from '../shared/own-account.ts';
-import { ifFound, type RestParameters, splitRepository } from '../shared/rest.ts';
+import { ifFound, ifVisible, type RestParameters, splitRepository } from '../shared/rest.ts';
 import type { GiteaClient } from './client.ts';
-import { ifVisible } from './gitea-error.ts';
+import { hasGiteaStatus } from './gitea-error.ts';
 import { REPOSITORY_PATH } from './pulls.ts';
 import { RepositorySchema, UserSchema } from './shapes.ts';
 
@@ -121,13 +121,9 @@ export class GiteaPermissions {
 
   async #listTeams(repository: string, signal: AbortSignal): Promise<readonly Team[]> {
     const route = `GET ${REPOSITORY_PATH}/teams`;
-    try {
-      return await this.#parts.api.fetchOne(route, splitRepository(repository), z.array(TeamSchema), signal);
-    } catch (error) {
-      // The repository belongs to a person.
-      if (hasCode(error, 'gitea-refused') && error.facts.status === 405) return [];
-      throw error;
-    }
+    const teams = this.#parts.api.fetchOne(route, splitRepository(repository), z.array(TeamSchema), signal);
+    // 405: the repository belongs to a person.
+    return (await ignoreError(teams, (error) => hasGiteaStatus(error, 405))) ?? [];
   }
 
   /** Undefined unless our own account is in the team, or owns the organisation. */

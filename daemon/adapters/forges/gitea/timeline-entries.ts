@@ -3,12 +3,12 @@ import { sumBy } from '../../../../lib/sum.ts';
 import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import {
   formatRequest,
+  ifVisible,
   type RestApi,
   type RestParameters,
   toIssueParameters,
   toPullParameters,
 } from '../shared/rest.ts';
-import { ifVisible } from './gitea-error.ts';
 import { MAX_PAGES, readPageSize, toTooManyPagesError } from './pages.ts';
 import { PULL_PATH, REPOSITORY_PATH } from './pulls.ts';
 import { ReviewSchema } from './shapes.ts';

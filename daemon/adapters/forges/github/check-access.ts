@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../../../lib/bounded-map.ts';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
 import type { Listing } from '../../../../roles/ports/forge/forge.ts';
 import type { Runtime } from '../../../../roles/ports/runtime.ts';
@@ -46,10 +47,5 @@ export function rememberCheckRefusals(
 
 /** Returns an empty list that is marked as incomplete if the credential may not read checks. */
 export async function ifChecksReadable<T>(request: Promise<Listing<T>>): Promise<Listing<T>> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCode(error, 'github-forbidden')) return { items: [], cut: true };
-    throw error;
-  }
+  return (await ignoreError(request, (error) => hasCode(error, 'github-forbidden'))) ?? { items: [], cut: true };
 }

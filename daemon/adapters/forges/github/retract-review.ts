@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { RETRACTION_NOTE } from '../shared/effects/review-text.ts';
 import { IdSchema, ifFound, type toPullParameters } from '../shared/rest.ts';
@@ -53,9 +54,6 @@ async function minimizeReview(
   subjectId: string,
   signal: AbortSignal,
 ): Promise<void> {
-  try {
-    await mutate(github, repoRef, 'minimizeComment', { subjectId, classifier: 'DUPLICATE' }, signal);
-  } catch (error) {
-    if (!hasCode(error, 'github-refused')) throw error;
-  }
+  const request = mutate(github, repoRef, 'minimizeComment', { subjectId, classifier: 'DUPLICATE' }, signal);
+  await ignoreError(request, (error) => hasCode(error, 'github-refused'));
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ignoreError } from '../../../../lib/ignore-error.ts';
 import { truncate } from '../../../../lib/truncate.ts';
 import type { EffectRef } from '../../../../protocols/effects/effects.ts';
 import { hasCategory, MeshError } from '../../../../protocols/errors.ts';
@@ -65,13 +66,13 @@ export function toIssueParameters({ repository, number }: IssueRef) {
 }
 
 /** Returns undefined if the object does not exist. */
-export async function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (hasCategory(error, 'not-found')) return undefined;
-    throw error;
-  }
+export function ifFound<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreError(request, (error) => hasCategory(error, 'not-found'));
+}
+
+/** Returns undefined if the object does not exist, or if the token may not see it. */
+export function ifVisible<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreError(request, (error) => hasCategory(error, 'not-found') || hasCategory(error, 'forbidden'));
 }
 
 export function toEffectRef({ id, html_url: url }: { readonly id: Id; readonly html_url?: string | null }): EffectRef {

@@ -3,8 +3,7 @@ import { LabelBodySchema, ThreadTargetSchema } from '../../../../../protocols/ef
 import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { planLabels } from '../../shared/effects/label-plan.ts';
-import { byId, decodeInput, type RestApi, splitRepository, toIssueParameters } from '../../shared/rest.ts';
-import { ifVisible } from '../gitea-error.ts';
+import { byId, decodeInput, ifVisible, type RestApi, splitRepository, toIssueParameters } from '../../shared/rest.ts';
 import { REPOSITORY_PATH } from '../pulls.ts';
 
 const LABELS_PATH = `${REPOSITORY_PATH}/labels`;

@@ -8,13 +8,13 @@ import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import {
   decodeInput,
+  ifVisible,
   type RestApi,
   type RestParameters,
   splitRepository,
   toIssueParameters,
   toPullParameters,
 } from '../../shared/rest.ts';
-import { ifVisible } from '../gitea-error.ts';
 import { PULL_PATH, REPOSITORY_PATH, readPull } from '../pulls.ts';
 
 const REACTIONS_PATH = `${REPOSITORY_PATH}/issues/{issue_number}/reactions`;

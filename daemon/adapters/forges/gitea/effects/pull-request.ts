@@ -1,13 +1,14 @@
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import { withOwnNotes } from '../../../../../protocols/effects/description.ts';
 import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
 import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { formatTitle, requestReviews } from '../../shared/effects/pull-request.ts';
 import { isSameLogin, type OwnAccount } from '../../shared/own-account.ts';
-import { decodeInput, type RestParameters, splitRepository, toPullParameters } from '../../shared/rest.ts';
+import { decodeInput, splitRepository, toPullParameters } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';
+import { hasGiteaStatus } from '../gitea-error.ts';
 import { type BranchPair, listPullsBetween, PULL_PATH, REPOSITORY_PATH } from '../pulls.ts';
 import { type GiteaPull, PullSchema } from '../shapes.ts';
 
@@ -31,7 +32,10 @@ export async function openPull(
       title: formatTitle(draft ? `WIP: ${title}` : title, MAX_TITLE_CHARS),
       body: withOwnNotes(withMarker(truncateBody(text), marker), notes),
     };
-    created = await requestPull(account, { ...splitRepository(repository), head, base, ...fields }, signal);
+    const parameters = { ...splitRepository(repository), head, base, ...fields };
+    const opening = account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
+    // 409: a pull request is already open.
+    created = await ignoreError(opening, (error) => hasGiteaStatus(error, 409));
     pull = (await keepLowest(account, pair, marker, signal, 'open')) ?? created;
   }
   if (pull === undefined)
@@ -39,20 +43,6 @@ export async function openPull(
   const { number, html_url: url } = pull;
   if (reviewers.length > 0) await requestReviews(account.api, { repository, number }, reviewers, signal);
   return { outcome: number === created?.number ? 'created' : 'exists', ref: { id: String(number), url } };
-}
-
-/** Returns undefined if a pull request is already open. */
-async function requestPull(
-  account: OwnAccount,
-  parameters: RestParameters,
-  signal: AbortSignal,
-): Promise<GiteaPull | undefined> {
-  try {
-    return await account.api.fetchOne(`POST ${REPOSITORY_PATH}/pulls`, parameters, PullSchema, signal);
-  } catch (error) {
-    if (hasCode(error, 'gitea-refused') && error.facts.status === 409) return undefined;
-    throw error;
-  }
 }
 
 /** Includes closed pull requests by default: the one from an earlier attempt may have been merged. */

@@ -1,8 +1,8 @@
 import { ThreadBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
-import { decodeInput, ifFound, type RestApi, splitRepository } from '../../shared/rest.ts';
-import { ifSupported, ifVisible } from '../gitea-error.ts';
+import { decodeInput, ifFound, ifVisible, type RestApi, splitRepository } from '../../shared/rest.ts';
+import { ifSupported } from '../gitea-error.ts';
 import { parseField, splitMarker, withField } from '../marker-fields.ts';
 import { REPOSITORY_PATH } from '../pulls.ts';
 import { RESOLVED_NOTE } from '../review-threads.ts';

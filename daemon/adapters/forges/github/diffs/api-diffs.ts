@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import { hasCode, type MeshError } from '../../../../../protocols/errors.ts';
 import type {
   ChangedFile,
@@ -116,11 +117,6 @@ export function isDiffWithheld(error: unknown): error is MeshError {
   return hasCode(error, 'github-unavailable') && error.retryAt === undefined && hasResponse(error);
 }
 
-export async function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (isDiffWithheld(error)) return undefined;
-    throw error;
-  }
+export function ifDiffAvailable<T>(request: Promise<T>): Promise<T | undefined> {
+  return ignoreError(request, isDiffWithheld);
 }

@@ -1,4 +1,5 @@
 import { setTimeout as wait } from 'node:timers/promises';
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import { KeyedMutex } from '../../../../../lib/keyed-mutex.ts';
 import { ReviewBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
@@ -205,12 +206,9 @@ export class ReviewEffect implements ConvergingAdapter {
   }
 
   async #delete(pull: PullParameters, { id }: GitHubReview, signal: AbortSignal): Promise<void> {
-    try {
-      await ifFound(this.#parts.github.request(DELETE, { ...pull, review_id: String(id) }, signal));
-    } catch (error) {
-      // The review was submitted meanwhile; the next iteration finds it.
-      if (!isInvalid(error)) throw error;
-    }
+    const request = this.#parts.github.request(DELETE, { ...pull, review_id: String(id) }, signal);
+    // The request is invalid if the review was submitted meanwhile; the next iteration finds it.
+    await ignoreError(ifFound(request), isInvalid);
   }
 }
 
