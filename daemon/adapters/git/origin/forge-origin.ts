@@ -3,6 +3,7 @@ import { hasCode } from '../../../../protocols/errors.ts';
 import { parseRepositoryName, withHostOf, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
 import { isUnavailable } from '../../../../roles/policy/failure.ts';
 import type { Forge } from '../../../../roles/ports/forge/forge.ts';
+import { SYSTEM_TIMERS } from '../../network/timers.ts';
 import { type ScratchClone, withScratchClone } from '../diffs/scratch-clone.ts';
 import type { GitCredential } from '../git.ts';
 import { toCloneUrl } from '../refs.ts';
@@ -41,12 +42,6 @@ export interface ForgeOriginOptions {
 
 /** Without a server that supports partial clones, the history would come with all its files. */
 const SCRATCH_BOUNDS = { diskBytes: 32 * 2 ** 20, timeMs: 30_000 };
-const TIMERS = {
-  after(ms: number, run: () => void): () => void {
-    const timer = setTimeout(run, ms);
-    return () => clearTimeout(timer);
-  },
-};
 
 /** Reads from the configured forge, whatever server the repository's files name. */
 export class ForgeOrigin implements Origin {
@@ -142,7 +137,7 @@ export class ForgeOrigin implements Origin {
   async #withClone<T>(signal: AbortSignal, work: (clone: ScratchClone) => Promise<T>): Promise<T> {
     const { scratchDir: dir, repository } = this.#options;
     const options = { ...SCRATCH_BOUNDS, dir, repository, url: this.#url, credential: await this.#credential(signal) };
-    return withScratchClone(options, TIMERS, signal, work);
+    return withScratchClone(options, SYSTEM_TIMERS, signal, work);
   }
 
   async #credential(signal: AbortSignal): Promise<GitCredential | undefined> {
