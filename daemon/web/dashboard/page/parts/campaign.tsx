@@ -16,29 +16,19 @@ export function CampaignTable({ eventId, campaign }: { readonly eventId: string;
   return (
     <>
       <h2>Repositories</h2>
-      <Table>
-        <thead>
-          <tr>
-            <th>Repository</th>
-            <th>State</th>
-            <th>Cost</th>
-            <th>Detail</th>
+      <Table columns={['Repository', 'State', 'Cost', 'Detail']}>
+        {campaign.rows.map((row) => (
+          <tr key={row.repository}>
+            <td>{row.eventId ? <a href={buildHref('events', row.eventId)}>{row.repository}</a> : row.repository}</td>
+            <td>
+              <State is={formatCampaignState(row)} />
+            </td>
+            <td>{formatCampaignCost(row)}</td>
+            <td>
+              <Link to={row.url}>{row.url ?? ''}</Link> <Text>{row.detail ?? ''}</Text>
+            </td>
           </tr>
-        </thead>
-        <tbody>
-          {campaign.rows.map((row) => (
-            <tr key={row.repository}>
-              <td>{row.eventId ? <a href={buildHref('events', row.eventId)}>{row.repository}</a> : row.repository}</td>
-              <td>
-                <State is={formatCampaignState(row)} />
-              </td>
-              <td>{formatCampaignCost(row)}</td>
-              <td>
-                <Link to={row.url}>{row.url ?? ''}</Link> <Text>{row.detail ?? ''}</Text>
-              </td>
-            </tr>
-          ))}
-        </tbody>
+        ))}
       </Table>
       <p>{formatCampaignTotals(campaign)}</p>
       <Facts

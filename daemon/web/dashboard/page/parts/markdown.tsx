@@ -115,15 +115,10 @@ function renderTable({ header, rows }: Tokens.Table, render: RenderTokens): Comp
     return <Cell class={cell.align === 'right' ? 'number' : undefined}>{render(cell.tokens)}</Cell>;
   };
   return (
-    <Table>
-      <thead>
-        <tr>{header.map(renderCell)}</tr>
-      </thead>
-      <tbody>
-        {rows.map((cells, at) => (
-          <tr key={at}>{cells.map(renderCell)}</tr>
-        ))}
-      </tbody>
+    <Table columns={header.map(renderCell)}>
+      {rows.map((cells, at) => (
+        <tr key={at}>{cells.map(renderCell)}</tr>
+      ))}
     </Table>
   );
 }

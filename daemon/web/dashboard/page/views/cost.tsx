@@ -5,7 +5,7 @@ import type { ApiResponse } from '../api.ts';
 import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
-import { Table } from '../parts/table.tsx';
+import { renderHiddenHeader, renderNumberHeader, Table } from '../parts/table.tsx';
 import { buildHref, route } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 
@@ -94,31 +94,26 @@ function Usage({ by, usage }: UsageProps) {
       <p>
         <strong>{formatDollars(total.costNanoUsd)}</strong> since {since} for {count(total.calls, 'call')}
       </p>
-      <Table>
-        <thead>
-          <tr>
-            <th>{GROUPS[by]}</th>
-            <th class="number">Cost</th>
-            <th>
-              <span class="hidden">Share</span>
-            </th>
-            <th class="number">Calls</th>
-            <th class="number">Tokens</th>
+      <Table
+        columns={[
+          GROUPS[by],
+          renderNumberHeader('Cost'),
+          renderHiddenHeader('Share'),
+          renderNumberHeader('Calls'),
+          renderNumberHeader('Tokens'),
+        ]}
+      >
+        {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
+          <tr key={name}>
+            <td>{name || 'none'}</td>
+            <td class="number">{formatDollars(costNanoUsd)}</td>
+            <td>
+              <meter max={maxCost} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
+            </td>
+            <td class="number">{calls.toLocaleString('en')}</td>
+            <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
           </tr>
-        </thead>
-        <tbody>
-          {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
-            <tr key={name}>
-              <td>{name || 'none'}</td>
-              <td class="number">{formatDollars(costNanoUsd)}</td>
-              <td>
-                <meter max={maxCost} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
-              </td>
-              <td class="number">{calls.toLocaleString('en')}</td>
-              <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
-            </tr>
-          ))}
-        </tbody>
+        ))}
       </Table>
       {describeUsageNames(usage).map((note) => (
         <p key={note} class="quiet">

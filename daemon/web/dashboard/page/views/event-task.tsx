@@ -94,25 +94,15 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
       {effects && <Effects effects={effects} />}
       <details>
         <summary>Node selection: {count(task.candidates.length, 'candidate')}</summary>
-        <Table>
-          <thead>
-            <tr>
-              <th>Node</th>
-              <th>Cluster</th>
-              <th>Rank</th>
-              <th>Reason</th>
+        <Table columns={['Node', 'Cluster', 'Rank', 'Reason']}>
+          {task.candidates.map(({ peer, cluster, rank, reason }) => (
+            <tr key={peer}>
+              <td>{nodeName(peer)}</td>
+              <td>{cluster}</td>
+              <td>{rank === undefined ? 'skipped' : rank + 1}</td>
+              <td>{reason}</td>
             </tr>
-          </thead>
-          <tbody>
-            {task.candidates.map(({ peer, cluster, rank, reason }) => (
-              <tr key={peer}>
-                <td>{nodeName(peer)}</td>
-                <td>{cluster}</td>
-                <td>{rank === undefined ? 'skipped' : rank + 1}</td>
-                <td>{reason}</td>
-              </tr>
-            ))}
-          </tbody>
+          ))}
         </Table>
         {task.needs?.length ? <p class="quiet">The task needs {formatNeeds(task.needs)}.</p> : undefined}
         {describeOtherNodes(task, nodeName).map((line) => (

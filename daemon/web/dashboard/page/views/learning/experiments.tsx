@@ -10,7 +10,7 @@ import { Fix } from '../../parts/fix.tsx';
 import { formatElapsed } from '../../parts/format.ts';
 import { Empty } from '../../parts/query-result.tsx';
 import { State } from '../../parts/state.tsx';
-import { Table } from '../../parts/table.tsx';
+import { renderNumberHeader, Table } from '../../parts/table.tsx';
 import { Ago } from '../../parts/time.tsx';
 
 export function Experiments({ view: { since, needed, experiments, notes } }: { readonly view: ExperimentsView }) {
@@ -67,29 +67,18 @@ interface ComparisonProps {
 
 function Comparison({ base, other, needed }: ComparisonProps) {
   return (
-    <Table>
-      <thead>
-        <tr>
-          <th>Measure</th>
-          <th class="number">{base.name}</th>
-          <th class="number">{other.name}</th>
-          <th class="number">Difference</th>
-          <th class="number">Verdict</th>
+    <Table columns={['Measure', ...[base.name, other.name, 'Difference', 'Verdict'].map(renderNumberHeader)]}>
+      {formatComparison(base, other, needed, formatElapsed).map((row) => (
+        <tr key={row.measure}>
+          <td>{row.measure}</td>
+          <td class="number">{row.base || '–'}</td>
+          <td class="number">{row.other || '–'}</td>
+          <td class="number">{row.difference || '–'}</td>
+          <td class="number">
+            <State is={row.verdict} />
+          </td>
         </tr>
-      </thead>
-      <tbody>
-        {formatComparison(base, other, needed, formatElapsed).map((row) => (
-          <tr key={row.measure}>
-            <td>{row.measure}</td>
-            <td class="number">{row.base || '–'}</td>
-            <td class="number">{row.other || '–'}</td>
-            <td class="number">{row.difference || '–'}</td>
-            <td class="number">
-              <State is={row.verdict} />
-            </td>
-          </tr>
-        ))}
-      </tbody>
+      ))}
     </Table>
   );
 }

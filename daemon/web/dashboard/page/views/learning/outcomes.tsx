@@ -1,7 +1,7 @@
 import type { OutcomeLine, OutcomesView } from '../../../../../../protocols/api/outcomes.ts';
 import { countGrade } from '../../../../../../protocols/display/proof-text.ts';
 import { Empty } from '../../parts/query-result.tsx';
-import { Table } from '../../parts/table.tsx';
+import { renderNumberHeader, Table } from '../../parts/table.tsx';
 import { buildHref } from '../../router.ts';
 
 type Columns = Readonly<Record<string, (line: OutcomeLine) => number | undefined>>;
@@ -39,29 +39,17 @@ export function Outcomes({ view: { since, lines } }: { readonly view: OutcomesVi
 
 function Counts({ lines, columns }: { readonly lines: readonly OutcomeLine[]; readonly columns: Columns }) {
   return (
-    <Table>
-      <thead>
-        <tr>
-          <th>Last 30 days</th>
-          {Object.keys(columns).map((title) => (
-            <th key={title} class="number">
-              {title}
-            </th>
+    <Table columns={['Last 30 days', ...Object.keys(columns).map(renderNumberHeader)]}>
+      {lines.map((line) => (
+        <tr key={line.name}>
+          <td>{line.name ? <a href={buildHref('generals', line.name)}>{line.name}</a> : 'unknown general'}</td>
+          {Object.entries(columns).map(([title, count]) => (
+            <td key={title} class="number">
+              {count(line)}
+            </td>
           ))}
         </tr>
-      </thead>
-      <tbody>
-        {lines.map((line) => (
-          <tr key={line.name}>
-            <td>{line.name ? <a href={buildHref('generals', line.name)}>{line.name}</a> : 'unknown general'}</td>
-            {Object.entries(columns).map(([title, count]) => (
-              <td key={title} class="number">
-                {count(line)}
-              </td>
-            ))}
-          </tr>
-        ))}
-      </tbody>
+      ))}
     </Table>
   );
 }

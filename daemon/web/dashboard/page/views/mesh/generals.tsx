@@ -5,7 +5,7 @@ import { showToast } from '../../actions.ts';
 import { send } from '../../api.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
 import { State } from '../../parts/state.tsx';
-import { Table } from '../../parts/table.tsx';
+import { renderHiddenHeader, Table } from '../../parts/table.tsx';
 import { Text } from '../../parts/text.tsx';
 import { buildHref } from '../../router.ts';
 
@@ -13,24 +13,10 @@ import { buildHref } from '../../router.ts';
 export function Generals({ generals }: { readonly generals: readonly GeneralView[] }) {
   return (
     <>
-      <Table>
-        <thead>
-          <tr>
-            <th>General</th>
-            <th>Cluster</th>
-            <th>State</th>
-            <th>Load</th>
-            <th>Nodes</th>
-            <th>
-              <span class="hidden">Actions</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {generals.map((general) => (
-            <General key={`${general.cluster} ${general.name}`} general={general} />
-          ))}
-        </tbody>
+      <Table columns={['General', 'Cluster', 'State', 'Load', 'Nodes', renderHiddenHeader('Actions')]}>
+        {generals.map((general) => (
+          <General key={`${general.cluster} ${general.name}`} general={general} />
+        ))}
       </Table>
       {describeIdleReplicas(generals).map((note) => (
         <p key={note} class="quiet">

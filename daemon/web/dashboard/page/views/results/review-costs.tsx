@@ -26,37 +26,27 @@ export function ReviewCosts({ reviews = [], total }: ReviewCostsProps) {
   return (
     <>
       <h2>{count(reviews.length, 'review')}</h2>
-      <Table>
-        <thead>
-          <tr>
-            <th>Commit</th>
-            <th>Requested</th>
-            <th>State</th>
-            <th>Cost</th>
+      <Table columns={['Commit', 'Requested', 'State', 'Cost']}>
+        {reviews.map(({ head, at, state, cost }) => (
+          <tr key={head}>
+            <td>
+              <code>
+                <Text>{head.slice(0, 7)}</Text>
+              </code>
+            </td>
+            <td>
+              <Ago at={at} />
+            </td>
+            <td>{REVIEW_STATE_LABELS[state ?? 'none']}</td>
+            <td class="review-cost">{formatCost(cost)}</td>
           </tr>
-        </thead>
-        <tbody>
-          {reviews.map(({ head, at, state, cost }) => (
-            <tr key={head}>
-              <td>
-                <code>
-                  <Text>{head.slice(0, 7)}</Text>
-                </code>
-              </td>
-              <td>
-                <Ago at={at} />
-              </td>
-              <td>{REVIEW_STATE_LABELS[state ?? 'none']}</td>
-              <td class="review-cost">{formatCost(cost)}</td>
-            </tr>
-          ))}
-          {rest.tokens > 0 && (
-            <tr>
-              <td colSpan={3}>Answers and other work</td>
-              <td class="review-cost">{formatCost(rest)}</td>
-            </tr>
-          )}
-        </tbody>
+        ))}
+        {rest.tokens > 0 && (
+          <tr>
+            <td colSpan={3}>Answers and other work</td>
+            <td class="review-cost">{formatCost(rest)}</td>
+          </tr>
+        )}
       </Table>
     </>
   );
