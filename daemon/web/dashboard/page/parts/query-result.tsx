@@ -3,15 +3,17 @@ import type { QueryState } from '../use-query.ts';
 
 interface QueryResultProps<T> {
   readonly asked: QueryState<T>;
+  /** Replaces the children if the response is an empty list. */
+  readonly empty?: ComponentChildren;
   readonly children: (answer: T) => ComponentChildren;
 }
 
 /** Renders a response once it has loaded. Stale data stays while the node is unavailable. */
-export function QueryResult<T>({ asked: { answer, problem, more }, children }: QueryResultProps<T>) {
+export function QueryResult<T>({ asked: { answer, problem, more }, empty, children }: QueryResultProps<T>) {
   if (answer !== undefined)
     return (
       <>
-        {children(answer)}
+        {empty && Array.isArray(answer) && answer.length === 0 ? empty : children(answer)}
         <More load={more} />
       </>
     );

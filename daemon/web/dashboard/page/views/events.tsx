@@ -38,19 +38,15 @@ export function Events() {
 function EventList({ request }: { readonly request: ApiRequest<'events'> }) {
   const query = useEvents(request);
   return (
-    <QueryResult asked={query}>
-      {(events) =>
-        events.length === 0 ? (
-          <NoEvents />
-        ) : (
-          <>
-            <p class="quiet" role="status">
-              {count(events.length, 'event')} loaded
-            </p>
-            <LongList items={events} keyOf={({ eventId }) => eventId} row={renderEventRow} more={query.more} />
-          </>
-        )
-      }
+    <QueryResult asked={query} empty={<NoEvents />}>
+      {(events) => (
+        <>
+          <p class="quiet" role="status">
+            {count(events.length, 'event')} loaded
+          </p>
+          <LongList items={events} keyOf={({ eventId }) => eventId} row={renderEventRow} more={query.more} />
+        </>
+      )}
     </QueryResult>
   );
 }

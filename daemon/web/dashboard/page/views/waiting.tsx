@@ -18,38 +18,23 @@ export function Waiting() {
     <>
       <h1>Waiting for you</h1>
       <h2>Approvals</h2>
-      <QueryResult asked={useQuery('approvals', { limit: 200 })}>
-        {(approvals) =>
-          approvals.length === 0 ? (
-            <Empty title="No pending approvals." />
-          ) : (
-            approvals.map((line) => <Approval key={`${line.subject} ${line.textHash}`} line={line} />)
-          )
-        }
+      <QueryResult asked={useQuery('approvals', { limit: 200 })} empty={<Empty title="No pending approvals." />}>
+        {(approvals) => approvals.map((line) => <Approval key={`${line.subject} ${line.textHash}`} line={line} />)}
       </QueryResult>
       <h2>Unfinished reviews</h2>
-      <QueryResult asked={useStalledReviews()}>
-        {(reviews) =>
-          reviews.length === 0 ? (
-            <Empty title="No unfinished reviews." />
-          ) : (
-            reviews.map((review) => <ReviewCard key={review.subject} review={review} />)
-          )
-        }
+      <QueryResult asked={useStalledReviews()} empty={<Empty title="No unfinished reviews." />}>
+        {(reviews) => reviews.map((review) => <ReviewCard key={review.subject} review={review} />)}
       </QueryResult>
       <h2>Dead letters</h2>
-      <QueryResult asked={useQuery('deadLetters', { limit: 200 })}>
-        {(letters) => (letters.length === 0 ? <Empty title="No dead letters." /> : <DeadLetters letters={letters} />)}
+      <QueryResult asked={useQuery('deadLetters', { limit: 200 })} empty={<Empty title="No dead letters." />}>
+        {(letters) => <DeadLetters letters={letters} />}
       </QueryResult>
       <h2>Questions</h2>
-      <QueryResult asked={useQuery('conversations', { limit: 200, status: 'needs_clarification' })}>
-        {(conversations) =>
-          conversations.length === 0 ? (
-            <Empty title="No open questions." />
-          ) : (
-            conversations.map((talk) => <Questions key={talk.id} talk={talk} />)
-          )
-        }
+      <QueryResult
+        asked={useQuery('conversations', { limit: 200, status: 'needs_clarification' })}
+        empty={<Empty title="No open questions." />}
+      >
+        {(conversations) => conversations.map((talk) => <Questions key={talk.id} talk={talk} />)}
       </QueryResult>
     </>
   );

@@ -61,14 +61,13 @@ function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
 
 function Sessions() {
   return (
-    <QueryResult asked={useQuery('sessions', { limit: 1_000 })}>
-      {(sessions) =>
-        sessions.length === 0 ? (
-          <Empty title="No active sessions.">A session starts when an event reaches a general.</Empty>
-        ) : (
-          <LongList items={sessions} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderSessionRow} />
-        )
-      }
+    <QueryResult
+      asked={useQuery('sessions', { limit: 1_000 })}
+      empty={<Empty title="No active sessions.">A session starts when an event reaches a general.</Empty>}
+    >
+      {(sessions) => (
+        <LongList items={sessions} keyOf={({ eventId, slot }) => `${eventId} ${slot}`} row={renderSessionRow} />
+      )}
     </QueryResult>
   );
 }
@@ -92,16 +91,15 @@ function renderSessionRow({ eventId, slot, subject, state, since, step, turn, no
 
 function Runs() {
   return (
-    <QueryResult asked={useQuery('runs', { limit: 200, all: 'true' })}>
-      {(runs) =>
-        runs.length === 0 ? (
-          <Empty title="No coding agent has run yet.">
-            <a href={buildHref('schedule')}>Schedule a task</a>, or run <code>mindmesh task code</code>
-          </Empty>
-        ) : (
-          <LongList items={runs} keyOf={({ run }) => run} row={renderRunRow} />
-        )
+    <QueryResult
+      asked={useQuery('runs', { limit: 200, all: 'true' })}
+      empty={
+        <Empty title="No coding agent has run yet.">
+          <a href={buildHref('schedule')}>Schedule a task</a>, or run <code>mindmesh task code</code>
+        </Empty>
       }
+    >
+      {(runs) => <LongList items={runs} keyOf={({ run }) => run} row={renderRunRow} />}
     </QueryResult>
   );
 }

@@ -32,16 +32,15 @@ export function Subjects() {
 
 function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
   return (
-    <QueryResult asked={useQuery('subjects', request, SCANNING)}>
-      {(lines) =>
-        lines.length === 0 ? (
-          <Empty title="No matching results.">
-            All retained events were searched. Change or clear the filters above.
-          </Empty>
-        ) : (
-          <SubjectRows lines={lines} />
-        )
+    <QueryResult
+      asked={useQuery('subjects', request, SCANNING)}
+      empty={
+        <Empty title="No matching results.">
+          All retained events were searched. Change or clear the filters above.
+        </Empty>
       }
+    >
+      {(lines) => <SubjectRows lines={lines} />}
     </QueryResult>
   );
 }
