@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { TrialView } from '../../../../../protocols/api/trial.ts';
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import { GENERAL_NAME } from '../../../../../protocols/manifest.ts';
 import { readGeneralFile } from '../../../../node/config/definition-files.ts';
 import { getString, usageError } from '../../args.ts';
@@ -23,15 +23,9 @@ export const run: CommandHandler = async (args, terminal) => {
   const client = await createClient(args, terminal);
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
-  let view: TrialView;
-  try {
-    view = await client.tryGeneral(request, { signal, onProgress: progress.step });
-  } catch (error) {
-    if (signal.aborted) return REVIEW_EXIT.interrupted;
-    throw error;
-  } finally {
-    progress.end();
-  }
+  const running = client.tryGeneral(request, { signal, onProgress: progress.step });
+  const view = await ignoreError(running, () => signal.aborted).finally(progress.end);
+  if (view === undefined) return REVIEW_EXIT.interrupted;
   await print(view, trialRendering, args, terminal);
   return view.isComplete ? EXIT.ok : REVIEW_EXIT.incomplete;
 };

@@ -1,3 +1,4 @@
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import type { TestCheckView } from '../../../../../protocols/api/test-check.ts';
 import { getList, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
@@ -27,20 +28,14 @@ export const runTestCheck: CommandHandler = async (args, terminal) => {
   const signal = terminal.interrupted();
   const progress = createStepProgress(terminal);
   const { cwd } = terminal;
-  let view: TestCheckView;
-  try {
-    view = await checkTests(
-      url === undefined
-        ? { cwd, file: operand }
-        : { cwd, file: path, repository: { url, branch: getString(args, 'head') } },
-      { config, env: terminal.env, signal, onProgress: progress.step },
-    );
-  } catch (error) {
-    if (signal.aborted) return REVIEW_EXIT.interrupted;
-    throw error;
-  } finally {
-    progress.end();
-  }
+  const running = checkTests(
+    url === undefined
+      ? { cwd, file: operand }
+      : { cwd, file: path, repository: { url, branch: getString(args, 'head') } },
+    { config, env: terminal.env, signal, onProgress: progress.step },
+  );
+  const view = await ignoreError(running, () => signal.aborted).finally(progress.end);
+  if (view === undefined) return REVIEW_EXIT.interrupted;
   await print(view, testCheckRendering, args, terminal);
   return EXIT_CODES[view.result];
 };

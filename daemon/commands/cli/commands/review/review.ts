@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { ignoreError } from '../../../../../lib/ignore-error.ts';
 import type { LocalReviewView, ReviewUsage } from '../../../../../protocols/api/review.ts';
 import type { Severity } from '../../../../../protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
@@ -42,16 +43,10 @@ export const run: CommandHandler = async (given, terminal) => {
   const onUsage = (usage: ReviewUsage) => {
     if (signal.aborted && usage.calls > 0) progress.step(`Interrupted. Cost so far: ${formatCost(usage)}`);
   };
-  let view: LocalReviewView;
-  try {
-    view = await runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage, files, resultsDir });
-  } catch (error) {
-    if (signal.aborted) return REVIEW_EXIT.interrupted;
-    throw error;
-  } finally {
-    progress.end();
-  }
-  view = explainEmptyHookRun(view, args, terminal.env);
+  const running = runReview(request, args, terminal, { signal, onProgress: progress.step, onUsage, files, resultsDir });
+  const reviewed = await ignoreError(running, () => signal.aborted).finally(progress.end);
+  if (reviewed === undefined) return REVIEW_EXIT.interrupted;
+  const view = explainEmptyHookRun(reviewed, args, terminal.env);
   const report = toReport(view, getString(args, 'output'));
   if (report) await print(report, { table: () => '', names: () => [] }, { output: 'json' }, terminal);
   else await print(view, reviewRendering, args, terminal);
