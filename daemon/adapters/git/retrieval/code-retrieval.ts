@@ -94,27 +94,27 @@ export class CodeRetrieval implements Retrieval {
     const documents = index
       .paths()
       .map((path) => ({ path, hash: index.hash(path) ?? '', text: index.text(path) ?? '' }));
-    await this.#withFallback(vectors?.update(documents), undefined);
+    await this.#ifAvailable(vectors?.update(documents));
     return update;
   }
 
   async #rank({ files, vectors }: RepositoryIndex, query: string, kinds?: readonly FileKind[]) {
     const byWords = files.search(query, kinds);
-    const byVectors = await this.#withFallback(vectors?.search(query, MAX_RANKED), undefined);
+    const byVectors = await this.#ifAvailable(vectors?.search(query, MAX_RANKED));
     if (byVectors === undefined) return byWords;
     const isWanted = (path: string) => kinds === undefined || kinds.includes(files.kind(path) ?? 'code');
     const lists = [byWords.slice(0, MAX_RANKED).map(({ path }) => path), byVectors.filter(isWanted)];
     return fuseRankings(lists).map(([path, score]) => ({ path, score }));
   }
 
-  /** Returns `fallback` if the embeddings server is unavailable, so that indexing and search continue without it. */
-  async #withFallback<T>(operation: Promise<T> | undefined, fallback: T | undefined): Promise<T | undefined> {
+  /** Returns undefined if the embeddings server is unavailable, so that indexing and search continue without it. */
+  async #ifAvailable<T>(operation: Promise<T> | undefined): Promise<T | undefined> {
     try {
       return await operation;
     } catch (error) {
       if (!hasCode(error, 'embeddings-unavailable')) throw error;
       this.#parts.onDegraded?.(errorMessage(error));
-      return fallback;
+      return undefined;
     }
   }
 

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Language, Parser, type Tree } from 'web-tree-sitter';
+import { getOrCreate } from '../../../../lib/get-or-create.ts';
 
 /** File extension → grammar of @vscode/tree-sitter-wasm. */
 const GRAMMARS: Readonly<Record<string, string>> = {
@@ -57,21 +58,13 @@ export class Grammars {
   async parse<T>(path: string, text: string, use: (tree: Tree) => T): Promise<T | undefined> {
     const grammar = findGrammar(path);
     if (grammar === undefined) return undefined;
-    const tree = (await this.#getParser(grammar)).parse(text);
+    const tree = (await getOrCreate(this.#parsers, grammar, () => this.#load(grammar))).parse(text);
     if (tree === null) return undefined;
     try {
       return use(tree);
     } finally {
       tree.delete();
     }
-  }
-
-  #getParser(grammar: string): Promise<Parser> {
-    const cached = this.#parsers.get(grammar);
-    if (cached !== undefined) return cached;
-    const parser = this.#load(grammar);
-    this.#parsers.set(grammar, parser);
-    return parser;
   }
 
   async #load(grammar: string): Promise<Parser> {
