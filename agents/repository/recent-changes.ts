@@ -3,9 +3,8 @@ import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
 import { isDeploymentStatus } from '../../roles/policy/forges/forges.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { iterateNewestEvents } from '../../roles/replica/queries/subject-events.ts';
 import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
+import { eachRow, type Row } from '../../roles/replica/tables/rows.ts';
 
 export interface RecentChange {
   readonly kind: 'deployment' | 'merge' | 'alert';
@@ -55,7 +54,7 @@ async function findRows({ repository, since }: ChangeQuery, { tables }: EventHis
   const counts = { deployment: 0, merge: 0, alert: 0 };
   let scanned = 0;
   let hasDeployments = false;
-  for await (const row of iterateNewestEvents(tables)) {
+  for await (const [, row] of eachRow(tables, 'events')) {
     if (row.at < since || ++scanned > MAX_SCANNED_ROWS) break;
     const kind = classify(row);
     if (kind === undefined) continue;

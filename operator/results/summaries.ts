@@ -1,9 +1,9 @@
 import { compareText, type EventId } from '../../protocols/ids.ts';
-import { type BulkTables, newestFirst, type Rows, tableKey } from '../../roles/ports/store/tables.ts';
+import { type BulkTables, newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
 import { loadStaleKeys } from '../../roles/replica/queries/stale-summaries.ts';
 import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
 import { isInRepository, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { eachRow, getRow, type Row } from '../../roles/replica/tables/rows.ts';
+import { eachPage, eachRow, getRow, type Row } from '../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../roles/text/secrets/redact.ts';
 import { type CandidateFilter, isSelective, iterateCandidates } from '../events/candidates.ts';
 import type { KeyedItem } from '../paging.ts';
@@ -129,12 +129,9 @@ export class Summaries {
     }
   }
 
-  async *#readStored(table: 'summaries' | 'counted_summaries', start: string): AsyncGenerator<EventSummary[]> {
-    for (let after: string | undefined = start; after !== undefined; ) {
-      const rows: Rows = await this.#tables.range(table, { after, limit: PAGE_SIZE });
-      yield rows.map(([, summary]) => summary as EventSummary);
-      after = rows[PAGE_SIZE - 1]?.[0];
-    }
+  async *#readStored(table: 'summaries' | 'counted_summaries', after: string): AsyncGenerator<EventSummary[]> {
+    for await (const page of eachPage(this.#tables, table, { after, limit: PAGE_SIZE }))
+      yield page.map(([, summary]) => summary as EventSummary);
   }
 
   async *#readEach(rows: AsyncIterable<KeyedItem<Row<'events'>>>, range: SummaryRange): AsyncGenerator<EventSummary[]> {

@@ -8,7 +8,7 @@ import type { Disk } from '../../roles/ports/store/disk.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { getKeptCopies } from '../../roles/replica/tables/kept.ts';
 import { listRecordRefs, type RecordRef } from '../../roles/replica/tables/record-positions.ts';
-import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
+import { decodeRows, eachPage, getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { findEvent } from '../queries.ts';
 import { type AttestationOpener, type LentCheck, proveAnswer, proveRequest } from './lent-proofs.ts';
 import { type ProveRecordsParts, proveRecords, type RecordCheck } from './prove-records.ts';
@@ -47,18 +47,12 @@ export async function verifyStored({ event, since, now }: VerifyQuery & { now: n
   const from = Math.max(0, since ?? now - DAY_MS);
   const summary = createSummary();
   let events = 0;
-  for (let after = ''; ; ) {
-    const lines = await rangeRows(parts.tables, 'events', { limit: PAGE_SIZE, after });
-    const recent = lines.filter(([, { at }]) => at >= from);
+  for await (const page of eachPage(parts.tables, 'events', { limit: PAGE_SIZE })) {
+    const lines = decodeRows('events', page);
+    const recent = lines.flatMap(([, { eventId, at }]) => (at >= from ? [eventId] : []));
     events += recent.length;
-    for (const part of await verifyEvents(
-      recent.map(([, line]) => line.eventId),
-      checkParts,
-    ))
-      summary.add(part);
-    const last = lines.at(-1);
-    if (last === undefined || recent.length < lines.length) break;
-    [after] = last;
+    for (const part of await verifyEvents(recent, checkParts)) summary.add(part);
+    if (recent.length < lines.length) break;
   }
   return { ...(await buildVerifyView(events, summary.parts(), parts)), since: from };
 }

@@ -7,7 +7,7 @@ import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts
 import type { Roster } from '../../../roles/ports/mesh/roster.ts';
 import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
+import { eachRow } from '../../../roles/replica/tables/rows.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { recordThreadChanges } from '../dismissals/resolved-threads.ts';
@@ -76,7 +76,7 @@ export class ClosedPullReader {
     const { runtime, tables } = this.#parts;
     const since = runtime.wall() - CATCH_UP_WINDOW_MS;
     let count = 0;
-    for await (const line of iterateNewestEvents(tables)) {
+    for await (const [, line] of eachRow(tables, 'events')) {
       if (++count % SLICE.events === 0) await sleep(runtime, SLICE.pauseMs, this.#turns.signal);
       if (line.at < since || this.#turns.isStopped) return;
       this.#schedule(line);

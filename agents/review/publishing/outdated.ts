@@ -10,9 +10,8 @@ import {
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Tables } from '../../../roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { eachRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { listOverrides } from '../overrides/overrides.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { findPullOfChecks } from './detached-checks.ts';
@@ -35,7 +34,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
   const since = parts.runtime.wall() - CATCH_UP_WINDOW_MS;
   const seen = new Set<string>();
   let count = 0;
-  for await (const line of iterateNewestEvents(parts.tables)) {
+  for await (const [, line] of eachRow(parts.tables, 'events')) {
     if (++count % SLICE.events === 0) await sleep(parts.runtime, SLICE.pauseMs, signal);
     if (line.at < since || signal.aborted) return;
     if (seen.has(line.subject) || isIssueOnly(line)) continue;

@@ -5,7 +5,7 @@ import { COMPARED, type TableOp } from '../../../roles/ports/store/tables.ts';
 import { isEventKnown } from '../../../roles/replica/tables/closed.ts';
 import type { ExpireParts, Sweep } from '../../../roles/replica/tables/projection.ts';
 import { put, remove } from '../../../roles/replica/tables/projection.ts';
-import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { decodeRows, eachPage, getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { isAboutReview } from './review-ends.ts';
 
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */
@@ -61,12 +61,8 @@ async function rewriteRows<T extends TableName>(
   { tables, replica }: ExpireParts,
   rewrite: (key: string, row: Row<T>) => readonly TableOp[],
 ): Promise<void> {
-  for (let after = ''; ; ) {
-    const rows = await rangeRows(tables, table, { after, limit: PAGE_SIZE });
-    const ops = rows.flatMap(([key, row]) => rewrite(key, row));
+  for await (const page of eachPage(tables, table, { limit: PAGE_SIZE })) {
+    const ops = decodeRows(table, page).flatMap(([key, row]) => rewrite(key, row));
     if (ops.length > 0) await replica.note(ops);
-    const last = rows.at(-1);
-    if (last === undefined) return;
-    [after] = last;
   }
 }

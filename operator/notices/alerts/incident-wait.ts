@@ -1,7 +1,7 @@
 import { areRelated } from '../../../agents/investigate/incidents/membership.ts';
 import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
-import { iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
+import { eachRow } from '../../../roles/replica/tables/rows.ts';
 import type { MessageScope } from '../message.ts';
 import { compareByArrival, hasOwnThread, isAlertNotification } from './notifications.ts';
 import type { AlertSummary } from './summaries.ts';
@@ -29,7 +29,7 @@ export async function getDecisionWaitMs(opening: AlertSummary, scope: MessageSco
 
 async function hasRelated({ row: opening, keys }: AlertSummary, scope: MessageScope): Promise<boolean> {
   let scanned = 0;
-  for await (const row of iterateNewestEvents(scope.tables)) {
+  for await (const [, row] of eachRow(scope.tables, 'events')) {
     if (row.at < opening.at - FLAP_WINDOW_MS || ++scanned > MAX_SCANNED_EVENTS) break;
     if (!isAlertNotification(row.eventId)) continue;
     if (compareByArrival(row, opening) >= 0 && !hasOwnThread(row.eventId, scope)) continue;

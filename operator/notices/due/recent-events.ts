@@ -7,7 +7,7 @@ import { takesChatOf } from '../../../roles/policy/definitions/chat.ts';
 import type { NoticeChannel } from '../../../roles/ports/notice-channel.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
-import { getEventRow, iterateNewestEvents } from '../../../roles/replica/queries/subject-events.ts';
+import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
 import { listRecordRefs } from '../../../roles/replica/tables/record-positions.ts';
 import { eachRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { matchesGlob } from '../../../roles/text/patterns/glob.ts';
@@ -53,7 +53,7 @@ export function findAffectedEventId(
 export async function loadRecentEventIds(channel: NoticeChannel, since: number, tables: Tables): Promise<EventId[]> {
   const ids: EventId[] = [];
   let scanned = 0;
-  for await (const line of iterateNewestEvents(tables)) {
+  for await (const [, line] of eachRow(tables, 'events')) {
     if (line.at < since - (channel.id === undefined ? 0 : LOOKBACK_MS) || ++scanned > MAX_SCANNED_EVENTS) break;
     if (!isOfInterest(line, channel, tables) && !isRowSubject(line.subject, tables)) continue;
     const endedAt = getRow(tables, 'settled', line.eventId)?.at ?? Number.POSITIVE_INFINITY;

@@ -5,7 +5,7 @@ import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts
 import { Draft } from '../tables/draft.ts';
 import { type Projection, put, remove, storedVersion } from '../tables/projection.ts';
 import type { Projector } from '../tables/projector.ts';
-import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+import { eachPage, getRow, type Row, rangeRows } from '../tables/rows.ts';
 import { resetAuthorisation, Writers } from '../tables/writers.ts';
 import { BATCH_LIMITS } from './check-batch.ts';
 
@@ -71,11 +71,7 @@ async function clearTable(
   keeps: (key: string, row: unknown) => boolean,
   { disk, tables }: Pick<RebuildParts, 'disk' | 'tables'>,
 ): Promise<void> {
-  for (let after: string | undefined; ; ) {
-    const rows = await tables.range(table, { limit: WIPE_ROWS, after });
-    const last = rows.at(-1);
-    if (last === undefined) return;
-    [after] = last;
+  for await (const rows of eachPage(tables, table, { limit: WIPE_ROWS })) {
     const stale = rows.filter(([key, row]) => !keeps(key, row));
     await disk.commit({ batches: [], ops: stale.map(([key]) => remove(table, key)) });
   }

@@ -6,6 +6,7 @@ import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { loadFacts } from '../queries/event-histories.ts';
 import type { Fact } from '../tables/event-history.ts';
+import { eachPage } from '../tables/rows.ts';
 
 export interface ReissueParts {
   readonly journal: Journal;
@@ -29,13 +30,9 @@ const PAGE_SIZE = 256;
  */
 export async function reissue(log: LogId, parts: ReissueParts): Promise<number> {
   let written = 0;
-  for (let after = ''; ; ) {
-    const rows = await parts.tables.range('open', { after, limit: PAGE_SIZE });
+  for await (const rows of eachPage(parts.tables, 'open', { limit: PAGE_SIZE }))
     for (const [key] of rows) written += await reissueEvent(EventIdSchema.parse(key), log, parts);
-    const last = rows.at(-1);
-    if (last === undefined || rows.length < PAGE_SIZE) return written;
-    [after] = last;
-  }
+  return written;
 }
 
 async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): Promise<number> {

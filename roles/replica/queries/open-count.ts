@@ -2,6 +2,7 @@ import { errorMessage } from '../../../protocols/errors.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
+import { eachPage } from '../tables/rows.ts';
 
 export interface OpenCountParts {
   readonly journal: Pick<Journal, 'onCommit'>;
@@ -63,12 +64,9 @@ export class OpenCount {
 
   async #count(): Promise<number> {
     let count = 0;
-    for (let after = ''; !this.#stopped; ) {
-      const rows = await this.#parts.tables.range('open', { after, limit: PAGE_SIZE });
+    for await (const rows of eachPage(this.#parts.tables, 'open', { limit: PAGE_SIZE })) {
       count += rows.length;
-      const last = rows.at(-1);
-      if (last === undefined || rows.length < PAGE_SIZE) break;
-      [after] = last;
+      if (this.#stopped) break;
     }
     return count;
   }

@@ -1,6 +1,6 @@
 import type { EventId } from '../../../protocols/ids.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
-import { getRow, type Row, rangeRows } from '../tables/rows.ts';
+import { getRow, type Row } from '../tables/rows.ts';
 import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 
 /** Returns the unsettled events of one subject that this node knows. */
@@ -43,18 +43,6 @@ export async function findNewestHead(subject: string, parts: EventHistoryParts):
     if (event?.data.pullRequest !== undefined) return event.data.pullRequest.head.sha;
   }
   return undefined;
-}
-
-const PAGE_SIZE = 512;
-
-/** Yields the rows of all events, newest first, reading pages as needed. */
-export async function* iterateNewestEvents(tables: Tables): AsyncGenerator<Row<'events'>> {
-  for (let after: string | undefined; ; ) {
-    const rows = await rangeRows(tables, 'events', { after, limit: PAGE_SIZE });
-    for (const [, row] of rows) yield row;
-    after = rows.at(-1)?.[0];
-    if (after === undefined) return;
-  }
 }
 
 /** Undefined while the event itself is not here. */

@@ -3,7 +3,7 @@ import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '..
 import { buildSubjectKeys } from '../tables/agents.ts';
 import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
-import { getRow, rangeRows } from '../tables/rows.ts';
+import { eachPage, getRow, rangeRows } from '../tables/rows.ts';
 import { getJudgedSubject, markSubjects } from '../tables/summaries.ts';
 import { hasOpenConversation } from './in-force.ts';
 
@@ -93,12 +93,9 @@ async function* iterateExpiredIds(
   cutoff: number,
   tables: Tables,
 ): AsyncGenerator<readonly { readonly key: string; readonly id: string }[]> {
-  for (let after = ''; ; ) {
-    const rows = await tables.range(table, { after, limit: PAGE_SIZE });
+  for await (const rows of eachPage(tables, table, { limit: PAGE_SIZE })) {
     const keys = rows.map(([key]) => key).filter((key) => key < sortable(cutoff + 1));
     if (keys.length > 0) yield keys.map((key) => ({ key, id: key.slice(key.indexOf(KEY_SEPARATOR) + 1) }));
-    const last = keys.at(-1);
-    if (last === undefined || keys.length < PAGE_SIZE) return;
-    after = last;
+    if (keys.length < rows.length) return;
   }
 }

@@ -8,7 +8,7 @@ import { getKeptCopies, getNewestPosition } from './kept.ts';
 import type { ExpireParts, Projection } from './projection.ts';
 import { positionKey, remove } from './projection.ts';
 import { listRecordPositions } from './record-positions.ts';
-import { eachRow, getRow, rangeRows } from './rows.ts';
+import { decodeRows, eachPage, eachRow, getRow, rangeRows } from './rows.ts';
 import { expireSummaries } from './summaries.ts';
 import { subjectEventKey } from './work.ts';
 
@@ -31,13 +31,9 @@ export async function expireEvents(
   parts: ExpireParts & DeletionParts,
 ): Promise<number> {
   let expired = 0;
-  for (let after = newestFirst(cutoff); ; ) {
-    const rows = await rangeRows(parts.tables, 'events', { after, limit: PAGE_SIZE });
-    const last = rows.at(-1);
-    if (last === undefined) return expired;
-    [after] = last;
+  for await (const page of eachPage(parts.tables, 'events', { after: newestFirst(cutoff), limit: PAGE_SIZE })) {
     const atWork = await loadActiveEventIds(parts.tables);
-    const expiring = rows
+    const expiring = decodeRows('events', page)
       .map(([, { eventId }]) => eventId)
       .filter(
         (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
@@ -46,16 +42,13 @@ export async function expireEvents(
     if (expiring.length === 0) continue;
     await parts.replica.note(await buildEventDeletions(expiring, parts), expireSummaries(expiring));
   }
+  return expired;
 }
 
 /** Deletes the rows of decisions about expired events. */
 export async function expireDecisions(cutoff: number, { tables, replica }: ExpireParts): Promise<void> {
-  for (let after = newestFirst(cutoff); ; ) {
-    const rows = await rangeRows(tables, 'distributions', { after, limit: PAGE_SIZE });
-    const last = rows.at(-1);
-    if (last === undefined) return;
-    [after] = last;
-    const expiring = rows.filter(([, { eventId }]) => !isEventKnown(eventId, tables));
+  for await (const page of eachPage(tables, 'distributions', { after: newestFirst(cutoff), limit: PAGE_SIZE })) {
+    const expiring = decodeRows('distributions', page).filter(([, { eventId }]) => !isEventKnown(eventId, tables));
     const ops = expiring.flatMap(([key, row]) => [
       remove('distributions', key),
       remove('subject_events', subjectEventKey(row)),

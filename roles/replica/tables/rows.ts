@@ -2,7 +2,7 @@ import type * as z from 'zod';
 import { createParser } from '../../../protocols/compiled-parser.ts';
 import type { TableName } from '../../../protocols/tables/tables.ts';
 import { ROWS } from '../../../protocols/tables/tables.ts';
-import type { KeyRange, Tables } from '../../ports/store/tables.ts';
+import type { KeyRange, Rows, Tables } from '../../ports/store/tables.ts';
 
 export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;
 
@@ -23,12 +23,31 @@ export async function rangeRows<T extends TableName>(
   table: T,
   range?: KeyRange,
 ): Promise<readonly (readonly [key: string, row: Row<T>])[]> {
+  return decodeRows(table, await tables.range(table, range));
+}
+
+/** Returns the rows that have the shape of this version. */
+export function decodeRows<T extends TableName>(table: T, stored: Rows): (readonly [key: string, row: Row<T>])[] {
   const rows: (readonly [string, Row<T>])[] = [];
-  for (const [key, value] of await tables.range(table, range)) {
+  for (const [key, value] of stored) {
     const row = decodeRow(table, value);
     if (row !== undefined) rows.push([key, row]);
   }
   return rows;
+}
+
+/** Yields stored rows in key order, `limit` at a time. Reads lazily, so the caller may change or delete each page. */
+export async function* eachPage(
+  tables: Tables,
+  table: TableName,
+  range: KeyRange & { readonly limit: number },
+): AsyncGenerator<Rows> {
+  let { after } = range;
+  do {
+    const rows: Rows = await tables.range(table, { ...range, after });
+    if (rows.length > 0) yield rows;
+    after = rows[range.limit - 1]?.[0];
+  } while (after !== undefined);
 }
 
 /** Rows read at a time by `eachRow`. */
@@ -40,14 +59,11 @@ export async function* eachRow<T extends TableName>(
   table: T,
   { prefix = '', after = '' }: Omit<KeyRange, 'limit'> = {},
 ): AsyncGenerator<readonly [key: string, row: Row<T>]> {
-  for (let last = after, hasMore = true; hasMore; ) {
-    const rows = await tables.range(table, { prefix, after: last, limit: PAGE_SIZE });
-    for (const [key, value] of rows) {
-      last = key;
+  for await (const page of eachPage(tables, table, { prefix, after, limit: PAGE_SIZE })) {
+    for (const [key, value] of page) {
       const row = decodeRow(table, value);
       if (row !== undefined) yield [key, row];
     }
-    hasMore = rows.length === PAGE_SIZE;
   }
 }
 

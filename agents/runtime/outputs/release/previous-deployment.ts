@@ -2,9 +2,8 @@ import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { isDeploymentStatus } from '../../../../roles/policy/forges/forges.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../../roles/ports/store/tables.ts';
-import { iterateNewestEvents } from '../../../../roles/replica/queries/subject-events.ts';
 import { isInRepository } from '../../../../roles/replica/tables/repository-names.ts';
-import { getRow } from '../../../../roles/replica/tables/rows.ts';
+import { eachRow, getRow } from '../../../../roles/replica/tables/rows.ts';
 import { classifyDeployment } from './deployment-notice.ts';
 
 export interface PreviousDeploymentParts {
@@ -19,7 +18,7 @@ export async function findPreviousOutcome(
 ): Promise<'done' | 'failed' | undefined> {
   const { deployment } = event.data;
   if (deployment === undefined) return undefined;
-  for await (const line of iterateNewestEvents(parts.tables)) {
+  for await (const [, line] of eachRow(parts.tables, 'events')) {
     if (!isInRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
     const other = line.eventId === event.id ? undefined : await loadEvent(line.eventId, parts);
     const ended = other?.data.deployment;
