@@ -1,9 +1,9 @@
 import type { RunLine } from '../../protocols/api/run.ts';
-import type { RunEndedRecord } from '../../protocols/records/run-records.ts';
 import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '../../protocols/work/run.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { isSuspended } from '../../roles/replica/queries/session-orders.ts';
+import { readRecord } from '../../roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
 import { getTaskUsage } from '../../roles/replica/tables/usage.ts';
 
@@ -25,15 +25,6 @@ export function toRunLine(row: Row<'runs'>, tables: Pick<Tables, 'get'>): RunLin
   const run = deriveRunId(eventId, slot);
   const usage = getTaskUsage(row, tables);
   return { run, eventId, slot, attempt, kind, phase, since, repository, branches, cluster, usage };
-}
-
-/** Returns the record of the run's end; undefined while the run is active. */
-export async function readRunEnd(
-  { ended }: Row<'runs'>,
-  { journal }: { readonly journal: Pick<Journal, 'read'> },
-): Promise<RunEndedRecord | undefined> {
-  const decoded = ended && (await journal.read(ended));
-  return decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record : undefined;
 }
 
 /**
@@ -61,7 +52,7 @@ export async function describeRuns(
     const line = toRunLine(row, parts.tables);
     if (line === undefined) return [];
     if (row.ended === undefined) return [{ ...line, ...statusOf?.(row) }];
-    const message = (await readRunEnd(row, parts))?.message;
+    const message = (await readRecord(row.ended, 'run-ended', parts))?.message;
     return [{ ...line, message }];
   });
   return (await Promise.all(lines)).flat();

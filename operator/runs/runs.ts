@@ -10,10 +10,11 @@ import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { Blobs } from '../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
 import { newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
+import { readRecord } from '../../roles/replica/queries/stored-records.ts';
 import { type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
 import { createRunEvent, type RunEventOptions } from './run-event.ts';
-import { describeRuns, type RunInspector, readRunEnd, toRunLine } from './run-lines.ts';
+import { describeRuns, type RunInspector, toRunLine } from './run-lines.ts';
 
 export interface RunServiceParts {
   readonly journal: Journal;
@@ -79,7 +80,7 @@ export class RunService {
    */
   async readOutput({ run, artifact }: RunOutputQuery): Promise<Uint8Array> {
     const row = await this.find(run);
-    const end = await readRunEnd(row, this.#parts);
+    const end = await readRecord(row.ended, 'run-ended', this.#parts);
     const name = artifact === 'patch' ? end?.patch : end?.output;
     if (name === undefined)
       throw new MeshError(

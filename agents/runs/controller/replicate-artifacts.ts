@@ -5,8 +5,9 @@ import { type QueueRuntime, WorkQueue } from '../../../roles/background/work-que
 import type { Blobs } from '../../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import { positionKey } from '../../../roles/replica/tables/projection.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { getRow } from '../../../roles/replica/tables/rows.ts';
 
 export interface ReplicateArtifactsParts {
   readonly journal: Pick<Journal, 'onCommit' | 'read'>;
@@ -44,7 +45,7 @@ async function fetchArtifacts(
   try {
     const row = getRow(tables, 'runs', tableKey(eventId, slot));
     if (row?.requested?.cluster !== cluster) return;
-    const end = record.type === 'run-ended' ? record : await readEndRecord(row, parts);
+    const end = record.type === 'run-ended' ? record : await readRecord(row.ended, 'run-ended', parts);
     for (const name of [end?.output, end?.patch, end?.sealed]) if (name !== undefined) await blobs.get(name, eventId);
   } catch (error) {
     runtime.log.warn(
@@ -52,12 +53,4 @@ async function fetchArtifacts(
       'cannot copy the artifacts of a run; they are fetched when needed',
     );
   }
-}
-
-async function readEndRecord(
-  { ended }: Row<'runs'>,
-  { journal }: ReplicateArtifactsParts,
-): Promise<RunEndedRecord | undefined> {
-  const decoded = ended && (await journal.read(ended));
-  return decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record : undefined;
 }

@@ -8,6 +8,7 @@ import type { Blobs } from '../../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { isSuspended } from '../../../roles/replica/queries/session-orders.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { findMaskableLength } from '../../../roles/text/secrets/mask-parts.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
@@ -127,11 +128,9 @@ export class RunLogs {
   }
 
   async *#readSaved(row: Row<'runs'>): AsyncGenerator<string> {
-    const { journal, blobs } = this.#parts;
-    const decoded = row.ended && (await journal.read(row.ended));
-    const output = decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record.output : undefined;
+    const output = (await readRecord(row.ended, 'run-ended', this.#parts))?.output;
     if (output === undefined) return;
-    const text = Buffer.from(await blobs.get(output, row.eventId)).toString();
+    const text = Buffer.from(await this.#parts.blobs.get(output, row.eventId)).toString();
     yield* text.replace(/\n$/, '').split('\n');
   }
 

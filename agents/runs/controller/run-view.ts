@@ -5,6 +5,7 @@ import type { ObservedRunResource, RunResourceStatus } from '../../../roles/port
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import { isSuspended } from '../../../roles/replica/queries/session-orders.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { computeRunStatus } from './status.ts';
 
@@ -20,10 +21,9 @@ export async function buildRunView(
   { journal, tables }: RunViewParts,
 ): Promise<RunResourceStatus | undefined> {
   const { eventId, slot, attempt, requested, begun, ended } = row;
-  const request = requested && (await journal.read(requested));
-  if (!request?.ok || request.record.type !== 'run-requested' || request.record.task === undefined) return undefined;
-  const end = ended && (await journal.read(ended));
-  const endMessage = end?.ok && end.record.type === 'run-ended' ? end.record.message : undefined;
+  const task = (await readRecord(requested, 'run-requested', { journal }))?.task;
+  if (task === undefined) return undefined;
+  const endMessage = (await readRecord(ended, 'run-ended', { journal }))?.message;
   const status = computeRunStatus(row, job, { behind, isSuspended: isSuspended(row, tables), endMessage });
   const findEffectUrl = (name: string) =>
     getRow(tables, 'effects', tableKey(eventId, slot, effectKey(eventId, slot, name)))?.done?.ref.url;
@@ -34,7 +34,7 @@ export async function buildRunView(
     eventId,
     attempt,
     run: deriveRunId(eventId, slot),
-    task: request.record.task,
+    task,
     job: begun?.job,
     pullRequestUrl: url,
     endedAt: ended?.at,

@@ -1,6 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
 import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
 import { timestamp } from '../../../protocols/time.ts';
 import { deriveRunId } from '../../../protocols/work/run.ts';
@@ -8,8 +7,8 @@ import { type Analysis, createNoteAnalysis } from '../../../roles/general/workfl
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
-import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildNextRequest } from '../queries/run-request.ts';
 
@@ -85,20 +84,4 @@ async function conclude(
     throw new MeshError('run-failed', { run, problem: ended?.message ?? 'no details were recorded' });
   const end = await work.conclude(row, ended, context);
   return isWait(end) ? end : { end };
-}
-
-export async function readRecord<T extends MeshRecord['type']>(
-  position: Parameters<AgentParts['journal']['read']>[0],
-  type: T,
-  { journal }: Pick<AgentParts, 'journal'>,
-): Promise<Extract<MeshRecord, { type: T }> | undefined> {
-  const decoded = await journal.read(position);
-  return decoded?.ok && isRecordOfType(decoded.record, type) ? decoded.record : undefined;
-}
-
-function isRecordOfType<T extends MeshRecord['type']>(
-  record: MeshRecord,
-  type: T,
-): record is Extract<MeshRecord, { type: T }> {
-  return record.type === type;
 }

@@ -2,17 +2,12 @@ import type { LastPr } from '../../../protocols/work/run.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { Workflow } from '../../../roles/general/workflow/workflow.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import type { Row } from '../../../roles/replica/tables/rows.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { endProgress, reportProgress, withAttempt } from '../../develop/developer/progress.ts';
 import { deriveRunBranch } from '../run-branch.ts';
-import {
-  createRunWorkflow,
-  type DelegatedWork,
-  type RequestedRun,
-  type RunContext,
-  readRecord,
-} from './awaited-run.ts';
+import { createRunWorkflow, type DelegatedWork, type RequestedRun, type RunContext } from './awaited-run.ts';
 import type { FindTask } from './coding-task.ts';
 import { publishRun, reportNoChange } from './publish-run.ts';
 import { resolveRunTrust } from './run-trust.ts';
@@ -59,7 +54,7 @@ async function publishOutcome(
   context: RunContext,
   parts: DevelopmentParts,
 ): Promise<string | Wait> {
-  const request = requested && (await readRecord(requested, 'run-requested', parts));
+  const request = await readRecord(requested, 'run-requested', parts);
   const [branch] = request?.branches ?? [];
   if (left === undefined || request?.task === undefined || branch === undefined) {
     return reportNoChange(context, parts);

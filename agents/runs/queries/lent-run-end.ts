@@ -5,6 +5,7 @@ import type { Blobs } from '../../../roles/ports/store/blobs.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
 import type { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
+import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 
 export interface LentRunEndParts {
@@ -24,7 +25,6 @@ export async function loadLentRunEnd(
   { journal, tables, blobs, texts }: LentRunEndParts,
 ): Promise<LentRunEnd | undefined> {
   const { ended } = getRow(tables, 'runs', tableKey(event.id, slot)) ?? {};
-  const decoded = ended && (await journal.read(ended));
-  const name = decoded?.ok && decoded.record.type === 'run-ended' ? decoded.record.sealed : undefined;
+  const name = (await readRecord(ended, 'run-ended', { journal }))?.sealed;
   return name && LentRunEndSchema.parse(await texts.openValue(event, await blobs.get(name, event.id)));
 }

@@ -7,6 +7,7 @@ import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK, shortTypeOf } from '.
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
+import { loadStoredEvent } from '../../replica/queries/stored-records.ts';
 import { listRepositoryNames } from '../../replica/tables/connections.ts';
 import { getRow } from '../../replica/tables/rows.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';
@@ -39,15 +40,6 @@ interface StoredAct {
 /** The id is the same on every aggregator, and after a crash (I2). */
 export function derivePolledId(source: Source, repository: string, actId: string): EventId {
   return `${source}${POLLED_ID_MARK}${computeDigest([repository.toLowerCase(), actId], 32)}` as EventId;
-}
-
-export async function loadStoredEvent(
-  id: EventId,
-  { journal, tables }: Pick<ActMatcherParts, 'journal' | 'tables'>,
-): Promise<MeshEvent | undefined> {
-  const position = getRow(tables, 'ids', id);
-  const decoded = position && (await journal.read(position));
-  return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
 }
 
 /**

@@ -8,9 +8,10 @@ import type { Ingest } from '../../ports/ingest.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
+import { loadStoredEvent } from '../../replica/queries/stored-records.ts';
 import { attachFullBody } from '../delivery.ts';
 import { NORMALIZERS } from '../normalize.ts';
-import { derivePolledId, loadStoredEvent } from './act-matcher.ts';
+import { derivePolledId } from './act-matcher.ts';
 import type { ReportedActs } from './cursor.ts';
 
 export interface ReporterParts {

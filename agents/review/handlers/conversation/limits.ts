@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { AuditedAction } from '../../../../roles/general/workflow/workflow.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../../roles/replica/tables/rows.ts';
+import type { Tables } from '../../../../roles/ports/store/tables.ts';
+import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
 import type { OpenedConversation } from './open.ts';
 import type { Conversation } from './state.ts';
 
@@ -23,11 +23,8 @@ export async function findReachedLimit(
   { conversation: { comment, thread, standing }, answers }: OpenedConversation,
   tables: Tables,
 ): Promise<AnswerLimit | undefined> {
-  const keys = await tables.range('agent_actions_subject', { prefix: tableKey(subject, '') });
-  const taken = keys
-    .map(([key]) => getRow(tables, 'agent_actions', key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1)))
-    .flatMap((row) => (row?.action_type === TAKEN && TakenSchema.safeParse(row.payload).data) || [])
-    .filter((each) => each.comment !== comment.id);
+  const recorded = await loadSubjectActions(subject, { type: TAKEN, schema: TakenSchema }, tables);
+  const taken = recorded.filter((each) => each.comment !== comment.id);
   if (Math.max(answers.inPull, taken.length) >= MAX_ANSWERS.pull) return 'pull';
   const inThread = taken.filter((each) => thread !== undefined && each.thread === thread.root).length;
   if (Math.max(answers.inThread, inThread) >= MAX_ANSWERS.thread) return 'thread';

@@ -2,8 +2,9 @@ import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { isDeploymentStatus } from '../../../../roles/policy/forges/forges.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../../roles/ports/store/tables.ts';
+import { loadStoredEvent } from '../../../../roles/replica/queries/stored-records.ts';
 import { isInRepository } from '../../../../roles/replica/tables/repository-names.ts';
-import { eachRow, getRow } from '../../../../roles/replica/tables/rows.ts';
+import { eachRow } from '../../../../roles/replica/tables/rows.ts';
 import { classifyDeployment } from './deployment-notice.ts';
 
 export interface PreviousDeploymentParts {
@@ -20,7 +21,7 @@ export async function findPreviousOutcome(
   if (deployment === undefined) return undefined;
   for await (const [, line] of eachRow(parts.tables, 'events')) {
     if (!isInRepository(line, event.repository, parts.tables) || !isDeploymentStatus(line)) continue;
-    const other = line.eventId === event.id ? undefined : await loadEvent(line.eventId, parts);
+    const other = line.eventId === event.id ? undefined : await loadStoredEvent(line.eventId, parts);
     const ended = other?.data.deployment;
     if (ended === undefined || ended.environment !== deployment.environment || ended.sha === deployment.sha) continue;
     // Events arrive in any order.
@@ -29,13 +30,4 @@ export async function findPreviousOutcome(
     if (outcome !== 'none') return outcome;
   }
   return undefined;
-}
-
-async function loadEvent(
-  id: MeshEvent['id'],
-  { journal, tables }: PreviousDeploymentParts,
-): Promise<MeshEvent | undefined> {
-  const row = getRow(tables, 'ids', id);
-  const decoded = row && (await journal.read(row));
-  return decoded?.ok && decoded.record.type === 'event' ? decoded.record.event : undefined;
 }
