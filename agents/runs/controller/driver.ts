@@ -143,7 +143,7 @@ export class RunDriver {
       cancelledBy: orders.state === 'cancelled' ? orders.by : undefined,
       isResumed: row.begun !== undefined && isResumedSince(row, row.begun.at, this.#parts.tables),
     };
-    const { action } = reconcile(row, job, circumstances);
+    const action = reconcile(row, job, circumstances);
     if (action === undefined) return;
     const controller = new AbortController();
     const ended = this.#perform(action, { row, job, signal: controller.signal }).then(

@@ -1,7 +1,7 @@
 import { MeshError } from '../../../protocols/errors.ts';
-import type { RunId, RunOutcome } from '../../../protocols/work/run.ts';
+import type { RunOutcome } from '../../../protocols/work/run.ts';
 import type { JobName, ObservedJob } from '../../../roles/ports/runs/jobs.ts';
-import { computeRunStatus, type RunStages, type RunStatus } from './status.ts';
+import type { RunStages } from './status.ts';
 
 /**
  * - begin: create the job
@@ -16,8 +16,6 @@ export type RunAction =
   | { readonly do: 'end'; readonly outcome: RunOutcome; readonly message?: string };
 
 export interface RunCircumstances {
-  /** Runs before this one on any of its branches. */
-  readonly behind?: readonly RunId[];
   /** How long the job has had its current problem, milliseconds. */
   readonly problemAgeMs?: number;
   /** A person suspended the run. */
@@ -26,12 +24,6 @@ export interface RunCircumstances {
   readonly isResumed?: boolean;
   /** The person who cancelled the run. */
   readonly cancelledBy?: string;
-}
-
-export interface ReconcileResult {
-  /** Next step; absent while the run waits. */
-  readonly action?: RunAction;
-  readonly status: RunStatus;
 }
 
 /** Lost jobs before the run fails. A job that is lost each time takes its machine down, or is evicted there. */
@@ -48,25 +40,12 @@ const JOB_LOST_MESSAGE = `The job was lost ${MAX_LOST_JOBS} times: its machine b
  * Decides the next step of a run from its records and the current state of its job. Pure, so the leader may die between
  * any two steps.
  * @param job the job of this attempt
+ * @returns undefined while the run waits
  */
 export function reconcile(
   run: RunStages,
   job: ObservedJob | undefined,
-  { behind = [], problemAgeMs = 0, isSuspended = false, isResumed = false, cancelledBy }: RunCircumstances = {},
-): ReconcileResult {
-  const action = chooseAction(run, job, { problemAgeMs, isSuspended, isResumed, cancelledBy });
-  return { action, status: computeRunStatus(run, job, { behind, isSuspended }) };
-}
-
-function chooseAction(
-  run: RunStages,
-  job: ObservedJob | undefined,
-  {
-    problemAgeMs,
-    isSuspended,
-    isResumed,
-    cancelledBy,
-  }: Required<Omit<RunCircumstances, 'behind' | 'cancelledBy'>> & Pick<RunCircumstances, 'cancelledBy'>,
+  { problemAgeMs = 0, isSuspended = false, isResumed = false, cancelledBy }: RunCircumstances = {},
 ): RunAction | undefined {
   const { requested, admitted, begun, interrupted, ended } = run;
   if (requested?.hasTask !== true || ended !== undefined) return undefined;

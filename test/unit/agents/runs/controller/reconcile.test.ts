@@ -6,7 +6,11 @@ import {
   type RunCircumstances,
   reconcile,
 } from '../../../../../agents/runs/controller/reconcile.ts';
-import type { RunStages } from '../../../../../agents/runs/controller/status.ts';
+import {
+  computeRunStatus,
+  type RunStages,
+  type RunStatusContext,
+} from '../../../../../agents/runs/controller/status.ts';
 import type { RunPhase } from '../../../../../protocols/work/run.ts';
 import type { JobName, ObservedJob } from '../../../../../roles/ports/runs/jobs.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
@@ -38,7 +42,7 @@ interface Case {
   readonly id: string;
   readonly run: RunStages;
   readonly job?: ObservedJob;
-  readonly circumstances?: RunCircumstances;
+  readonly circumstances?: RunCircumstances & RunStatusContext;
   readonly action?: RunAction;
   readonly phase: RunPhase;
   /** Conditions that are true. */
@@ -162,20 +166,19 @@ const CASES: readonly Case[] = [
 describe('runs / reconcile', () => {
   for (const { id, run, job, circumstances, action, phase, holds } of CASES) {
     test(`runs / reconcile / ${id}`, () => {
-      const next = reconcile(run, job, circumstances);
-      const { conditions } = next.status;
-      const are = conditions.filter(({ status }) => status === 'True').map(({ type }) => type);
-      assert.deepEqual([next.action, next.status.phase, are.join(' ')], [action, phase, holds]);
+      const status = computeRunStatus(run, job, circumstances);
+      const are = status.conditions.filter((each) => each.status === 'True').map(({ type }) => type);
+      assert.deepEqual([reconcile(run, job, circumstances), status.phase, are.join(' ')], [action, phase, holds]);
     });
   }
 
   test('runs / reconcile / a run whose job is lost each time fails with a fix', () => {
     const after = (lost: number) => ({ ...begun, attempt: 30, requested: { ...when, ...wish, hasTask: true, lost } });
-    assert.deepEqual(reconcile(after(6), undefined).action, { do: 'repeat', lost: 7 });
-    const last = reconcile(after(7), undefined).action;
+    assert.deepEqual(reconcile(after(6), undefined), { do: 'repeat', lost: 7 });
+    const last = reconcile(after(7), undefined);
     assert.ok(last?.do === 'end' && last.outcome === 'failed');
     assert.match(last.message ?? '', /lost 8 times.*mindmesh dlq retry/);
-    const resumed = reconcile(after(7), undefined, { isResumed: true }).action;
+    const resumed = reconcile(after(7), undefined, { isResumed: true });
     assert.deepEqual(resumed, { do: 'repeat', lost: 0 }, 'who had it wait and go on lost nothing');
   });
 });
