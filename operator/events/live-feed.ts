@@ -6,17 +6,12 @@ import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import type { Runtime } from '../../roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
 
-export interface LiveFeedOptions {
-  /** Messages that are buffered for readers that reconnect. Default: 2 000, some 600 kB. */
-  readonly bufferSize?: number;
-  /** How long changes are batched before they are emitted, milliseconds. Default: 200. */
-  readonly batchMs?: number;
-  /**
-   * How long the feed stays active after its last reader has left, so that the reader can reconnect. Default: 2
-   * minutes.
-   */
-  readonly lingerMs?: number;
-}
+/** Messages that are buffered for readers that reconnect, some 600 kB. */
+export const BUFFER_SIZE = 2_000;
+/** How long changes are batched before they are emitted. */
+export const BATCH_MS = 200;
+/** How long the feed stays active after its last reader has left, so that the reader can reconnect. */
+export const LINGER_MS = 120_000;
 
 export interface LiveFeedParts {
   readonly journal: Pick<Journal, 'epoch' | 'onCommit'>;
@@ -32,7 +27,6 @@ type WithoutId<M> = M extends unknown ? Omit<M, 'id'> : never;
 
 /** The live stream of this node. Costs nothing while nobody reads it. */
 export class LiveFeed {
-  readonly #options: Required<LiveFeedOptions>;
   readonly #parts: LiveFeedParts;
   readonly #listeners = new Set<Listener>();
   /** The latest messages, oldest first. */
@@ -43,8 +37,7 @@ export class LiveFeed {
   #unsubscribe: (() => void) | undefined;
   #cancelLinger: (() => void) | undefined;
 
-  constructor({ bufferSize = 2_000, batchMs = 200, lingerMs = 120_000 }: LiveFeedOptions, parts: LiveFeedParts) {
-    this.#options = { bufferSize, batchMs, lingerMs };
+  constructor(parts: LiveFeedParts) {
     this.#parts = parts;
     parts.journal.onCommit((entries) => this.#onCommit(entries));
     parts.roster.onChange(() => this.#onRosterChange());
@@ -61,7 +54,7 @@ export class LiveFeed {
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size === 0 && this.#cancelLinger === undefined) {
-        this.#cancelLinger = this.#parts.runtime.after(this.#options.lingerMs, () => this.#deactivate());
+        this.#cancelLinger = this.#parts.runtime.after(LINGER_MS, () => this.#deactivate());
       }
     };
   }
@@ -123,7 +116,7 @@ export class LiveFeed {
   #markChanged(lists: readonly LiveList[]): void {
     if (this.#unsubscribe === undefined || lists.length === 0) return;
     if (this.#changed.size === 0) {
-      this.#parts.runtime.after(this.#options.batchMs, () => {
+      this.#parts.runtime.after(BATCH_MS, () => {
         const changed = [...this.#changed];
         this.#changed.clear();
         if (this.#unsubscribe !== undefined) this.#emit({ type: 'changed', lists: changed });
@@ -137,8 +130,7 @@ export class LiveFeed {
     const message: LiveMessage = { id: this.#lastId(), ...payload };
     this.#buffer.push(message);
     // Trimmed in batches, because each removal shifts the whole array.
-    if (this.#buffer.length >= 2 * this.#options.bufferSize)
-      this.#buffer = this.#buffer.slice(-this.#options.bufferSize);
+    if (this.#buffer.length >= 2 * BUFFER_SIZE) this.#buffer = this.#buffer.slice(-BUFFER_SIZE);
     for (const listener of this.#listeners) listener(message);
   }
 

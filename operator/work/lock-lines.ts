@@ -6,15 +6,9 @@ import { loadOpenRuns, type OpenRunDetails } from '../../roles/replica/queries/o
 import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
 
 /** Returns, for each branch that runs write to, its holder and the queue of waiting runs (E3). */
-export function buildLockLines(
-  runs: readonly OpenRunDetails[],
-  { repository }: { readonly repository?: string } = {},
-): LockLine[] {
-  const matching = runs
-    .filter((run) => repository === undefined || run.repository.toLowerCase() === repository.toLowerCase())
-    .sort(compareLockOrder);
+export function buildLockLines(runs: readonly OpenRunDetails[]): LockLine[] {
   const lines = Map.groupBy(
-    matching.flatMap((run) => branchLockKeys(run).map((lock) => ({ run, lock }))),
+    runs.toSorted(compareLockOrder).flatMap((run) => branchLockKeys(run).map((lock) => ({ run, lock }))),
     ({ lock }) => lock,
   );
   return [...lines]

@@ -35,11 +35,6 @@ const MAX_CACHED_NAMES = 10_000;
 export interface AggregatorOptions {
   /** Default 4096. */
   readonly inFlightLimit?: number;
-  /**
-   * Timeout for replication to another node, milliseconds. Default 5 000. A larger value keeps senders waiting longer
-   * while no other node is available.
-   */
-  readonly copyDeadlineMs?: number;
 }
 
 export interface AggregatorParts {
@@ -82,7 +77,6 @@ type AckOutcome = Extract<IngestOutcome, { status: 'accepted' | 'duplicate' }>;
 export class Aggregator implements Ingest {
   readonly #parts: AggregatorParts;
   readonly #inFlightLimit: number;
-  readonly #copyDeadlineMs: number;
   /** By every key that identifies an event. */
   readonly #inFlight = new Map<string, InFlightEvent>();
   #writing = 0;
@@ -99,7 +93,6 @@ export class Aggregator implements Ingest {
   constructor(options: AggregatorOptions, parts: AggregatorParts) {
     this.#parts = parts;
     this.#inFlightLimit = options.inFlightLimit ?? IN_FLIGHT_LIMIT;
-    this.#copyDeadlineMs = options.copyDeadlineMs ?? REPLICATION_TIMEOUT_MS;
   }
 
   get closed(): string | undefined {
@@ -231,7 +224,7 @@ export class Aggregator implements Ingest {
 
   async #awaitReplication(copies: Copies, position: Position, outcome: AckOutcome): Promise<IngestOutcome> {
     const { runtime, meter } = this.#parts;
-    const ms = this.#copyDeadlineMs;
+    const ms = REPLICATION_TIMEOUT_MS;
     const waiting = copies.stored(position, { peers: 1, withinMs: ms });
     this.#unreplicated.add(waiting);
     const started = runtime.monotonic();

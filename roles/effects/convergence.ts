@@ -10,8 +10,6 @@ import type { EffectDescriptor, EffectLedger } from './ledger.ts';
 
 export interface ConvergenceOptions {
   readonly self: PeerId;
-  /** Delays between the checks of an in-doubt effect, in milliseconds. Default 1 s, 15 s, 2 min. */
-  readonly checkDelaysMs?: readonly number[];
 }
 
 export interface ConvergenceParts {
@@ -69,8 +67,7 @@ export class Convergence {
   /** Schedules a few checks from now on, replacing earlier ones. */
   watch(act: EffectDescriptor): void {
     const isConverging = this.#findAdapter(act) !== undefined;
-    if (isConverging && !this.#stopping.signal.aborted)
-      this.#scheduleChecks(act, this.#options.checkDelaysMs ?? CHECK_DELAYS_MS);
+    if (isConverging && !this.#stopping.signal.aborted) this.#scheduleChecks(act, CHECK_DELAYS_MS);
   }
 
   #onCommit(entries: readonly CommittedRecord[]): void {

@@ -117,7 +117,8 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
         query,
         letters.filter((each) => general === undefined || each.general === general),
       ),
-    locks: async ({ repository }) => buildLockLines(OPEN_RUNS, repository === undefined ? {} : { repository }),
+    locks: async ({ repository }) =>
+      buildLockLines(OPEN_RUNS.filter((run) => run.repository === (repository ?? run.repository))),
     retry: async ({ id }) => change(id),
     drop: async ({ id }) => change(id),
     retryAll: async () => [change('')],

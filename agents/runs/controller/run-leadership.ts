@@ -6,15 +6,6 @@ import type { Tables } from '../../../roles/ports/store/tables.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
 import { canControl } from './roster-leadership.ts';
 
-export interface RunLeadershipOptions {
-  readonly self: NodeCard;
-  /**
-   * Wait after another node may have decided. Default 20 000 ms: three presences, and time for its last records to
-   * arrive.
-   */
-  readonly takeoverMs?: number;
-}
-
 export interface RunLeadershipParts {
   readonly leadership: Leadership;
   readonly tables: Tables;
@@ -24,6 +15,7 @@ export interface RunLeadershipParts {
   isReady(): boolean;
 }
 
+/** Wait after another node may have decided: three presences, and time for its last records to arrive. */
 const TAKEOVER_MS = 20_000;
 
 /**
@@ -31,13 +23,13 @@ const TAKEOVER_MS = 20_000;
  * decided.
  */
 export class RunLeadership {
-  readonly #options: Required<RunLeadershipOptions>;
+  readonly #self: NodeCard;
   readonly #parts: RunLeadershipParts;
   /** Start of this node's leadership, monotonic milliseconds. */
   #since: number | undefined;
 
-  constructor(options: RunLeadershipOptions, parts: RunLeadershipParts) {
-    this.#options = { takeoverMs: TAKEOVER_MS, ...options };
+  constructor({ self }: { readonly self: NodeCard }, parts: RunLeadershipParts) {
+    this.#self = self;
     this.#parts = parts;
     parts.leadership.onChange(() => this.#updateSince());
   }
@@ -51,7 +43,7 @@ export class RunLeadership {
     const since = this.#updateSince();
     if (since === undefined || !this.#parts.isReady()) return false;
     const { monotonic } = this.#parts.runtime;
-    return monotonic() - since >= this.#options.takeoverMs || !(await this.#hasPredecessors());
+    return monotonic() - since >= TAKEOVER_MS || !(await this.#hasPredecessors());
   }
 
   #updateSince(): number | undefined {
@@ -61,7 +53,7 @@ export class RunLeadership {
 
   /** Whether any other node may have decided about runs of this cluster. */
   async #hasPredecessors(): Promise<boolean> {
-    const { self } = this.#options;
+    const self = this.#self;
     const cards = await rangeRows(this.#parts.tables, 'cards');
     const logged = cards.map(([, { card }]) => card);
     const announced = this.#parts.roster.members().map(({ presence }) => presence.card);

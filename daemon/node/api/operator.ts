@@ -70,10 +70,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     isWanted: createApprovalPredicate(config),
   });
   const onEvent = (listener: (line: EventLine) => void) => queries.onEvent(listener);
-  const live = new LiveFeed(
-    {},
-    { journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation },
-  );
+  const live = new LiveFeed({ journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation });
   const listConnected = composeListConnected(config, core);
   const routes = composeRoutes(config, core, roles);
   const routing = new RoutingService(card, { ...logs, queries, routes, normalize: NORMALIZERS.github });

@@ -14,11 +14,6 @@ export interface SweeperOptions {
   readonly everyMs: number;
   /** How far back the first pass goes, milliseconds. */
   readonly horizonMs: number;
-  /**
-   * Delay before the first pass, so that this node first catches up on what others received while it was down. Default
-   * 5 000 ms.
-   */
-  readonly settlingMs?: number;
 }
 
 export interface SweeperParts {
@@ -53,6 +48,7 @@ interface HookWatch {
   problem?: { readonly text: string; readonly fix: string };
 }
 
+/** Delay before the first pass, so that this node first catches up on what others received while it was down. */
 const STARTUP_DELAY_MS = 5_000;
 /**
  * How often to check whether a pass is due or the webhook has become this node's. Membership changes within seconds.
@@ -84,7 +80,7 @@ export class Sweeper {
   }
 
   start(): void {
-    this.#cancel = this.#parts.runtime.after(this.#options.settlingMs ?? STARTUP_DELAY_MS, () => this.#tick());
+    this.#cancel = this.#parts.runtime.after(STARTUP_DELAY_MS, () => this.#tick());
   }
 
   async stop(): Promise<void> {

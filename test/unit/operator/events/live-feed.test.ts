@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LiveFeed } from '../../../../operator/events/live-feed.ts';
+import { BATCH_MS, BUFFER_SIZE, LINGER_MS, LiveFeed } from '../../../../operator/events/live-feed.ts';
 import type { LiveMessage } from '../../../../protocols/api/live.ts';
 import type { EventLine } from '../../../../protocols/api/operator.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
@@ -9,11 +9,8 @@ import { memberOf } from '../../../fakes/members.ts';
 import { acceptedRecord, cardRecord, eventId, eventRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
-const GATHER_MS = 200;
-const LINGER_MS = 1_000;
-
 /** A feed whose events the test tells itself. */
-async function feedOf(kept = 4) {
+async function feedOf() {
   const { replica, runtime } = await startedNode('node');
   const followers = new Set<(line: EventLine) => void>();
   const onEvent = (listener: (line: EventLine) => void) => {
@@ -31,16 +28,16 @@ async function feedOf(kept = 4) {
   const setMembers = async (...all: Member[]) => {
     members = all;
     onRosterChange();
-    await runtime.advance(GATHER_MS);
+    await runtime.advance(BATCH_MS);
   };
   const parts = { journal: replica, roster, runtime, onEvent, onConversation: () => () => undefined };
-  const feed = new LiveFeed({ bufferSize: kept, batchMs: GATHER_MS, lingerMs: LINGER_MS }, parts);
+  const feed = new LiveFeed(parts);
   const tell = (number: number) => {
     for (const follower of followers) follower({ eventId: eventId(number) } as EventLine);
   };
   const write = async (...records: MeshRecord[]) => {
     for (const record of records) await replica.append(record);
-    await runtime.advance(GATHER_MS);
+    await runtime.advance(BATCH_MS);
   };
   return { feed, setMembers, tell, write, runtime, followers };
 }
@@ -65,7 +62,7 @@ test('operator / live / a reader that comes back gets exactly what it missed, as
   const last = first.heard.at(-1)?.id;
   assert.deepEqual(wordsOf(read(feed, last).heard), [eventId(4), eventId(5)]);
   assert.deepEqual(wordsOf(read(feed, read(feed, last).heard.at(-1)?.id).heard), []);
-  for (let number = 6; number < 20; number += 1) tell(number);
+  for (let number = 6; number <= 2 * BUFFER_SIZE; number += 1) tell(number);
   assert.deepEqual(wordsOf(read(feed, last).heard), ['gap']);
 });
 

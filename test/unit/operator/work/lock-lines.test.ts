@@ -32,13 +32,6 @@ test('operator / locks / each branch has its line: who holds it, then who waits,
     ['acme/app', 'next', 'holder', 'holds', 0, 50],
     ['Acme/Zoo', 'main', 'elsewhere', 'waits', 1, 5],
   ]);
-});
-
-test('operator / locks / of one repository, in any case', () => {
-  assert.deepEqual(
-    buildLockLines(RUNS, { repository: 'ACME/zoo' }).map(({ eventId }) => eventId),
-    ['test:elsewhere'],
-  );
   assert.deepEqual(buildLockLines([]), []);
 });
 
