@@ -1,4 +1,4 @@
-import type { RouteRule } from '../../../protocols/work/route.ts';
+import type { RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
 import { COMMANDS } from '../../policy/command-table.ts';
 import { listRouteTypes } from '../../policy/forges/forges.ts';
 
@@ -37,21 +37,9 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     priority: 'high',
   },
   // Replies in review threads are conversations between people.
-  {
-    name: 'review-reply',
-    match: { review: 'reply' },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('review-reply', { review: 'reply' }),
   // A pull request that was merged or closed needs no review.
-  {
-    name: 'review-over',
-    match: { review: 'over' },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('review-over', { review: 'over' }),
   {
     name: 'pr-created',
     match: { kind: 'pr_created' },
@@ -118,13 +106,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   // Labels, assignees, milestones, merge queues, resolved threads, edited or deleted comments: none of it changes the
   // code.
-  {
-    name: 'pull-request-updated',
-    match: { kind: ['pr_updated', 'pr_labeled'], type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('pull-request-updated', { kind: ['pr_updated', 'pr_labeled'], type: listRouteTypes('all') }),
   {
     name: 'pr-merged',
     match: { kind: 'pr_merged' },
@@ -150,20 +132,10 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   // Each job of a pipeline also reports all of its state changes. Asking a model about each of them would only cost
   // money.
-  {
-    name: 'single-checks',
-    match: { kind: 'check_completed', type: listRouteTypes('singleChecks') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
-  {
-    name: 'checks-under-way',
-    match: { kind: ['checks_requested', 'status_changed', 'workflow_progressed', 'workflow_completed'] },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('single-checks', { kind: 'check_completed', type: listRouteTypes('singleChecks') }),
+  routeToNobody('checks-under-way', {
+    kind: ['checks_requested', 'status_changed', 'workflow_progressed', 'workflow_completed'],
+  }),
   {
     name: 'deployed',
     match: { kind: 'deployment_status', type: listRouteTypes('deploymentStatuses') },
@@ -172,13 +144,10 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     priority: 'normal',
   },
   // The deployment status reports the outcome; page builds, reviews and protection rules are only steps on the way.
-  {
-    name: 'deployment-under-way',
-    match: { kind: ['deployment_created', 'deployment_status'], type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('deployment-under-way', {
+    kind: ['deployment_created', 'deployment_status'],
+    type: listRouteTypes('all'),
+  }),
   // In addition to the generals that handle everything that needs attention.
   {
     name: 'deployment-broken',
@@ -196,13 +165,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     priority: 'low',
   },
   // GitHub reports a deleted branch or tag as a push without commits.
-  {
-    name: 'ref-deleted',
-    match: { kind: 'commit_graph', readers: 'nobody' },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('ref-deleted', { kind: 'commit_graph', readers: 'nobody' }),
   {
     name: 'issue-opened',
     match: { kind: 'issue_opened', readers: 'people' },
@@ -234,13 +197,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   },
   // GitHub also sends comments on pull requests as `issue_comment`. There people talk to one another, and reviews have
   // their own routes. GitHub sends each remark of a review separately as well.
-  {
-    name: 'pull-request-commented',
-    match: { kind: ['pr_commented', 'review_commented'] },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('pull-request-commented', { kind: ['pr_commented', 'review_commented'] }),
   // An edited or closed issue, or an approval given on the command line, may answer a question of the product owner.
   {
     name: 'issue-updated',
@@ -251,23 +208,11 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     priority: 'normal',
   },
   // Nobody reads replies to a bot's dependency dashboard, and a deleted or locked issue cannot be written to.
-  {
-    name: 'issue-unread',
-    match: {
-      kind: ['issue_opened', 'issue_labeled', 'issue_commented', 'issue_updated', 'issue_closed'],
-      readers: ['bot', 'nobody'],
-    },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
-  {
-    name: 'issue-housekeeping',
-    match: { kind: ['issue_updated', 'issue_closed'], type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('issue-unread', {
+    kind: ['issue_opened', 'issue_labeled', 'issue_commented', 'issue_updated', 'issue_closed'],
+    readers: ['bot', 'nobody'],
+  }),
+  routeToNobody('issue-housekeeping', { kind: ['issue_updated', 'issue_closed'], type: listRouteTypes('all') }),
   // Needs both the label and a member's approval of exactly that text, in either order.
   {
     name: 'ready-for-dev',
@@ -344,13 +289,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'normal',
   },
-  {
-    name: 'access-changed',
-    match: { kind: 'access_changed', type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('access-changed', { kind: 'access_changed', type: listRouteTypes('all') }),
   // New severe alerts have the kind `needs_attention` instead.
   {
     name: 'security-alert',
@@ -360,39 +299,23 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
     strategy: 'round_robin',
     priority: 'normal',
   },
-  {
-    name: 'security-alert-told',
-    match: { kind: 'security_alert', type: listRouteTypes('redundantAlerts') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('security-alert-told', { kind: 'security_alert', type: listRouteTypes('redundantAlerts') }),
   // These are conversations between people, and the mesh cannot reply to them.
-  {
-    name: 'talk',
-    match: { kind: ['commit_commented', 'discussion'], type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('talk', { kind: ['commit_commented', 'discussion'], type: listRouteTypes('all') }),
   // Refs, the wiki, names and settings. The push event reports pushed commits, and merges report what a release
   // contains.
-  {
-    name: 'repository-changed',
-    match: { kind: ['repository_changed', 'release_published', 'release_changed'], type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('repository-changed', {
+    kind: ['repository_changed', 'release_published', 'release_changed'],
+    type: listRouteTypes('all'),
+  }),
   // Labels, milestones and boards are project planning, not work for a general.
-  {
-    name: 'project-changed',
-    match: { kind: 'project_changed', type: listRouteTypes('all') },
-    generals: [],
-    strategy: 'round_robin',
-    priority: 'low',
-  },
+  routeToNobody('project-changed', { kind: 'project_changed', type: listRouteTypes('all') }),
 ];
+
+/** Returns a rule whose events count as routed, although no general gets them. */
+export function routeToNobody(name: string, match: RouteMatch): RouteRule {
+  return { name, match, generals: [], strategy: 'round_robin', priority: 'low' };
+}
 
 const REVIEW_ROUTES = ['review-started', 'review-submitted', 'pr-created', 'pull-request-opened'];
 

@@ -9,7 +9,7 @@ import type { FileRule, RouteRule } from '../../../protocols/work/route.ts';
 import { type EventStanding, matchesRule, resolveCapabilities, toOpening } from '../../policy/definitions/rule.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
-import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES } from './default-routes.ts';
+import { DEFAULT_ROUTES, ONE_REVIEWER_ROUTES, routeToNobody } from './default-routes.ts';
 import type { Demand, ReviewContext } from './demand.ts';
 import { type KeptHome, resolvePartners, selectOrgs } from './partners.ts';
 import { assignTeam } from './review-team.ts';
@@ -223,7 +223,7 @@ const TEXT_KINDS: ReadonlySet<Kind> = new Set([
 function matchAgentText({ kind, hops, data }: MeshEvent): RouteRule[] | undefined {
   const hasText = TEXT_KINDS.has(kind) || data.comment !== undefined || data.review !== undefined;
   if (hops === 0 || !hasText) return undefined;
-  return [{ name: AGENT_TEXT_RULE, match: {}, generals: [], strategy: 'round_robin', priority: 'low' }];
+  return [routeToNobody(AGENT_TEXT_RULE, {})];
 }
 
 /** Characters that are allowed in a slot id. */
