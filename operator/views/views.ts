@@ -1,6 +1,7 @@
 import { omitUndefined } from '../../lib/omit-undefined.ts';
-import type { RouteView, StatusView } from '../../protocols/api/operator.ts';
+import { type RouteView, RouteViewSchema, type StatusView } from '../../protocols/api/operator.ts';
 import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
+import type { RouteRule } from '../../protocols/work/route.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import type { OrgHealth } from '../health/org-health.ts';
 
@@ -61,30 +62,13 @@ export function buildStatusView(
   };
 }
 
-type MatchFacts = Readonly<Record<string, string | readonly string[] | undefined>>;
+type ListField = 'generals' | 'orgs' | 'alsoAsk' | 'clusters';
 
 /** The displayed fields of a routing rule. */
-export interface RouteFacts {
-  readonly name: string;
-  readonly match: MatchFacts;
-  readonly schedule?: RouteView['schedule'];
+export interface RouteFacts extends Omit<RouteView, ListField | 'match' | 'except'>, Pick<RouteRule, ListField> {
+  readonly match: object;
   /** Each has the form of `match`. */
   readonly except?: readonly object[];
-  readonly generals: readonly string[];
-  readonly orgs?: readonly string[];
-  readonly alsoAsk?: readonly string[];
-  readonly asOpened?: true;
-  readonly oneReviewer?: true;
-  readonly oneOf?: true;
-  readonly variants?: RouteView['variants'];
-  readonly strategy: string;
-  readonly priority: string;
-  readonly origin: 'default' | 'file';
-  readonly clusters?: readonly string[];
-  readonly everyHead?: true;
-  readonly incidents?: RouteView['incidents'];
-  readonly file?: string;
-  readonly definitions?: RouteView['definitions'];
 }
 
 /** @param unrouted the general for events that match no rule, shown as the last rule */
@@ -97,52 +81,13 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
     priority: 'low',
     origin: 'default',
   };
-  return [...routes, last].map(
-    ({
-      name,
-      match,
-      schedule,
-      except,
-      generals,
-      orgs,
-      alsoAsk,
-      asOpened,
-      oneReviewer,
-      oneOf,
-      variants,
-      strategy,
-      priority,
-      origin,
-      clusters,
-      everyHead,
-      incidents,
-      file,
-      definitions,
-    }) => ({
-      name,
-      match: toMatchView(match),
-      schedule,
-      ...(except && { except: except.map((each) => toMatchView({ ...each })) }),
-      generals: [...generals],
-      ...(orgs && { orgs: [...orgs] }),
-      ...(alsoAsk && { alsoAsk: [...alsoAsk] }),
-      asOpened,
-      oneReviewer,
-      oneOf,
-      variants,
-      strategy,
-      priority,
-      origin,
-      source: origin === 'default' ? 'built-in' : definitions === undefined ? 'local' : 'applied',
-      ...omitUndefined({ clusters: clusters && [...clusters], everyHead, incidents, file, definitions }),
+  // The schema drops the fields of a rule that are not displayed.
+  return [...routes, last].map((route) =>
+    RouteViewSchema.parse({
+      ...route,
+      match: omitUndefined(route.match),
+      except: route.except?.map(omitUndefined),
+      source: route.origin === 'default' ? 'built-in' : route.definitions === undefined ? 'local' : 'applied',
     }),
   );
-}
-
-function toMatchView(match: MatchFacts): RouteView['match'] {
-  const named = Object.entries(match).flatMap(([key, wanted]) => {
-    if (wanted === undefined) return [];
-    return [[key, typeof wanted === 'string' ? wanted : [...wanted]] as const];
-  });
-  return Object.fromEntries(named);
 }
