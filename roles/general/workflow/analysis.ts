@@ -4,36 +4,7 @@ import { type Result, ResultSchema, type Usage } from '../../../protocols/work/r
 import type { ChangeClaim } from './change-claim.ts';
 
 /** The part of a result that the model or the rules determine. */
-export type Analysis = Pick<
-  Result,
-  | 'answer'
-  | 'engine'
-  | 'model'
-  | 'agent'
-  | 'degraded'
-  | 'incomplete'
-  | 'read'
-  | 'skipped'
-  | 'leftOut'
-  | 'leftOutPaths'
-  | 'passed'
-  | 'joined'
-  | 'requested'
-  | 'notes'
-  | 'caveats'
-  | 'change'
-  | 'codeFrom'
-  | 'examined'
-  | 'chat'
-  | 'explained'
-  | 'proposal'
-  | 'definitions'
-  | 'usage'
-  | 'childTokens'
-  | 'review'
-  | 'sealed'
-  | 'sealedWith'
-> & {
+export type Analysis = Omit<Result, 'general' | 'cluster' | 'specialisations' | 'durationMs' | 'lentBy'> & {
   /** The code behind `degraded`. Stored in checkpoints, but not in the result. */
   readonly degradedCause?: 'no-model';
   /** Of an investigation, until it is checked and becomes `change`. */
