@@ -12,7 +12,7 @@ import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
 import { listAssets, readAssets } from './routing/assets.ts';
-import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './routing/offering.ts';
+import { hasCapacity, isLive, type Offering, requireModel } from './routing/offering.ts';
 
 export interface ClusterViewParts {
   readonly tables: Tables;
@@ -140,7 +140,7 @@ export class ClusterView {
 
   /** @param model the model that the task needs */
   canTake(offering: Offering, model?: string): boolean {
-    return findUnavailableReason(requireModel(offering, model), this.#self.org) === undefined;
+    return isLive(requireModel(offering, model), this.#self.org);
   }
 
   /** True if some node can take work of this general now, in the given cluster or in any. */

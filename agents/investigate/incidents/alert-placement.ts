@@ -1,12 +1,17 @@
 import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
 import type { Candidate, SlotPlan } from '../../../protocols/records/record.ts';
-import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
 import type { RouteRule } from '../../../protocols/work/route.ts';
 import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import { isRanked, type Placement, planPlacement } from '../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import { findUnavailableReason, type Offering, requireModel } from '../../../roles/orchestrator/routing/offering.ts';
+import {
+  findUnavailableReason,
+  isLive,
+  type Offering,
+  preferTools,
+  requireModel,
+} from '../../../roles/orchestrator/routing/offering.ts';
 import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
 import { listAlertClusters } from '../../../roles/policy/alerts.ts';
 import { highestPriority } from '../../../roles/policy/priority.ts';
@@ -137,18 +142,6 @@ function followsAlert({ rule, strategy, clusters, orgs, partner }: Demand, { rul
 
 function listLiveClusters(offerings: readonly Offering[], named: readonly string[], org: string): readonly string[] {
   return named.filter((name) => offerings.some((each) => each.cluster === name && isLive(each, org)));
-}
-
-/** Excludes the nodes without tools, in each cluster that has a live one with tools. */
-function preferTools(offerings: readonly Offering[], org: string): readonly Offering[] {
-  const equipped = new Set(
-    offerings.filter((each) => hasClusterTools(each) && isLive(each, org)).map(({ cluster }) => cluster),
-  );
-  return offerings.filter((each) => hasClusterTools(each) || !equipped.has(each.cluster));
-}
-
-function isLive(offering: Offering, org: string): boolean {
-  return findUnavailableReason(offering, org) === undefined;
 }
 
 function withNote({ slots, waiting }: Placement, note: string): Placement {

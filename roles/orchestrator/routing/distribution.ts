@@ -11,7 +11,7 @@ import { parsePriority } from '../../policy/priority.ts';
 import { NOBODY_OFFERS } from '../../policy/review.ts';
 import type { Demand } from './demand.ts';
 import type { MeshView } from './mesh-view.ts';
-import { findUnavailableReason, hasCapacity, type Offering, requireModel } from './offering.ts';
+import { hasCapacity, isLive, type Offering, requireModel } from './offering.ts';
 import { omitAsked, SELF, selectOrgs } from './partners.ts';
 import type { SelectionContext } from './rank.ts';
 import type { RoutingResult } from './routes.ts';
@@ -222,9 +222,7 @@ export function endWaiting(previous: DistributionRecord, at: number, ended = pre
 function chooseLender(demand: Demand, meshView: MeshView, context: SelectionContext): string {
   const { general, orgs = [SELF] } = demand;
   const listWithCapacity = (name: string): readonly Offering[] =>
-    meshView
-      .offerings(name)
-      .filter((each) => findUnavailableReason(each, meshView.org) === undefined && hasCapacity(each));
+    meshView.offerings(name).filter((each) => isLive(each, meshView.org) && hasCapacity(each));
   const isOwnAllowed = orgs.includes(SELF);
   if (isOwnAllowed && (orgs.length === 1 || listWithCapacity(general).length > 0)) return general;
   const others = orgs.filter((org) => org !== SELF).map((org) => ({ org, name: borrowedName(general, org) }));

@@ -2,10 +2,10 @@ import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { findGeneralKind, GENERALS, hasTrait } from '../../../protocols/generals.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { hasClusterTools, meetsNeed } from '../../../protocols/work/capabilities.ts';
+import { meetsNeed } from '../../../protocols/work/capabilities.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { findNeededAbility, type TaskNeeds } from './needs.ts';
-import { findUnavailableReason, type Offering, requireModel } from './offering.ts';
+import { isLive, type Offering, preferTools, requireModel } from './offering.ts';
 
 interface MatchTerms {
   /** The event is a question on a pull request. */
@@ -42,6 +42,7 @@ export function matchNodes(
     return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
   }
   const able = mark(all.filter(({ abilities }) => ability === undefined || abilities.includes(ability)));
+  // Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can.
   return ability === 'asking' ? preferTools(able, view.org) : able;
 }
 
@@ -77,12 +78,6 @@ function markNonBuilders(offerings: readonly Offering[], needs: TaskNeeds | unde
     if (!builders.includes(each)) return { ...each, missing: 'a version that implements briefs' };
     return waiving.length === 0 || waiving.includes(each) ? each : { ...each, missing: 'an entry in approvals.waive' };
   });
-}
-
-/** Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can. */
-function preferTools(able: readonly Offering[], org: string): readonly Offering[] {
-  const seeing = able.filter((each) => hasClusterTools(each) && isLive(each, org));
-  return able.filter((each) => hasClusterTools(each) || seeing.every(({ cluster }) => cluster !== each.cluster));
 }
 
 /**
@@ -123,8 +118,4 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
   if (task.writesIssue && fit.some(({ abilities }) => abilities.includes('issues')))
     for (const each of fit) if (!each.abilities.includes('issues')) unfit.set(each, 'effects.issues');
   return unfit;
-}
-
-function isLive(offering: Offering, org: string): boolean {
-  return findUnavailableReason(offering, org) === undefined;
 }

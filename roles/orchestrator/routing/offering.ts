@@ -1,4 +1,5 @@
 import type { PeerId } from '../../../protocols/ids.ts';
+import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
 import type { Assets } from './assets.ts';
 
 /** One node that offers a general, as this node currently sees it. */
@@ -57,6 +58,16 @@ export function findUnavailableReason(offering: Offering, org: string): string |
     case 'live':
       return undefined;
   }
+}
+
+export function isLive(offering: Offering, org: string): boolean {
+  return findUnavailableReason(offering, org) === undefined;
+}
+
+/** Excludes the nodes without tools, in each cluster that has a live one with tools. */
+export function preferTools(offerings: readonly Offering[], org: string): readonly Offering[] {
+  const equipped = offerings.filter((each) => hasClusterTools(each) && isLive(each, org));
+  return offerings.filter((each) => hasClusterTools(each) || equipped.every(({ cluster }) => cluster !== each.cluster));
 }
 
 /** Marks a node as unavailable for a task that needs a model which it does not have. */

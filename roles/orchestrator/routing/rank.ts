@@ -2,7 +2,7 @@ import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText } from '../../../protocols/ids.ts';
 import type { Candidate } from '../../../protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
-import { findUnavailableReason, formatFull, hasCapacity, type Offering } from './offering.ts';
+import { findUnavailableReason, formatFull, hasCapacity, isLive, type Offering } from './offering.ts';
 
 /** What a strategy knows besides the nodes. */
 export interface SelectionContext {
@@ -46,7 +46,7 @@ export function rankOfferings(
   score: Scorer,
   context: SelectionContext,
 ): readonly Candidate[] {
-  const available = offerings.filter((each) => findUnavailableReason(each, context.org) === undefined);
+  const available = offerings.filter((each) => isLive(each, context.org));
   const withCapacity = available.filter(hasCapacity);
   const pool = [...(withCapacity.length > 0 ? withCapacity : available)].sort((a, b) => compareText(a.peer, b.peer));
   const ranked = pool.map((each) => scoreCandidate(each, pool, score, context)).sort(byScore(context.subject));
