@@ -24,8 +24,10 @@ function deriveEventState({ settled, distribution, tasks }: EventHistory): Event
   return distribution.waiting.length > 0 || tasks.length === 0 ? 'waiting' : combineTaskOutcomes(tasks);
 }
 
+type EventFacts = Pick<Row<'events'>, 'eventId' | 'at' | 'kind' | 'type' | 'subject' | 'repository' | 'actor'>;
+
 /** Returns one line of the list of events. */
-export function toEventLine(row: Row<'events'>, history: EventHistory): EventLine {
+export function toEventLine(row: EventFacts, history: EventHistory): EventLine {
   const { eventId, at, kind, type, subject, repository, actor } = row;
   return { eventId, at, kind, type, subject, repository, actor, ...pickTitle(history), ...describeProgress(history) };
 }
@@ -33,10 +35,7 @@ export function toEventLine(row: Row<'events'>, history: EventHistory): EventLin
 /** Like `toEventLine`, from the history alone; undefined until the event itself arrives. */
 export function eventLineFromHistory(history: EventHistory): EventLine | undefined {
   const { event, eventId, receivedAt } = history;
-  if (event === undefined) return undefined;
-  const { kind, type, subject, repository, actor } = event;
-  const summary = { eventId, at: receivedAt ?? 0, kind, type, subject, repository, actor };
-  return { ...summary, ...pickTitle(history), ...describeProgress(history) };
+  return event && toEventLine({ ...event, eventId, at: receivedAt ?? 0 }, history);
 }
 
 function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete' | 'alert'> {

@@ -1,3 +1,4 @@
+import { createBlankIssue } from '../../agents/develop/routing/issue-event.ts';
 import { APPROVAL_SOURCE, READY_LABEL } from '../../agents/develop/tables/development-rule.ts';
 import { parseSplit } from '../../agents/develop/tables/issue-plan.ts';
 import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
@@ -60,16 +61,7 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
 }
 
 function buildIssue({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
-  const known = last ?? {
-    number,
-    title: '',
-    body: '',
-    url: '',
-    author: '',
-    comments: 0,
-    labels: [],
-    isPullRequest: false,
-  };
+  const known = last ?? createBlankIssue(number);
   const labels = known.labels.filter((label) => label.toLowerCase() !== READY_LABEL);
   return { ...known, state: 'open', labels: status === 'ready_for_dev' ? [...labels, READY_LABEL] : labels };
 }

@@ -1,3 +1,4 @@
+import type { EffectTarget } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { CodeAccess } from '../../../roles/general/workflow/workflow.ts';
@@ -131,4 +132,9 @@ export function toIssueRef({ repository, number }: ToolContext): IssueRef | unde
 export function findThreadTarget({ kind, repository, data: { comment, pullRequest } }: MeshEvent) {
   if (kind !== 'review_commented' || comment === undefined || pullRequest === undefined) return undefined;
   return { repository, number: pullRequest.number, comment: comment.inReplyTo ?? comment.id };
+}
+
+/** Returns the issue or pull request that effects are written to; undefined if the event has none. */
+export function toEffectTarget({ repository, number, since }: ToolContext): EffectTarget | undefined {
+  return number === undefined || repository === '' ? undefined : { repository, number, since };
 }

@@ -1,6 +1,7 @@
 import type { ConversationState } from '../../../protocols/records/agent-records.ts';
 import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import { normalizeText } from '../../review/remarks/same-problem.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../tables/development-rule.ts';
 import type { DevelopmentState } from '../tables/rounds.ts';
 import type { IssueAnalysis } from './form.ts';
@@ -129,12 +130,5 @@ function hasLabel(labels: readonly string[], label: string): boolean {
 
 /** Compares questions without case and punctuation. Questions that a model rephrases count as new. */
 function isSameQuestion(a: string, b: string): boolean {
-  return normalizeQuestion(a) === normalizeQuestion(b);
-}
-
-function normalizeQuestion(text: string): string {
-  return text
-    .toLowerCase()
-    .replaceAll(/[^\p{L}\p{N}]+/gu, ' ')
-    .trim();
+  return normalizeText(a) === normalizeText(b);
 }

@@ -1,4 +1,5 @@
 import { resolveRelativePath } from '../../context/settings/follow-links.ts';
+import { fileNameOf } from '../testing/facts.ts';
 import { detectLanguage, type Language } from './definitions.ts';
 
 /** A file, with the names under which other files can import it. */
@@ -36,7 +37,7 @@ export function describeModule(path: string, language: Language, texts: Readonly
     return name === undefined ? [] : [`${name}/${path.slice(manifest.lastIndexOf('/') + 1)}`];
   });
   const namespace = language.family === 'other' ? NAMESPACE.exec(texts.get(path) ?? '')?.[1] : undefined;
-  const declared = namespace === undefined ? [] : [`${namespace.replace(/[.\\]/g, '/')}/${toBasename(path)}`];
+  const declared = namespace === undefined ? [] : [`${namespace.replace(/[.\\]/g, '/')}/${fileNameOf(path)}`];
   return { path, aliases: [...packages.slice(0, 1), ...declared] };
 }
 
@@ -79,10 +80,6 @@ export function isNamedAfter(path: string, word: string): boolean {
 /** With its final slash; empty at the root. */
 export function toDirectory(path: string): string {
   return path.slice(0, path.lastIndexOf('/') + 1);
-}
-
-function toBasename(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
 }
 
 function splitModule(path: string): string[] {

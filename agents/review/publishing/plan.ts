@@ -1,4 +1,4 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import type { Advice } from '../remarks/advice.ts';
@@ -105,10 +105,8 @@ function chooseSummaryTarget(
   return allowed.check ? 'check' : undefined;
 }
 
-const SEVERITY_ORDER = ['critical', 'high', 'medium', 'low', 'info'] as const;
-
 /** Defects come before suggested tests. */
 export function bySeverityDesc(a: Remark, b: Remark): number {
   if (a.isWish !== b.isWish) return a.isWish ? 1 : -1;
-  return SEVERITY_ORDER.indexOf(a.severity) - SEVERITY_ORDER.indexOf(b.severity);
+  return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
 }

@@ -4,6 +4,7 @@ import type { OutputKind } from '../../../protocols/manifest.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import { formatComment } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import { toEffectTarget } from '../../context/task/tool-context.ts';
 import type { Intent } from '../tools/tool.ts';
 import { buildCheckIntent, type CumulativeAnalysis } from './check.ts';
 import { createSignature, hasFindingAtLeast, type Output } from './output.ts';
@@ -62,7 +63,7 @@ export function buildCommentOutputs(analysis: Analysis, step: StepContext): Outp
 }
 
 function buildCommentIntent(analysis: Analysis, step: StepContext): Intent | undefined {
-  const target = toEffectTarget(step);
+  const target = toEffectTarget(step.toolContext);
   return target && { kind: 'comment', target, body: formatComment(analysis, createSignature(step)) };
 }
 
@@ -85,15 +86,11 @@ function buildCheckRunOutputs(analysis: Analysis, step: StepContext, fullAnalysi
 /** Adds nothing if one of the manifest's labels is already set. */
 function buildLabelOutputs({ answer }: Analysis, step: StepContext): Output[] {
   const { manifest, task } = step;
-  const target = toEffectTarget(step);
+  const target = toEffectTarget(step.toolContext);
   const { pullRequest, issue } = task.event.data;
   const currentLabels = pullRequest?.labels ?? issue?.labels ?? [];
   if (target === undefined || currentLabels.some((label) => manifest.labels.includes(label))) return [];
   const add = [...new Set(answer.labels ?? [])].filter((label) => manifest.labels.includes(label));
   const body: LabelBody = { add };
   return add.length === 0 ? [] : [{ name: 'labels', intent: { kind: 'label', target, body } }];
-}
-
-function toEffectTarget({ toolContext: { repository, number, since } }: StepContext) {
-  return number === undefined || repository === '' ? undefined : { repository, number, since };
 }

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { CheckBody, LabelBody } from '../../../protocols/effects/effect-bodies.ts';
 import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
 import { renderBlocks, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
-import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
+import { type ToolContext, toEffectTarget, toIssueRef } from '../../context/task/tool-context.ts';
 import { PathSchema } from './files/file-tool.ts';
 import { NO_ISSUE_REFUSAL } from './read-tools.ts';
 import { buildToolReviewBody } from './review-body.ts';
@@ -91,10 +91,6 @@ export const CHECK_RUN = defineTool({
     return { intent: { kind: 'check-run', target: { repository, sha }, body } };
   },
 });
-
-function toEffectTarget({ repository, number, since }: ToolContext) {
-  return number === undefined || repository === '' ? undefined : { repository, number, since };
-}
 
 function formatSignature({ by, redact }: ToolContext): string {
   return `<sub>${renderCode(by.general, redact)}</sub>`;

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { JsonObject } from '../../../lib/json.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
+import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import { MAX_TRACKED_ALERTS, readSeverity, UNKNOWN_SEVERITY } from '../../policy/alerts.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';
@@ -103,14 +104,12 @@ export function findLastChange({ alerts }: AlertGroup): string | undefined {
     .at(-1);
 }
 
-const WORST_FIRST: readonly Severity[] = ['critical', 'high', 'medium', 'low', 'info'];
-
 /** Returns the worst severity of the firing alerts, or else of all. */
 export function findWorstSeverity({ alerts, firing }: AlertGroup): Severity {
   const severities = (firing.length > 0 ? firing : alerts).map((alert) =>
     readSeverity(getString(getObject(alert, 'labels'), 'severity')),
   );
-  return WORST_FIRST.find((severity) => severities.includes(severity)) ?? UNKNOWN_SEVERITY;
+  return SEVERITIES.findLast((severity) => severities.includes(severity)) ?? UNKNOWN_SEVERITY;
 }
 
 /**
