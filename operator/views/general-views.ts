@@ -14,11 +14,7 @@ const PORT = 8080;
 
 /** Returns every general that the mesh offers, one row for each cluster, by cluster and name. */
 export function buildGeneralViews(members: readonly Member[], statusOf: GeneralStatusLookup): GeneralView[] {
-  const groups = new Map<string, GeneralReplica[]>();
-  for (const replica of members.flatMap(listReplicas)) {
-    const key = `${replica.cluster}\u0000${replica.offer.name}`;
-    groups.set(key, [...(groups.get(key) ?? []), replica]);
-  }
+  const groups = Map.groupBy(members.flatMap(listReplicas), ({ cluster, offer }) => `${cluster}\u0000${offer.name}`);
   return [...groups]
     .sort(([a], [b]) => compareText(a, b))
     .flatMap(([, [first, ...rest]]) => (first === undefined ? [] : [toGeneralView(first, [first, ...rest], statusOf)]));

@@ -127,9 +127,8 @@ function describeMajority<T>(values: readonly T[], line: (value: T) => string): 
 }
 
 function countByFrequency<T>(values: readonly T[]): { readonly value: T; readonly count: number }[] {
-  const counts = new Map<T, number>();
-  for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
-  return [...counts].map(([value, count]) => ({ value, count })).sort((a, b) => b.count - a.count);
+  const groups = [...Map.groupBy(values, (value) => value)];
+  return groups.map(([value, { length }]) => ({ value, count: length })).sort((a, b) => b.count - a.count);
 }
 
 function detectIndent(text: string): string | undefined {

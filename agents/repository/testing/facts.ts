@@ -105,12 +105,6 @@ export function listAncestors(folder: string): string[] {
 
 /** Maps each directory to the matching file names in it. */
 export function findFoldersWith(facts: RepositoryFacts, name: RegExp): ReadonlyMap<string, readonly string[]> {
-  const folders = new Map<string, string[]>();
-  for (const path of facts.paths) {
-    const base = fileNameOf(path);
-    if (!name.test(base)) continue;
-    const folder = folderOf(path);
-    folders.set(folder, [...(folders.get(folder) ?? []), base]);
-  }
-  return folders;
+  const paths = facts.paths.filter((path) => name.test(fileNameOf(path)));
+  return new Map([...Map.groupBy(paths, folderOf)].map(([folder, own]) => [folder, own.map(fileNameOf)]));
 }

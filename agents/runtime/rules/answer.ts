@@ -1,4 +1,4 @@
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Answer, Finding } from '../../../protocols/work/result.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { describeSubject } from '../../context/prompts/subject.ts';
@@ -88,11 +88,9 @@ function formatOpening(event: MeshEvent, why: string): string {
 }
 
 function formatVerdict({ view }: RuleProfile, findings: readonly Finding[]): string {
-  const counts = new Map<Severity, number>();
-  for (const { severity } of findings) counts.set(severity, (counts.get(severity) ?? 0) + 1);
-  const notable = [...counts]
+  const notable = [...Map.groupBy(findings, ({ severity }) => severity)]
     .filter(([severity]) => severity !== 'info')
-    .map(([severity, count]) => `${count} ${severity}`);
+    .map(([severity, { length }]) => `${length} ${severity}`);
   const worst = findings[0];
   if (worst === undefined) return `${view}: the rules found nothing.`;
   if (notable.length === 0) return `${view}: only informational findings.`;

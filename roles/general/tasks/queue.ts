@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank, limitBackground } from '../../policy/priority.ts';
 
@@ -111,11 +112,7 @@ export class TaskQueue<T extends QueueItem> {
   }
 
   #tasksOf(general: string): GeneralTasks<T> {
-    const known = this.#generals.get(general);
-    if (known !== undefined) return known;
-    const tasks: GeneralTasks<T> = { waiting: new Set(), running: new Map() };
-    this.#generals.set(general, tasks);
-    return tasks;
+    return getOrCreate(this.#generals, general, () => ({ waiting: new Set(), running: new Map() }));
   }
 
   /** Returns the first waiting task of each idle subject, with the best rank of all that wait for that subject. */

@@ -13,11 +13,8 @@ import { foldEffects } from './fold-effects.ts';
 
 /** @param decisions newest first */
 export function foldTasks(facts: readonly Fact[], decisions: readonly FactOf<'distribution'>[]): Task[] {
-  const plans = new Map<SlotId, SlotPlan[]>();
-  for (const { record } of decisions) {
-    for (const plan of record.slots) plans.set(plan.slot, [...(plans.get(plan.slot) ?? []), plan]);
-  }
-  return [...plans.values()].map((revisions) => foldTask(facts, revisions));
+  const plans = decisions.flatMap(({ record }) => record.slots);
+  return [...Map.groupBy(plans, ({ slot }) => slot).values()].map((revisions) => foldTask(facts, revisions));
 }
 
 /** Returns how often operators retried slots of the event, summed over all slots. */

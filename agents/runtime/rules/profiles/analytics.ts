@@ -68,15 +68,13 @@ function measurePush(
   paths: readonly TouchedPath[],
 ): Finding[] {
   const authors = new Set(commits.map(({ author }) => author)).size;
-  const countByKind = new Map<string, number>();
-  for (const { message } of commits)
-    countByKind.set(classifyWork(message), (countByKind.get(classifyWork(message)) ?? 0) + 1);
+  const byKind = Map.groupBy(commits, ({ message }) => classifyWork(message));
   const shares = [...countTopFolders(paths)].map(
     ([folder, count]) => `${folder} ${Math.round((100 * count) / paths.length)} %`,
   );
   return [
     measure('Authors', String(authors), 'commits'),
-    measure('Kinds of work', [...countByKind].map(([work, count]) => `${work} ${count}`).join(', '), 'commits'),
+    measure('Kinds of work', [...byKind].map(([work, { length }]) => `${work} ${length}`).join(', '), 'commits'),
     ...(shares.length === 0 ? [] : [measure('Files by folder', shares.slice(0, 6).join(', '), 'paths')]),
   ];
 }
