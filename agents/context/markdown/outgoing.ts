@@ -133,7 +133,8 @@ function sanitizeBlock(code: string): string {
   return sanitizeCode(code).replaceAll(/`{200}/g, `$&${ZERO_WIDTH_SPACE}`);
 }
 
-function fenceCode(body: string, language: string): string {
+/** @param body ends with a line break */
+export function fenceCode(body: string, language: string): string {
   const fence = '`'.repeat(Math.max(3, longestBackticks(body) + 1));
   return `${fence}${language}\n${body}${fence}`;
 }

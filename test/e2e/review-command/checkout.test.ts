@@ -59,7 +59,7 @@ test('e2e / review command / --base reads what the branch added, with the settin
   rig.commit({ 'README.md': '# App\n' });
   rig.git('checkout', '-q', '-b', 'login');
   const own = { '.mindmesh.yaml': 'reviews: {severity: critical}\n', 'private/plan.ts': 'privateLine();\n' };
-  rig.commit({ 'src/login.ts': LOGIN, ...own }, 'Add a login');
+  rig.commit({ 'src/login.ts': LOGIN, ...own }, 'Add a login\n\nIt returns Page<Session> now.');
   rig.git('checkout', '-q', 'main');
   const settings = 'reviews: {enabled: false, paths: "!private/**"}\n';
   rig.commit({ '.mindmesh.yaml': settings, 'src/later.ts': 'laterLine();\n' });
@@ -67,7 +67,7 @@ test('e2e / review command / --base reads what the branch added, with the settin
   const view = await rig.json(['--base', 'main', '--head', 'login', '--fail-on', 'high']);
 
   assert.deepEqual([view.code, view.findings.length], [1, 1]);
-  assert.match(rig.prompts(), /Add a login/);
+  assert.match(rig.prompts(), /Add a login.*It returns Page<Session> now/s);
   assert.doesNotMatch(rig.prompts(), /laterLine|privateLine/);
   assert.equal((await rig.json(['--base', 'main', '--head', 'login', '--fail-on', 'critical'])).code, 0);
 });

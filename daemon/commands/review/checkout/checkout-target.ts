@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { fenceCode } from '../../../../agents/context/markdown/outgoing.ts';
 import { truncateAtLine } from '../../../../agents/repository/briefing/document.ts';
 import type { ReviewRequest } from '../../../../protocols/api/review.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
@@ -158,6 +159,7 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
     .map((entry) => entry.replace(/^\s*commit \w+\n/, '').trim())
     .toReversed();
   const [title = headRef, ...rest] = messages.join('\n\n').split('\n');
+  const text = truncateAtLine(rest.join('\n').trim(), MAX_BODY_CHARS);
   const notes = [
     mergeBase === undefined &&
       `This shallow clone does not contain the merge base of ${headName} and ${baseName}, so the changes of the branch are unknown. Run \`git fetch --unshallow\`, or clone with the full history.`,
@@ -169,7 +171,8 @@ async function readCommits(checkout: Checkout, baseName: string, headName: strin
   return {
     change: { kind: 'commits', name: `${baseName}...${headName}`, base: mergeBase, head },
     title,
-    body: truncateAtLine(rest.join('\n').trim(), MAX_BODY_CHARS),
+    // Commit messages are plain text. Read as Markdown, `List<Order>` would lose what looks like a tag.
+    body: text && fenceCode(`${text}\n`, ''),
     base: { ref: baseRef, sha: base },
     head: { ref: headRef, sha: head },
     baseTip,
