@@ -117,6 +117,7 @@ function mountInputs(workload: Workload, objects: readonly Manifest[], { files }
   if (keys.includes('ca-certificates')) {
     container.env?.push({ name: 'NODE_EXTRA_CA_CERTS', value: `${CONFIG_DIR}/keys/ca-certificates` });
   }
+  if (keys.includes('npmrc')) container.env?.push({ name: 'npm_config_userconfig', value: `${CONFIG_DIR}/keys/npmrc` });
   if (find('ConfigMap', 'mindmesh-generals')) {
     const items = [...files.keys()].map((path) => ({ key: flatten(path), path: `generals/${path}` }));
     project({ configMap: { name: 'mindmesh-generals', items } });

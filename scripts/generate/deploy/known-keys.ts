@@ -34,6 +34,7 @@ export const KNOWN_KEYS: Readonly<Record<string, KnownKey>> = {
   'otlp-endpoint': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_ENDPOINT', namespaces: NODES },
   'otlp-headers': { secret: 'mindmesh-proxy', field: 'OTEL_EXPORTER_OTLP_HEADERS', namespaces: NODES },
   'ca-certificates': { secret: 'mindmesh-keys', field: 'ca-certificates', namespaces: NODES },
+  npmrc: { secret: 'mindmesh-keys', field: 'npmrc', namespaces: ['agents'] },
   'registry-auth': {
     secret: 'mindmesh-registry',
     field: '.dockerconfigjson',

@@ -76,6 +76,9 @@ containers:
       {{- if or (hasKey $keys "ca-certificates") (hasKey $existingKeys "ca-certificates") }}
       - { name: NODE_EXTRA_CA_CERTS, value: /etc/mindmesh/keys/ca-certificates }
       {{- end }}
+      {{- if or (hasKey $keys "npmrc") (hasKey $existingKeys "npmrc") }}
+      - { name: npm_config_userconfig, value: /etc/mindmesh/keys/npmrc }
+      {{- end }}
       {{- if $v.issuer }}
       - { name: MINDMESH_ORG, valueFrom: { configMapKeyRef: { name: mindmesh-org, key: name } } }
       {{- end }}
