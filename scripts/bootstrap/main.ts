@@ -17,6 +17,7 @@ import { type Options, parseOptions, USAGE, UsageError } from './options.ts';
 import { makePlan } from './plan.ts';
 import { preflight } from './preflight.ts';
 import { render, withoutBorder } from './render.ts';
+import { applySharedSettings } from './shared-settings.ts';
 import { smokeTest, smokeTestJoined } from './smoke-test.ts';
 import { printJoinedSummary, printSummary } from './summary.ts';
 import { prepareTailnet } from './tailnet.ts';
@@ -42,6 +43,7 @@ async function bootstrap(options: Options): Promise<void> {
   const folder = await prepareFolder(options, scratch.path);
   if (!options.isDryRun) await writeUndo(folder);
   const manifests = kustomize(join(folder.path, 'kubernetes', options.environment));
+  applySharedSettings(manifests, folder);
   const keys = new Keys(join(folder.path, 'keys'), options.isDryRun);
   await (folder.layout.joined ? installJoined : installHome)({ options, folder, manifests, keys });
 }

@@ -20,7 +20,10 @@ export async function addMissingKeys(keys: Keys, manifests: readonly Manifest[],
     await keys.write('mesh-secret', () => readInstalled(ops, 'mindmesh', 'secret') ?? random());
 
   const configMap = findSame(manifests, coreObject('ConfigMap', ops, 'mindmesh'));
-  const isConfigured = configMap !== undefined && new NodeSettings(configMap).has('ingest.github.secrets');
+  const settings = configMap && new NodeSettings(configMap);
+  // `mindmesh init` has asked whether GitHub sends webhooks. An unused secret would cause warnings of missed ones.
+  const isConfigured =
+    settings?.has('ingest.github.secrets') || (folder.layout.sharesSettings && settings?.has('github'));
   if (
     !keys.has('github-webhook-secret') &&
     !isConfigured &&

@@ -11,7 +11,8 @@ import { describeZodError } from '../../protocols/zod-error.ts';
 export const USAGE = `usage: scripts/bootstrap-org.sh NAME [OPTIONS]
 
 Installs the organisation NAME in the Kubernetes cluster of the current kubectl context. Run it again to update the
-cluster from the organisation's directory, or to continue an interrupted install.
+cluster from the organisation's directory, or to continue an interrupted install. To connect a forge and a model, first
+run mindmesh init --bootstrap FOLDER.
 
   --folder FOLDER           directory for configuration, policy, manifests and keys (default: NAME, next to this repository)
   --environment NAME        staging or production, in FOLDER/kubernetes (default: production)

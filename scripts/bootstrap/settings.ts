@@ -1,4 +1,5 @@
 import { type Document, isNode, isScalar, parseDocument } from 'yaml';
+import { deepMerge } from '../../daemon/node/config/merge.ts';
 import { type Manifest, refOf } from './manifest.ts';
 
 const FILE = 'mindmesh.yaml';
@@ -34,6 +35,14 @@ export class NodeSettings {
       if (isScalar(section) && section.value === null) this.#document.deleteIn(path.slice(0, length));
     }
     this.#document.setIn(path, value);
+    this.#save();
+  }
+
+  /** Changes the ConfigMap, also where it has a value. Lists are replaced. */
+  override(values: Readonly<Record<string, unknown>>): void {
+    const merged: Record<string, unknown> = this.#document.toJS() ?? {};
+    deepMerge(merged, values);
+    this.#document.contents = this.#document.createNode(merged);
     this.#save();
   }
 

@@ -33,7 +33,12 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
 
   const recipient = resolveGeneralName(orchestrator.settings.routing.unrouted);
   if (!aggregator?.settings.ingest.github.secrets.length) {
-    gaps.push('No aggregator accepts GitHub webhooks: create keys/github-webhook-secret.');
+    const polls = aggregator?.settings.ingest.poll.repositories.length;
+    gaps.push(
+      polls
+        ? 'No event was tested, because the repositories are polled: open a pull request.'
+        : 'No aggregator accepts GitHub webhooks: create keys/github-webhook-secret.',
+    );
   } else if (!offered.includes(recipient)) {
     gaps.push(`The webhook test was skipped, because no node runs ${recipient}.`);
   } else if (!(await sendWebhook(aggregator, orchestrator))) {

@@ -1,7 +1,7 @@
-import type { V1Ingress } from '@kubernetes/client-node';
 import type { Settings } from '../../daemon/node/config/config.ts';
 import type { OrgFolder } from './folder.ts';
 import type { Manifest } from './manifest.ts';
+import { findWebhookIngress, isPlaceholder } from './shared-settings.ts';
 import type { ConfiguredNode } from './validate.ts';
 
 export interface Outcome {
@@ -23,7 +23,7 @@ export function printSummary({ org, key, layout }: OrgFolder, outcome: Outcome):
     console.log(`  kubectl exec ${target} -- mindmesh org invite --roles general --cluster NAME`);
   }
   const steps = [...outcome.gaps, ...listNextSteps(outcome)];
-  console.log(['\nNext steps (docs/kubernetes.md#settings)', ...steps].join('\n  - '));
+  if (steps.length > 0) console.log(['\nNext steps (docs/kubernetes.md#settings)', ...steps].join('\n  - '));
   const verdict = outcome.gaps.length === 0 ? 'works' : 'is installed, but not fully verified (see above)';
   console.log(`\n${org} ${verdict}. Partner orgs add this to their orgs.yaml:\norgs:\n  ${org}: { keys: [${key}] }`);
 }
@@ -46,13 +46,11 @@ function* listNextSteps({ objects, nodes }: Outcome): Generator<string> {
   if (generals.some(({ github, gitea }) => !github.token && !github.app && !gitea.token)) {
     yield 'Generals cannot read GitHub: create keys/github-token, or configure a GitHub App in the settings.';
   }
-  const ingress: V1Ingress | undefined = objects.find(
-    ({ kind, metadata }) => kind === 'Ingress' && metadata.name === 'gitlens-aggregator',
-  );
-  const host = ingress?.spec?.rules?.[0]?.host;
-  yield host?.endsWith('.example')
-    ? 'The Ingress has placeholder host names, so no webhook can reach it: set your host names in kubernetes/base/kustomization.yaml.'
-    : `External access to ${host ?? 'the aggregator'} was not tested: send a webhook delivery from GitHub (docs/github.md).`;
+  const host = findWebhookIngress(objects)?.spec?.rules?.[0]?.host;
+  if (!isPlaceholder(host))
+    yield `External access to ${host ?? 'the aggregator'} was not tested: send a webhook delivery from your forge.`;
+  else if (nodes.every(({ settings }) => settings.ingest.poll.repositories.length === 0))
+    yield 'The Ingress has placeholder host names, so no webhook can reach it: set your host names in kubernetes/base/kustomization.yaml.';
 }
 
 export function hasNoModel({ model }: Settings): boolean {

@@ -40,7 +40,7 @@ export async function validateNode(workload: Workload, objects: readonly Manifes
     });
     return { workload, settings };
   } catch (error) {
-    throw new Error(`${refOf(workload)} would not start: fix kubernetes/base/settings.yaml or keys/`, {
+    throw new Error(`${refOf(workload)} would not start: fix its settings or keys/`, {
       cause: error,
     });
   }

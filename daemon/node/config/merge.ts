@@ -100,7 +100,7 @@ export function createSourceLookup(sources: SettingSources): (path: readonly Pro
 }
 
 /** Merges mappings key by key; any other value replaces the existing one. */
-function deepMerge(target: Record<string, unknown>, values: Readonly<Record<string, unknown>>): void {
+export function deepMerge(target: Record<string, unknown>, values: Readonly<Record<string, unknown>>): void {
   for (const [key, value] of Object.entries(values)) {
     const existing = target[key];
     if (isObject(existing) && isObject(value)) deepMerge(existing, value);

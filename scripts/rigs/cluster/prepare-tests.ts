@@ -50,6 +50,8 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'images/agent-image.ts', tools: {}, get: agentImage },
     { sign: 'cluster/gateway-kinds.ts', tools: {}, get: gatewayKinds },
     { sign: '-pods.ts', tools: {}, get: daemonImage },
+    { sign: 'prepareFirstReview(', tools: {}, get: daemonImage },
+    { sign: 'prepareFirstReview(', tools: {}, get: agentImage },
     { sign: 'openPair(', tools: {}, get: daemonImage },
     { sign: 'openPair(', tools: {}, get: installHelm },
     { sign: 'publishRelease(', tools: { skopeo: 'skopeo' }, get: installRegistry },

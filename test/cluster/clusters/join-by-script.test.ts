@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import { manual } from '../installs/operator.ts';
+import { RELEASED_INSTALL } from '../installs/released-guide.ts';
 import {
   assertInvestigated,
   assertKeptCredential,
@@ -32,7 +33,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
     const agents = { ...settings.agents, ...forge.settings.agents, node, tools: { kubernetes: { enabled: true } } };
     pair.write('values.yaml', JSON.stringify({ keys: { ...keys.home, ...forge.keys }, settings: { ops, agents } }));
     pair.write('webhook-secret', 'what GitHub signs with');
-    await home.type(manual('helm install'));
+    await home.type(RELEASED_INSTALL);
     await home.type(page('expose.address'));
     assert.match(await home.type('kubectl get service mindmesh-exposed -n mindmesh'), /NodePort/);
   });
@@ -51,7 +52,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
     assertTracedToPullRequest(pair, forge));
 
   test('both upgrade without an invite', async () => {
-    await home.type(`${manual('helm upgrade').trim()} --set image=${NEXT_IMAGE}`);
+    await home.type(`${manual('helm upgrade mindmesh').trim()} --set image=${NEXT_IMAGE}`);
     assert.match(await eu.type(page('--image IMAGE\n')), /The cluster eu works/);
     assert.equal(await eu.readPod('.spec.containers[0].image'), NEXT_IMAGE);
   });
@@ -71,7 +72,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
     for (const off of ['null', 'off']) {
       await home.type(page('expose.address').replace('--wait', ''));
       assert.match(await listServices(), /mindmesh-exposed/);
-      await home.type(`${manual('helm upgrade').trim().replace('--wait', '')} --set expose.address=${off}`);
+      await home.type(`${manual('helm upgrade mindmesh').trim().replace('--wait', '')} --set expose.address=${off}`);
       assert.doesNotMatch(await listServices(), /mindmesh-exposed/, off);
     }
   });

@@ -81,7 +81,7 @@ describe('cluster / clusters / sandboxes', { timeout: 1_800_000 }, () => {
       'values.yaml',
       JSON.stringify({ ...values, settings: { ...values.settings, agents: { ...agents, sandbox: {} } }, userId: 4321 }),
     );
-    await home.type(manual('helm upgrade'));
+    await home.type(manual('helm upgrade mindmesh'));
     assert.doesNotMatch(
       await home.type('kubectl get rolebindings --all-namespaces'),
       /^mindmesh-sandboxes +mindmesh-sandboxes/m,

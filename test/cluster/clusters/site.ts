@@ -6,17 +6,13 @@ import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import type { Cluster } from '../../../scripts/rigs/cluster/cluster.ts';
 import { commandInside, environmentOf } from '../../../scripts/rigs/cluster/inside.ts';
 import type { Toolbox } from '../../../scripts/rigs/cluster/toolbox.ts';
-import { ROOT } from '../installs/operator.ts';
+import { PRELUDE } from '../installs/operator.ts';
 
 interface Outcome {
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
 }
-
-/** The manual's commands run in a checkout; here they run in a temporary directory, beside that of the organisation. */
-const PRELUDE = `mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }
-scripts/bootstrap-org.sh() { ${ROOT}/scripts/bootstrap-org.sh --folder ../acme "$@"; }`;
 
 const LOADED_DAEMON = `docker.io/library/${DAEMON_IMAGE}`;
 

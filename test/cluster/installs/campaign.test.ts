@@ -1,10 +1,9 @@
-// The install of docs/kubernetes.md runs a campaign, as docs/automations.md says.
+// A Helm install runs a campaign, as docs/automations.md says.
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { parse } from 'yaml';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { PORTS } from '../../../protocols/names.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
@@ -59,8 +58,8 @@ test('cluster / installs / one file becomes two drafts that were tested in Jobs'
   scriptGeneral(office);
 
   const values = { ...office.readValues(), extraEnv: [{ name: 'npm_config_registry', value: `${forge.url}/no-npm` }] };
-  const { settings } = parse(blocksOf(SETUP, 'yaml')[0] ?? '');
-  for (const part of ['ops', 'agents']) Object.assign(values.settings[part], settings[part]);
+  for (const part of ['ops', 'agents']) values.settings[part].definitions = { from: ['orchestrators'] };
+  values.settings.agents.effects = { comments: 'on', issues: 'on', pullRequests: 'on' };
   writeFileSync(join(dir, 'values.yaml'), JSON.stringify(values));
   await type(INSTALL_COMMANDS);
   await forge.sendEventsTo(`${await ingestUrl('mindmesh')}/webhook/gitea`, ['push', 'issues', 'pull_request']);

@@ -1,11 +1,10 @@
-// The install of docs/kubernetes.md builds an issue of a real Gitea with Claude Code, as docs/runs.md says.
+// A Helm install builds an issue of a real Gitea with Claude Code, as docs/runs.md says.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { parse } from 'yaml';
 import packageJson from '../../../package.json' with { type: 'json' };
 import type { PeerView, StatusView } from '../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../protocols/api/run.ts';
@@ -15,21 +14,20 @@ import { nodeImage } from '../../../scripts/build/images/language-images.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/build/packages/programs.ts';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
-import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
+import { blocksOf, readSection } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { type Forge, startForge } from '../clusters/forge.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
 import { ingestUrl, mindmesh, REPOSITORY, ROOT, shell, tagImage } from './operator.ts';
+import { RELEASED_INSTALL, toReleasedValues } from './released-guide.ts';
 
 const { version } = packageJson;
 const WAIT_MS = 240_000;
 const API = '/repos/acme/shop';
 const JOBS = 'mindmesh-jobs';
-const INSTALL = readSection('docs/kubernetes.md', '## Install with Helm');
 const RUNS = readSection('docs/runs.md', '### In Kubernetes');
-const TESTS = readSection('docs/developer-tests.md', '### In Kubernetes');
 /** The work of the second Job breaks the test. */
 const FILES = {
   'package.json': JSON.stringify({ scripts: { test: 'node --test' } }),
@@ -79,22 +77,14 @@ describe('cluster / installs / an evicted run', () => {
     rmSync(dir, { recursive: true });
   });
 
-  test('the values of the guides install an org that requires credentials', async () => {
-    const guide = parse(blocksOf(INSTALL, 'yaml')[0] ?? '');
-    // Both parts share this object.
-    guide.settings.ops.model.baseUrl = `${model.url}/v1`;
-    const addresses = {
-      'https://git.example.org': forge.url,
-      'git.example.org': NODE_ADDRESS,
-      '10.0.0.7': NODE_ADDRESS,
-    };
-    const runs = parse(fillIn(blocksOf(RUNS, 'yaml')[0], addresses));
-    for (const part of ['ops', 'agents']) Object.assign(guide.settings[part], runs.settings[part]);
-    Object.assign(guide.settings.agents, parse(blocksOf(TESTS, 'yaml')[0] ?? '').settings.agents);
-    const keys = { ...forge.keys, anthropic: 'the-key-of-the-model' };
-    writeFileSync(join(dir, 'values.yaml'), JSON.stringify({ ...runs, ...guide, keys }));
-    writeFileSync(join(dir, 'gitea-token'), `${keys['gitea-token']}\n`);
-    await type([...blocksOf(INSTALL, 'sh').slice(0, 2), ...blocksOf(RUNS, 'sh')].join(''));
+  test('the values of the released guides install an org that requires credentials', async () => {
+    const values = toReleasedValues(forge, model.url);
+    values.settings.agents.runs = [{ repository: forge.nameOf('*'), githubUser: 'mesh-bot' }];
+    const agentEgress = [{ to: [{ ipBlock: { cidr: `${NODE_ADDRESS}/32` } }] }];
+    writeFileSync(join(dir, 'values.yaml'), JSON.stringify({ ...values, agentEgress }));
+    writeFileSync(join(dir, 'webhook-secret'), 'what GitHub signs with');
+    writeFileSync(join(dir, 'gitea-token'), `${values.keys['gitea-token']}\n`);
+    await type(RELEASED_INSTALL + blocksOf(RUNS, 'sh').join(''));
     const isRequired = async () =>
       (await ask<PeerView[]>('peers')).filter(({ live, credential }) => live && credential?.required).length === 2;
     await waitFor('credentials to be required', isRequired, WAIT_MS);

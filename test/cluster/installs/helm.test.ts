@@ -24,6 +24,7 @@ import {
   tagImage,
   whileWebhooksArrive,
 } from './operator.ts';
+import { RELEASED_INSTALL } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const SUITE = { timeout: 1_800_000 };
@@ -77,7 +78,7 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
   test('it leaves a namespace that exists as it is', async () => {
     await type('kubectl create namespace mindmesh');
     writeValues({});
-    await type(manual('helm install'));
+    await type(RELEASED_INSTALL);
     assert.equal(
       await kubectl(['get', 'ns/mindmesh', '-ojsonpath={.metadata.labels}']),
       '{"kubernetes.io/metadata.name":"mindmesh"}',
@@ -147,7 +148,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     await ageCrd();
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
-      assert.match(await type(manual('helm upgrade')), /have no volumes/);
+      assert.match(await type(manual('helm upgrade mindmesh')), /have no volumes/);
       await awaitImage(`${REPOSITORY}:0.4.0`);
     });
     assert.equal(await secrets('ops'), keys);

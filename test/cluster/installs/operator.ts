@@ -14,6 +14,10 @@ export const ROOT = join(import.meta.dirname, '../../..');
 /** As the manual names it. */
 export const REPOSITORY = 'registry.example.org/mindmesh';
 
+/** The manual's commands run in a checkout; here they run in a temporary directory, beside that of the organisation. */
+export const PRELUDE = `mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }
+scripts/bootstrap-org.sh() { ${ROOT}/scripts/bootstrap-org.sh --folder ../acme "$@"; }`;
+
 export const QUICK_START = readSection('docs/kubernetes.md', '## Try it on kind');
 
 /** Returns the block of commands in a page of the manual that contains the text, outside the quick start. */

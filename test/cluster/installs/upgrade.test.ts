@@ -76,7 +76,7 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
   test('a Helm release keeps its objects, its keys and its events', async () => {
     writeValues(home);
     await type(`helm install mindmesh released.tgz ${values} --wait`);
-    await assertUpgrades('mindmesh', manual('helm upgrade'));
+    await assertUpgrades('mindmesh', manual('helm upgrade mindmesh'));
   });
 
   test('it then moves from values to existing Secrets, and keeps its events', async () => {
@@ -88,7 +88,7 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     writeValues({ ...home, org: { ...org, publicKeys: [publicKey] }, existingSecrets });
     let answers = 0;
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
-      await type(manual('helm upgrade'));
+      await type(manual('helm upgrade mindmesh'));
       answers = model.countAnswers();
     });
     assert.ok(model.countAnswers() > answers);

@@ -1,21 +1,20 @@
 // A real Gitea, and a model whose developer adds a function with its test to any repository.
 import assert from 'node:assert/strict';
 import { LLMock } from '@copilotkit/aimock';
-import { parse } from 'yaml';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { hasBeenTold } from '../../e2e/scripted-generals.ts';
 import { scriptCheck } from '../../fakes/findings-check.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { type Files, startForge } from '../clusters/forge.ts';
+import { RELEASED_INSTALL, toReleasedValues } from '../installs/released-guide.ts';
 
 export const WAIT_MS = 300_000;
-const INSTALL = readSection('docs/kubernetes.md', '## Install with Helm');
 const TESTS = readSection('docs/developer-tests.md', '### In Kubernetes');
 const SILENT = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9, labels: [] };
 
 /** The commands that install the chart with `values.yaml`. */
-export const INSTALL_COMMANDS = blocksOf(INSTALL, 'sh').slice(0, 2).join('');
+export const INSTALL_COMMANDS = `openssl rand -hex 32 > webhook-secret\n${RELEASED_INSTALL}`;
 
 export type Office = Awaited<ReturnType<typeof openOffice>>;
 
@@ -53,16 +52,8 @@ export async function openOffice() {
     script,
     scriptDeveloper,
     read,
-    /** Returns the values of the guides for the install and for tests, with the addresses of this office. */
-    readValues() {
-      const values = parse(blocksOf(INSTALL, 'yaml')[0] ?? '');
-      // Both parts share this object.
-      values.settings.ops.model.baseUrl = `${model.url}/v1`;
-      const { gitea } = forge.settings.agents;
-      Object.assign(values.settings.ops, forge.settings.ops);
-      Object.assign(values.settings.agents, { gitea }, parse(blocksOf(TESTS, 'yaml')[0] ?? '').settings.agents);
-      return { ...values, keys: { ...forge.keys, anthropic: 'the-key-of-the-model' } };
-    },
+    /** Returns the values of the released guides for the install and for tests, with the addresses of this office. */
+    readValues: () => toReleasedValues(forge, model.url),
     /** Returns the guide's command that checks a repository. */
     toCheckCommand: (name: string) =>
       fillIn(blocksOf(TESTS, 'sh')[0], { 'https://git.example.org/acme/shop': `${forge.url}/acme/${name}` }),

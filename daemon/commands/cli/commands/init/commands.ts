@@ -4,7 +4,7 @@ import { CONFIG_FILE } from '../options.ts';
 export const INIT_COMMANDS: CommandTable = [
   {
     name: 'init',
-    summary: 'Connect a node to GitHub or Gitea, and to a model',
+    summary: 'Connect a node or a cluster to GitHub or Gitea, and to a model',
     featured: 'start',
     about:
       'Prompts for any missing options, writes the configuration and its secrets, and waits until the first event is processed. Options of `mindmesh run` are saved in the file. Run it again to check or change the setup. Exits with 1 if a step is incomplete. See docs/getting-started.md.',
@@ -59,6 +59,17 @@ export const INIT_COMMANDS: CommandTable = [
         choices: ['org', 'user'],
         help: 'type of account that owns the repositories, if it cannot be detected',
       },
+      { name: 'chat', type: 'text', value: 'CHANNEL', help: 'where notices go: slack:#NAME or discord:#NAME' },
+      { name: 'chat-token-file', type: 'text', value: 'FILE', help: 'file with the token of the chat bot' },
+      { name: 'helm', type: 'text', value: 'DIR', help: 'set up Kubernetes: write values and keys for Helm to DIR' },
+      {
+        name: 'bootstrap',
+        type: 'text',
+        value: 'DIR',
+        help: 'set up Kubernetes: write the directory for bootstrap-org.sh',
+      },
+      { name: 'tailnet-key', type: 'text', value: 'FILE', help: 'file with the auth key of a tailnet, for Kubernetes' },
+      { name: 'headscale', type: 'text', value: 'URL', help: 'your own Headscale server, for Kubernetes' },
       { name: 'no-open', type: 'switch', help: 'print the link without opening a browser' },
       { name: 'no-wait', type: 'switch', help: 'do not wait for the node and its first event' },
       {
@@ -74,6 +85,7 @@ export const INIT_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh init acme/app', 'Create a GitHub App for a repository'],
       ['mindmesh init https://git.example.com/acme/app', 'Connect to Gitea or Forgejo'],
+      ['mindmesh init acme/app --helm acme', 'Prepare an install in Kubernetes'],
       ['mindmesh init --effects all', 'Also allow the mesh to open and merge pull requests'],
     ],
     load: () => import('./init.ts'),

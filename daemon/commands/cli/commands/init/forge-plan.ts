@@ -101,7 +101,7 @@ async function askTarget(
 }
 
 async function planDelivery(
-  { args, questions }: InitContext,
+  { args, questions, files }: InitContext,
   settings: Settings,
   target: ForgeTarget,
 ): Promise<ForgePlan> {
@@ -114,7 +114,7 @@ async function planDelivery(
     ? undefined
     : await questions.ask({
         option: 'webhook-url',
-        text: `Webhook URL at which ${FORGE_NAMES[forge]} reaches this machine (or none, to poll instead)`,
+        text: `Webhook URL at which ${FORGE_NAMES[forge]} reaches ${files.cluster ? 'the cluster' : 'this machine'} (or none, to poll instead)`,
         fallback: 'none',
         parse: (answer) => (answer === 'none' ? undefined : parseWebhookUrl(answer, path, siteUrl)),
       });
@@ -124,7 +124,7 @@ async function planDelivery(
   const polls = isOn(args, 'poll') || pollsToo || (webhookUrl === undefined && (wasPolling || !hadWebhook));
   const isApp = forge === 'github' && settings.github.app !== undefined;
   if (repositories.length === 0 && (polls || (webhookUrl !== undefined && !isApp)))
-    throw usageError(`no repository is specified: run mindmesh init ${siteUrl}/OWNER/NAME`);
+    throw usageError(`no repository is specified: run ${files.command} ${siteUrl}/OWNER/NAME`);
   const site = forge === 'gitea' ? { 'gitea.url': siteUrl } : { 'github.baseUrl': toApiUrl(siteUrl) };
   const address = findSiteUrl(settings, forge) === siteUrl ? {} : site;
   return {

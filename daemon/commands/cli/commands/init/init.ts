@@ -10,7 +10,11 @@ import { toLoadOptions } from '../../config-flags.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { useNetwork } from '../../network.ts';
 import { sanitize } from '../../output/sanitize.ts';
+import { setUpChat } from './chat.ts';
 import { Checklist } from './checklist.ts';
+import { listInstallSteps, writeInstallFiles } from './cluster/install-files.ts';
+import { setUpTailnet } from './cluster/tailnet.ts';
+import { findClusterTarget } from './cluster/target.ts';
 import type { InitContext } from './context.ts';
 import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
 import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
@@ -23,10 +27,13 @@ import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
 import { listDisabledRoutes } from './unused-routes.ts';
 
+const SECRET_OPTIONS = ['token-file', 'model-key-file', 'chat-token-file', 'tailnet-key'];
+
 /** Each step saves its result, so that the next run continues where this one stopped. */
 export const run: CommandHandler = async (args, terminal) => {
-  if (getString(args, 'token-file') === '-' && getString(args, 'model-key-file') === '-' && !terminal.stdin.isTTY)
-    throw usageError('only one of --token-file and --model-key-file can read standard input');
+  const piped = SECRET_OPTIONS.filter((option) => getString(args, option) === '-').map((option) => `--${option}`);
+  if (piped.length > 1 && !terminal.stdin.isTTY)
+    throw usageError(`only one of ${piped.join(' and ')} can read standard input`);
   useNetwork(terminal);
   const interruption = new AbortController();
   const { signal } = interruption;
@@ -34,7 +41,9 @@ export const run: CommandHandler = async (args, terminal) => {
   const questions = new Questions(args, terminal, interruption);
   const checklist = new Checklist(terminal, readTimeout(args) ?? (questions.isInteractive ? HOUR_MS : 0), signal);
   try {
-    await setUp({ args, terminal, questions, checklist, signal, files: await NodeFiles.open(args, terminal) });
+    const cluster = await findClusterTarget(args, terminal);
+    const files = cluster ? NodeFiles.forCluster(cluster) : await NodeFiles.open(args, terminal);
+    await setUp({ args, terminal, questions, checklist, signal, files });
     return checklist.isComplete ? EXIT.ok : EXIT.failed;
   } catch (error) {
     // Most answers can be saved only together with a credential.
@@ -50,6 +59,7 @@ export const run: CommandHandler = async (args, terminal) => {
 
 async function setUp(context: InitContext): Promise<void> {
   const { args, terminal, files, checklist } = context;
+  const { cluster } = files;
   const startedAt = terminal.now();
   const loaded = await files.load();
   const connected = listConnectedForges(loaded, files.service !== undefined);
@@ -66,9 +76,12 @@ async function setUp(context: InitContext): Promise<void> {
   const plans: ForgePlan[] = [];
   try {
     for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
+    await setUpChat(context, cluster !== undefined && connected.length === 0);
+    if (cluster) await setUpTailnet(context, connected.length === 0);
   } finally {
     // Also after a failure: once a credential is saved, the next run no longer takes the node for a new one.
-    if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
+    if (cluster) await writeInstallFiles(context, cluster, wanted);
+    else if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
   }
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
@@ -81,15 +94,19 @@ async function setUp(context: InitContext): Promise<void> {
   const writes = listEnabledWrites(settings.effects).join(', ') || 'none';
   checklist.tick(`${isChanged ? 'Saved' : 'No changes to'} ${files.file} (effects: ${writes})`);
 
-  if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
-  else checklist.show(await checkNode(context));
+  // The nodes of a cluster start later, and their socket is not on this machine.
+  if (cluster === undefined) {
+    if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
+    else checklist.show(await checkNode(context));
+  }
   if (checklist.isComplete) checklist.note('Next:', ...listNextSteps(context, settings));
 }
 
 function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
   const off = listDisabledRoutes(settings);
+  const ui = files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd);
   return [
-    `Run \`${files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd)}\` to open the dashboard.`,
+    ...(files.cluster ? listInstallSteps(files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
     'Comment `/mindmesh review` on any open pull request to start a review.',
     ...(settings.effects.checks === 'on'
       ? ['To block merges, require the `mindmesh` check in branch protection.']
@@ -112,7 +129,7 @@ async function connectForge(context: InitContext, plan: ForgePlan, effects: Effe
   else if (plan.forge === 'gitea')
     context.checklist.warn(
       'Gitea sends each webhook only once, so without polling the node loses any that it misses',
-      `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: mindmesh init ${plan.siteUrl}/OWNER/NAME`,
+      `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: ${context.files.command} ${plan.siteUrl}/OWNER/NAME`,
     );
   return connected;
 }

@@ -24,6 +24,8 @@ const KEY_OPTION = 'model-key-file';
 const WORKSPACE_OPTION = 'model-workspace';
 const KEY_FILE = 'model-key';
 const SLOW_PROBE_MS = 5_000;
+/** The name of a Kubernetes Service. */
+const SERVICE_HOST = /\.svc(\.|$)/;
 
 /**
  * Tests the model, and saves it if it responds.
@@ -54,7 +56,7 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
     if (provider === 'none' && isKnown) await files.save({ 'model.enabled': 'off' });
     checklist.warn(
       'No model is configured: reviews use only the fixed rules',
-      'Add one with: mindmesh init --provider openai',
+      `Add one with: ${files.command} --provider openai`,
     );
     return [];
   }
@@ -152,6 +154,18 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
   const { key } = answer;
   const changes = { ...answer.changes, ...(key && { 'model.apiKey': files.secretRef(KEY_FILE) }) };
   const model = await loadModel(context, { changes, key });
+  const save = async () => {
+    if (key) await files.saveSecret(KEY_FILE, key.reveal());
+    await files.save(changes);
+  };
+  if (files.cluster && SERVICE_HOST.test(URL.parse(model.baseUrl ?? '')?.hostname ?? '')) {
+    await save();
+    checklist.warn(
+      'The model was not tested, because only Pods reach it',
+      'After the install, `mindmesh doctor` tests it.',
+    );
+    return key;
+  }
   let names: readonly string[];
   const waiting = { blockers: ['Waiting for the model to answer a test prompt'] };
   const progress = setTimeout(() => checklist.show(waiting), SLOW_PROBE_MS);
@@ -172,8 +186,7 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
     const fix = `Check --${KEY_OPTION}, --model-url and --model, and run the command again.`;
     throw new MeshError('setup-failed', { problem, fix });
   }
-  if (key) await files.saveSecret(KEY_FILE, key.reveal());
-  await files.save(changes);
+  await save();
   if (names.length === 0) checklist.warn('No model is configured: set model.apiKey or model.baseUrl');
   else checklist.tick(`The model responds: ${names.join(', ')}`);
   for (const assumed of await findAssumedContexts(model)) checklist.warn(formatAssumedContext(assumed));

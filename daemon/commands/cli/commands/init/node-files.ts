@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { access, chown, constants, lchown, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
+import { joinShellWords } from '../../../../../lib/shell-words.ts';
 import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
 import type { PeerId } from '../../../../../protocols/ids.ts';
 import { decodeText } from '../../../../../protocols/settings/text.ts';
@@ -25,24 +26,33 @@ import {
   runAsServiceUser,
 } from '../../client/service.ts';
 import type { Service, Terminal } from '../../terminal.ts';
+import { type ClusterTarget, formatNewSettings } from './cluster/target.ts';
 import { type Changes, editYaml } from './edit-yaml.ts';
 
 const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
 /** Sections that are affected by shell variables meant for other programs. */
 const SHARED_KEY = /^(github|model)\./;
+/** Stands in for the variables of a Pod, which has a mesh secret, and nothing of this shell or of a node on this machine. */
+const POD_VARIABLES = { MINDMESH_DATA_DIR: '/nonexistent', MINDMESH_SECRET: 'of the installer' };
 
-/** The configuration file of a node, and the secrets beside it. */
+/** The configuration file of a node or a cluster, and the secrets beside it. */
 export class NodeFiles {
   readonly file: string;
   readonly service: Service | undefined;
+  readonly cluster: ClusterTarget | undefined;
   readonly #environment: ConfigTarget['environment'];
   readonly #chosenKeys = new Set<string>();
   #hasChanged = false;
 
-  private constructor({ args, environment, service }: ConfigTarget) {
+  private constructor({ args, environment, service }: ConfigTarget, cluster?: ClusterTarget) {
     this.file = getExplicitConfigPath(args, environment) ?? resolveArgPath(CONFIG_FILE, environment);
     this.service = service;
+    this.cluster = cluster;
     this.#environment = environment;
+  }
+
+  static forCluster(cluster: ClusterTarget): NodeFiles {
+    return new NodeFiles({ args: {}, environment: { cwd: cluster.dir, env: POD_VARIABLES } }, cluster);
   }
 
   /** Opens the configuration that other commands use in this directory. @throws MeshError `not-allowed`, `file-unusable` */
@@ -63,6 +73,15 @@ export class NodeFiles {
 
   get hasChanged(): boolean {
     return this.#hasChanged;
+  }
+
+  /** The start of a command line that changes this setup. */
+  get command(): string {
+    return joinShellWords([
+      'mindmesh',
+      'init',
+      ...(this.cluster ? [`--${this.cluster.installer}`, this.cluster.given] : []),
+    ]);
   }
 
   /** Loads the settings as they would be with these changes. @throws MeshError `config-invalid` */
@@ -147,7 +166,7 @@ export class NodeFiles {
 
   /** Named after the configuration file, which may be in a checkout or next to another node's. Not for the service. */
   get #secretsDir(): string {
-    return `${parse(this.file).name}-secrets`;
+    return this.cluster ? 'keys' : `${parse(this.file).name}-secrets`;
   }
 
   /** Tests must use the file's values, because the node may be started in another shell. */
@@ -163,7 +182,8 @@ export class NodeFiles {
     const bytes = await REAL_FILE_SYSTEM.read(this.file).catch((cause: unknown) => {
       throw new MeshError('config-unreadable', { file: this.file, problem: errorMessage(cause) }, { cause });
     });
-    return bytes === undefined ? NEW_FILE : decodeText(bytes);
+    if (bytes !== undefined) return decodeText(bytes);
+    return this.cluster ? formatNewSettings(this.cluster) : NEW_FILE;
   }
 }
 

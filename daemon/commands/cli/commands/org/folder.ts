@@ -62,6 +62,11 @@ export async function readFolderInfo(folder: string): Promise<FolderInfo> {
   throw new MeshError('not-found', { what: 'organisation folder', id: folder }, { fix });
 }
 
+/** Records a layout that changes no file of the template. */
+export async function setLayout(folder: string, layout: Layout): Promise<void> {
+  await writeFileAtomic(join(folder, INFO_FILE), serializeFolderInfo({ ...(await readFolderInfo(folder)), layout }));
+}
+
 /**
  * Upgrades a folder to the template of this version. Can be run again after an interruption.
  * @param newLayout merged like any other change of the template. Default: the folder keeps its layout

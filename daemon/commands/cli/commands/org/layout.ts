@@ -38,6 +38,10 @@ export const LayoutSchema = z.object({
   expose: ExposeSchema.optional(),
   /** Only generals, which join the organisation of another cluster. */
   joined: z.literal(true).optional(),
+  /** The nodes get the folder's `mindmesh.yaml`. compat: 0.3.0 ignores that file, which may be meant for a server. */
+  sharesSettings: z.literal(true).optional(),
+  /** Replaces the placeholder of the Ingress. */
+  webhookHost: z.string().optional(),
 });
 export type Layout = z.output<typeof LayoutSchema>;
 

@@ -1,4 +1,4 @@
-// The install of docs/kubernetes.md builds an issue and proves a finding in its own Jobs, as docs/developer-tests.md says.
+// A Helm install builds an issue and proves a finding in its own Jobs, as docs/developer-tests.md says.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,11 +16,11 @@ import { hasBeenTold } from '../../e2e/scripted-generals.ts';
 import { startRegistry } from '../../host/package-sources.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
-import { ingestUrl, killContainer, mindmesh, REPOSITORY, ROOT, shell, tagImage } from '../installs/operator.ts';
 import { knock } from '../knock.ts';
 import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
 import { INSTALL_COMMANDS, type Office, openOffice, WAIT_MS } from '../sandboxes/office.ts';
+import { ingestUrl, killContainer, mindmesh, REPOSITORY, ROOT, shell, tagImage } from './operator.ts';
 
 const { version } = packageJson;
 const SANDBOXES = '--namespace=mindmesh-sandboxes';
@@ -57,7 +57,7 @@ const FINDING = {
   replacement: 'export const share = (cents) => Math.floor(half(cents));',
 };
 
-describe('cluster / journeys / an issue in a Job', () => {
+describe('cluster / installs / an issue in a Job', () => {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-jobs-'));
   let office: Office;
   let registry: Awaited<ReturnType<typeof startRegistry>>;
@@ -97,7 +97,7 @@ describe('cluster / journeys / an issue in a Job', () => {
     rmSync(dir, { recursive: true });
   });
 
-  test('the values of the guides install sandboxes, in which a repository is checked without a model', async () => {
+  test('the values of the released guides install sandboxes, in which a repository is checked without a model', async () => {
     const extraEnv = [{ name: 'npm_config_registry', value: registry.url }];
     const values = { ...office.readValues(), extraEnv };
     values.settings.agents.effects.reviews = 'on';

@@ -1,4 +1,4 @@
-// An operator installs the chart as docs/kubernetes.md says, connects a GitHub App and a model, and changes a setting.
+// An operator installs the chart with hand-written values for a GitHub App and a model, and changes a setting.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,8 +6,6 @@ import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { CheckView } from '../../../protocols/api/doctor.ts';
-import { PORTS } from '../../../protocols/names.ts';
-import { AGENT_IMAGE, agentImage } from '../../../scripts/build/images/agent-image.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/build/packages/programs.ts';
@@ -16,13 +14,9 @@ import { scriptCheck } from '../../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
-import { knock } from '../knock.ts';
 import { kubectl } from '../kubectl.ts';
-import { inNamespace } from '../namespace.ts';
-import { giveImage, loadNodeImage } from '../own-images.ts';
 import {
   ingestUrl,
-  killContainer,
   manual,
   mindmesh,
   nodePods,
@@ -32,11 +26,11 @@ import {
   tagImage,
   whileWebhooksArrive,
 } from './operator.ts';
+import { RELEASED_INSTALL } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const MODEL_KEY = 'the-key-of-the-model';
 const WAIT_MS = 120_000;
-const ORCHESTRATOR = ['mindos-orchestrator-0', '--namespace=mindmesh'];
 const GENERALS = ['generals-0', '--namespace=mindmesh-agents'];
 
 const LOGIN = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
@@ -48,15 +42,14 @@ const FINDING = {
   detail: 'Use timingSafeEqual.',
 };
 
-describe('cluster / installs / first install', () => {
+describe('cluster / installs / released values', () => {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-journey-'));
   const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
   let lab: GitHubLab;
 
   const type = (commands: string) => shell(`mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }\n${commands}`, dir);
-  const read = (pod: readonly string[], path: string) => kubectl(['get', 'pod', ...pod, `-ojsonpath={${path}}`]);
 
-  /** Writes the settings of the manual for a GitHub App and Anthropic, with the addresses of the stand-ins. */
+  /** Writes the settings for a GitHub App and Anthropic, with the addresses of the stand-ins. */
   function writeValues(more: object = {}): void {
     const services = {
       github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: 'keys/github-app' } } },
@@ -85,9 +78,6 @@ describe('cluster / installs / first install', () => {
     writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
     await giveDaemonImage();
     tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.4.0`);
-    giveImage(await agentImage());
-    tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.4.0`);
-    await loadNodeImage();
 
     const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
     lab = await startGitHubLab({ host: NODE_ADDRESS, repositories });
@@ -106,7 +96,7 @@ describe('cluster / installs / first install', () => {
 
   test('Helm starts two Pods, and the generals get their credential', async () => {
     writeValues();
-    await type(manual('helm install'));
+    await type(RELEASED_INSTALL);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
     await awaitChecks(GENERALS, ['credential', 'GitHub']);
   });
@@ -122,36 +112,16 @@ describe('cluster / installs / first install', () => {
     assert.match(String(remark.body), /timingSafeEqual/);
   });
 
-  test('a Job with the image of agents reaches the model gateway, but not the API', async () => {
-    await awaitChecks(ORCHESTRATOR, ['Jobs', 'NetworkPolicies', 'volumes']);
-  });
-
-  test('a Pod of another team can send webhooks, but reaches no general', async () => {
-    const generals = await read(GENERALS, '.status.podIP');
-    const closed = [PORTS.general, await read(GENERALS, '..ports[?(@.name=="peers")].containerPort')];
-    const script = knock(
-      closed.map((port) => `${generals}:${port}`),
-      `gitlens-aggregator.mindmesh:${PORTS.aggregator}`,
-    );
-    await inNamespace(async (team) => assert.equal(await team.runJob('knock', script), 'silence silence open\n'));
-  });
-
-  test('a new setting restarts only what reads it; neither that nor a SIGKILL loses a webhook', async () => {
+  test('a new setting restarts only what reads it, loses no webhook, and enables nothing', async () => {
     const pods = await nodePods();
-    await whileWebhooksArrive(
-      'mindmesh',
-      SECRET,
-      async () => {
-        writeValues({ node: { region: 'north' } });
-        await type(manual('helm upgrade'));
-        assert.equal(JSON.parse(await mindmesh('mindmesh', 'status', '--output=json')).region, 'north');
-      },
-      async () => {
-        killContainer(await read(ORCHESTRATOR, '.status.containerStatuses[0].containerID'));
-        const exitCode = () => read(ORCHESTRATOR, '.status.containerStatuses[0].lastState.terminated.exitCode');
-        assert.equal(await waitFor('Kubernetes to start it again', exitCode, WAIT_MS), '137');
-      },
-    );
+    await whileWebhooksArrive('mindmesh', SECRET, async () => {
+      writeValues({ node: { region: 'north' } });
+      await type(manual('helm upgrade mindmesh'));
+      assert.equal(JSON.parse(await mindmesh('mindmesh', 'status', '--output=json')).region, 'north');
+    });
     assert.equal((await nodePods())['generals-0'], pods['generals-0']);
+    const settings = await kubectl(['exec', ...GENERALS, '--', 'mindmesh', 'config', 'view']);
+    assert.deepEqual(settings.match(/^effects\.\w+(?= .* on$)/gm), ['effects.comments', 'effects.reviews']);
+    assert.doesNotMatch(settings, /^definitions\.from .*orchestrators/m);
   });
 });

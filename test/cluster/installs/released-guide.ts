@@ -1,0 +1,36 @@
+// The Helm install as the manual of 0.3.0 had it, with values that are written by hand. They must keep working.
+import { parse } from 'yaml';
+import type { Forge } from '../clusters/forge.ts';
+
+/** Reads `values.yaml` and `webhook-secret`. */
+export const RELEASED_INSTALL = `mindmesh org init acme --dir acme-keys
+helm install mindmesh mindmesh-chart-0.4.0.tgz --values values.yaml --wait \\
+  --set-file org.issuer=acme-keys/issuer.json --set-file keys.github-webhook-secret=webhook-secret
+`;
+
+const VALUES = `
+image: registry.example.org/mindmesh:0.4.0
+ingress:
+  hosts: { webhooks: webhooks.example.org, orchestrator: mindmesh.example.org }
+settings:
+  ops:
+    node: { cluster: home }
+    org: { requireCredentials: true }
+    model: &model { provider: anthropic, apiKey: { file: keys/anthropic } }
+  agents:
+    node: { cluster: home }
+    model: *model
+    tools: { kubernetes: { enabled: true } }
+    sandbox: { jobs: { enabled: true } }
+    effects: { pullRequests: 'on', comments: 'on', labels: 'on' }
+`;
+
+/** Returns the values of its guides for the install and for tests, with these servers. */
+export function toReleasedValues({ settings, keys }: Forge, modelUrl: string) {
+  const values = parse(VALUES);
+  // Both parts share this object.
+  values.settings.ops.model.baseUrl = `${modelUrl}/v1`;
+  Object.assign(values.settings.ops, settings.ops);
+  values.settings.agents.gitea = settings.agents.gitea;
+  return { ...values, keys: { ...keys, anthropic: 'the-key-of-the-model' } };
+}
