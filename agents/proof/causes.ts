@@ -2,6 +2,7 @@ import { truncate } from '../../lib/truncate.ts';
 import { IMAGE_NOTE } from '../../roles/ports/code/workspace.ts';
 import { findEnvironmentFailure } from '../repository/testing/environment-failures.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';
+import { exceedsLimit } from './runs.ts';
 
 /** Leave room for the fix in the reason of a proof. */
 const MAX_PROBLEM_CHARS = 420;
@@ -58,6 +59,12 @@ export function explainEnvironment({ report, output }: SuiteOutcome, control?: S
       'Declare it as a dependency, or install it with `setup` in `.mindmesh.yaml`.',
   ];
   return sentences.filter(Boolean).join(' ') || undefined;
+}
+
+/** Adds the image, which may be the cause, to the reason why a test did not run. */
+export function nameImage(reason: string, run: SuiteOutcome): string {
+  const note = run.report.notes?.find((each) => each.startsWith(IMAGE_NOTE) && !reason.includes(each));
+  return note === undefined || run.report.end === 'passed' || exceedsLimit(run) ? reason : `${reason} ${note}`;
 }
 
 export function toSentence(text: string): string {

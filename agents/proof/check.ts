@@ -4,7 +4,7 @@ import { findErrorLine } from '../repository/testing/error-line.ts';
 import { fileNameOf, folderOf, joinPath, listAncestors, type RepositoryFacts } from '../repository/testing/facts.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
-import { explainEnvironment, explainFailedSetup, FIX_COMMAND, toSentence } from './causes.ts';
+import { explainEnvironment, explainFailedSetup, FIX_COMMAND, nameImage, toSentence } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import { narrowSuite } from './commands.ts';
 import { findExistingTests } from './existing-tests.ts';
@@ -150,7 +150,7 @@ function evaluate({ test, run }: Attempt, checkout: Checkout): Omit<EnvironmentC
   const mayWork = end === 'none' ? run.report.installProblem === undefined : isOldFailure;
   return mayWork
     ? { result: 'inconclusive', reason: fact }
-    : { result: 'not-run', reason: `${fact} ${cause ?? FIX_COMMAND}` };
+    : { result: 'not-run', reason: nameImage(`${fact} ${cause ?? FIX_COMMAND}`, run) };
 }
 
 /** Packages are installed without scripts, which may create the file that a test misses. */

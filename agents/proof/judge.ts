@@ -6,6 +6,7 @@ import { WorkingCopy } from '../develop/developer/tools/working-copy.ts';
 import type { WorkbenchParts } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import { findToleratedAddition } from './additions.ts';
+import { nameImage } from './causes.ts';
 import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
 import { listNearestTests } from './existing-tests.ts';
@@ -110,8 +111,8 @@ export async function judgeTest(
     return { result: 'not-reproduced', atBase, reason, test: shown };
   }
   const { result, about = failing, tried, isFinal, isEnvironment } = reproduction;
-  const reason =
-    tried !== undefined && rejection !== undefined ? `${rejection} ${reproduction.reason}` : reproduction.reason;
+  const why = result === 'not-run' ? nameImage(reproduction.reason, about) : reproduction.reason;
+  const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${why}` : why;
   return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
 }
 

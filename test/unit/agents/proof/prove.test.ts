@@ -488,12 +488,22 @@ const WRONG_VERDICT = { value: { verdict: 'wrong', reason: 'It fails anyway.', t
 const createTests = (...names: string[]) =>
   Object.fromEntries(names.map((name) => [`${name}.test.js`, "test('old', () => {});\n"]));
 
+const IN_IMAGE = { notes: [`${IMAGE_NOTE} node:26. Set \`image\`.`] };
+
 /** The runs of the existing tests, and why no model is called; undefined if the proof continues. */
 const CHECKS: Readonly<Record<string, readonly [readonly Run[], RegExp?]>> = {
   'a passing test': [[passing()]],
   'a test that fails, and one that passes': [[failing(`✖ old\n${REFUSED}`), passing()]],
   'tests that merely fail': [[failing('✖ old'), failing('✖ old')]],
-  'tests that merely fail in an image': [Array(2).fill({ ...failing('✖ old'), notes: [`${IMAGE_NOTE} node:26.`] })],
+  'tests that merely fail in an image': [Array(2).fill({ ...failing('✖ old'), ...IN_IMAGE })],
+  'a runner that crashes in an image': [
+    Array(3).fill({ output: 'ReferenceError: require is not defined in ES module scope', ...IN_IMAGE }),
+    /Set `tests` or `setup`.* node:26\. Set `image`\./,
+  ],
+  'a failed installation in an image': [
+    Array(3).fill({ output: "Cannot find module 'ms'", installProblem: 'npm ci failed', ...IN_IMAGE }),
+    /npm ci failed.* node:26\. Set `image`\./,
+  ],
   'skipped tests': [[passing(0, 1), passing(0, 1)]],
   'a test file that throws': [[failing('/work/a.test.js:1\n✖ a.test.js (3ms)'), failing('✖ old')]],
   'a timeout': [[{ timedOut: true }], /timed out.*`tests` in `\.mindmesh\.yaml`.*`sandbox\.time`/],
@@ -519,6 +529,19 @@ suite('developer / proof / environment', () => {
       assert.ok(!proof.reason.includes(TOKEN));
     });
   }
+
+  test('the image is named once if the new test does not run, but not for a limit or a result', async () => {
+    const cases: readonly (readonly [Run, number])[] = [
+      [BUILD_FAILED, 1],
+      [{ output: REFUSED }, 1],
+      [{ timedOut: true }, 0],
+      [passing(), 0],
+    ];
+    for (const [head, count] of cases) {
+      const { proof } = await proveWith(script({ head: { ...head, ...IN_IMAGE } }));
+      assert.equal(proof.reason.split('node:26. Set `image`.').length - 1, count, proof.reason);
+    }
+  });
 
   test('a failed setup is named, with the excluded file that it misses', async () => {
     const installProblem = "setup (make) failed: cp: cannot stat 'private/key.js': No such file or directory";
