@@ -256,7 +256,7 @@ export const LAYER_RULES: LayerRules = {
       'daemon/commands/cli/',
       'daemon/node/config/joined.ts',
       'daemon/adapters/orgs/',
-      'daemon/adapters/sandbox/workspace/',
+      'lib/yaml.ts',
     ],
     yargs: ['daemon/commands/cli/'],
     zod: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],

@@ -22,6 +22,8 @@ export interface Project {
   readonly selected?: readonly string[];
   /** Installed versions of `Ecosystem.runtimeKinds`. For each kind, the default is first, then the newest. */
   readonly runtimes?: readonly InstalledRuntime[];
+  /** Preferred where the pins allow several versions. From `readCiVersions`. */
+  readonly ciVersions?: readonly string[];
   has(path: string): boolean;
   /** Undefined for a file that is neither a manifest nor a pin file. */
   text(path: string): string | undefined;

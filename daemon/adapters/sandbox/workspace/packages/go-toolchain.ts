@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { compareVersions } from '../../../../../lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import type { InstallSession } from '../registries/session.ts';
+import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
 import { describeFailure, folderOf, type InstallOutcome, type ManifestText, type Project } from './ecosystem.ts';
 import { describeMismatch, findNearest, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
@@ -18,21 +19,22 @@ const OUTSIDE = '../tmp';
 const DOWNLOADED_ROOT = /^\/\S+\/golang\.org\/toolchain@[\w.-]+$/m;
 const NO_CHECKSUMS = 'Go downloads a toolchain only with a checksum database, which GOSUMDB=off disables.';
 
-/** Returns the installed Go that is pinned, else one that is new enough, else the default. */
+/** Returns the installed Go that is pinned or that CI uses, else one that is new enough, else the default. */
 export function selectGo(project: Project, modules: readonly ManifestText[]): InstalledRuntime | undefined {
   const { pin, minimum } = readRequirement(project, modules);
   const { runtimes = [] } = project;
   const usable = runtimes.filter(({ version }) => isAtLeast(version, minimum));
-  return usable.find(({ version }) => pin && matchesPin(version, pin.version)) ?? usable[0] ?? runtimes[0];
+  const isWanted = (version: string) => (pin ? matchesPin(version, pin.version) : isUsedByCi(project, version));
+  return usable.find(({ version }) => isWanted(version)) ?? usable[0] ?? runtimes[0];
 }
 
-/** Returns the pinned version of all modules, else their minimum. */
+/** Returns the pinned version of all modules, else that of CI, else their minimum. */
 export function findGoVersion(project: Project): string | undefined {
   const { pin, minimum } = readRequirement(
     project,
     project.manifests.filter(({ path }) => path.endsWith('go.mod')),
   );
-  return (pin ?? minimum)?.version;
+  return pin?.version ?? findNewestOfCi(project, minimum?.version) ?? minimum?.version;
 }
 
 /** Downloads the required Go from the module proxy, unless it is installed. */

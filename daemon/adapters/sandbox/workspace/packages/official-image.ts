@@ -2,6 +2,7 @@ import { compareVersions } from '../../../../../lib/versions.ts';
 import type { Snapshot } from '../../../git/snapshots.ts';
 import type { InstalledRuntime, RuntimeKind } from '../../shared/runtimes.ts';
 import { CARGO } from './cargo.ts';
+import { LATEST } from './ci-versions.ts';
 import type { Ecosystem, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, SOURCE_FILES } from './ecosystems.ts';
 import { GO } from './go.ts';
@@ -70,6 +71,6 @@ function selectVersion(ecosystem: Ecosystem, kind: RuntimeKind, versions: readon
 }
 
 function toGoTag(version: string | undefined): string {
-  if (version === undefined) return '1';
+  if (version === undefined || version === LATEST) return '1';
   return compareVersions(version, OLDEST_GO) < 0 ? OLDEST_GO : version.split('.', 2).join('.');
 }

@@ -6,6 +6,7 @@ import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
 import { readRepositoryAccess } from '../registries/access/repository-access.ts';
 import { allow, type RegistryAccess } from '../registries/registry.ts';
 import type { Sandbox } from '../sandbox.ts';
+import { readCiVersions } from './ci-versions.ts';
 import type { Ecosystem, ManifestText, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, type PackageKinds, SOURCE_FILES } from './ecosystems.ts';
 import { TOOL_PIN_FILE } from './pins.ts';
@@ -81,7 +82,7 @@ export class Projects {
       .filter(({ path }) => (sources.has(path) || project.text(path) !== undefined) && !texts.has(path))
       .map((file) => [file.path, file.hash]);
     const machine = [process.version, await this.#sandbox.identify(), await this.readAccess(ecosystem)];
-    const selection = [ecosystem.name, project.selected, project.runtimes];
+    const selection = [ecosystem.name, project.selected, project.runtimes, ...(project.ciVersions ?? [])];
     const parts = [CACHE_FORMAT, this.#options.scope, selection, machine, [...texts].sort(), hashes, submodules.id];
     return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
   }
@@ -109,6 +110,7 @@ export async function readProject(
     paths: [...paths],
     manifests: [...texts].filter(([path]) => manifest.test(path)).map(([path, text]) => ({ path, text })),
     runtimes,
+    ciVersions: await readCiVersions({ files, read }, ecosystem),
     has: (path) => paths.has(path),
     text: (path) => texts.get(path),
   };

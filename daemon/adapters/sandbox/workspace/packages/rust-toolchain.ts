@@ -2,6 +2,7 @@ import { asObject } from '../../../../../lib/json.ts';
 import { parseToml } from '../../../../../lib/toml.ts';
 import { compareVersions } from '../../../../../lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
+import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
 import type { Project } from './ecosystem.ts';
 import { findNearest, listAncestors, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
@@ -30,7 +31,9 @@ export function chooseRust(project: Project, folders: readonly string[]): RustCh
     .flatMap((folder) => readMinimum(project, folder) ?? [])
     .toSorted((a, b) => compareVersions(b.version, a.version));
   const usable = runtimes.filter(({ version }) => !minimum || compareVersions(version, minimum.version) >= 0);
-  const runtime = usable.find((each) => each.isDefault || !isPrerelease(each)) ?? usable[0] ?? runtimes[0];
+  const releases = usable.filter((each) => each.isDefault || !isPrerelease(each));
+  const runtime =
+    releases.find(({ version }) => isUsedByCi(project, version)) ?? releases[0] ?? usable[0] ?? runtimes[0];
   const unmet = pin ?? (usable.length === 0 ? minimum : undefined);
   if (unmet === undefined) return { runtime, notes: [] };
   const required = `${unmet.path} requires Rust ${unmet.version}${unmet === minimum ? ' or later' : ''}`;
@@ -38,9 +41,9 @@ export function chooseRust(project: Project, folders: readonly string[]): RustCh
   return { runtime, notes: [`${required}, but ${actual}. Run \`rustup toolchain install ${unmet.version}\`.`] };
 }
 
-/** Returns the release that the root pins; undefined for a channel. */
+/** Returns the release that the root pins, else that of CI; undefined for a channel. */
 export function findRustVersion(project: Project): string | undefined {
-  return parseVersion(readPin(project, '')?.version);
+  return parseVersion(readPin(project, '')?.version ?? findNewestOfCi(project, readMinimum(project, '')?.version));
 }
 
 function readPin(project: Project, folder: string): Pin | undefined {

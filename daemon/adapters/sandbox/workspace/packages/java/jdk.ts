@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { parseXml, selectTexts } from '../../../../../../lib/xml.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
+import { isUsedByCi } from '../ci-versions.ts';
 import type { Project } from '../ecosystem.ts';
 import { describeMismatch, findNearest, listAncestors, type Pin, parseVersion, readToolPin } from '../pins.ts';
 
@@ -36,11 +37,12 @@ const REQUIREMENTS: readonly (readonly [name: string, read: Reader, isMinimum: b
 const WRONG_JDK =
   /class file (?:major )?version|(?:release version|(?:source|target) (?:release:|option)) [\d.]+|requires JVM|languageVersion=|Could not initialize class org\.codehaus\.groovy/i;
 
-/** Returns the default JDK if it fits, else the oldest one that does. */
+/** Returns a JDK that fits: one that CI uses, else the default, else the oldest. */
 export function selectJdk(project: Project, folder: string): InstalledRuntime | undefined {
   const required = findRequirement(project, folder);
   const fitting = (project.runtimes ?? []).filter((each) => required === undefined || fits(each, required));
-  return fitting.find(({ isDefault }) => isDefault) ?? fitting.at(-1);
+  const tested = fitting.find(({ version }) => isUsedByCi(project, toMajor(version)));
+  return tested ?? fitting.find(({ isDefault }) => isDefault) ?? fitting.at(-1);
 }
 
 /**

@@ -1,5 +1,5 @@
-import { parse } from 'yaml';
 import { asObject, type JsonObject } from '../../../../../../lib/json.ts';
+import { parseYaml } from '../../../../../../lib/yaml.ts';
 import type { ManifestText } from '../ecosystem.ts';
 import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
 
@@ -9,7 +9,7 @@ import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
  * @param yaml text of pnpm-workspace.yaml
  */
 export function convertToNpm(manifests: readonly ManifestText[], yaml?: string): readonly ManifestText[] {
-  const workspace = yaml === undefined ? {} : parseWorkspace(yaml);
+  const workspace = yaml === undefined ? {} : parseYaml(yaml);
   const fields = manifests.map(({ path, text }) => ({ path, text, own: parseFields(text) }));
   return fields.map(({ path, text, own }) => {
     const kinds = DEPENDENCY_KINDS.filter((kind) => own[kind] !== undefined);
@@ -33,13 +33,4 @@ function resolveVersions(dependencies: JsonObject, workspace: JsonObject): JsonO
       return [name, asObject(catalog)[name] ?? spec];
     }),
   );
-}
-
-/** Returns no fields for an invalid pnpm-workspace.yaml: pnpm will report that. */
-export function parseWorkspace(yaml: string): JsonObject {
-  try {
-    return asObject(parse(yaml));
-  } catch {
-    return {};
-  }
 }

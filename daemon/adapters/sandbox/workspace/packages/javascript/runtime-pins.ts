@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import { intersects, subset, validRange } from 'semver';
 import { asObject } from '../../../../../../lib/json.ts';
+import { isUsedByCi } from '../ci-versions.ts';
 import { folderOf, type Project } from '../ecosystem.ts';
 import { listAncestors, readToolPin } from '../pins.ts';
 import { parseFields } from './registry-only.ts';
@@ -40,12 +41,13 @@ export function findRuntimePin(
   );
 }
 
-/** Returns the newest major version with long-term support that fits the root's pin. */
-export function selectNodeMajor(project: Pick<Project, 'text'>): number {
+/** Returns the newest major version with long-term support that fits the root's pin, preferably one of CI. */
+export function selectNodeMajor(project: Project): number {
   const { range = '*' } = findRuntimePin(project, 'node', '') ?? {};
   const majors = LTS_NAMES.map((_, index) => 4 + 2 * index).reverse();
+  const fitting = majors.filter((major) => intersects(String(major), range));
   // An installation fetches any other version.
-  return majors.find((major) => intersects(String(major), range)) ?? Math.max(...majors);
+  return fitting.find((major) => isUsedByCi(project, String(major))) ?? fitting[0] ?? Math.max(...majors);
 }
 
 function isNarrower({ range }: RangePin, { range: other }: RangePin): boolean {

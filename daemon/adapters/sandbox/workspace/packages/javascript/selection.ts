@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { asList, asObject, type JsonObject } from '../../../../../../lib/json.ts';
+import { parseYaml } from '../../../../../../lib/yaml.ts';
 import { findScriptManager } from '../../../../../../protocols/repositories/package-managers.ts';
 import { findFolders, folderOf, isAtOrBelow, type Project } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';
-import { parseWorkspace } from './pnpm-manifests.ts';
 import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
 import { findRuntimePin } from './runtime-pins.ts';
 
@@ -113,7 +113,7 @@ function listMembers(project: Project, root: string): string[] {
 /** Returns undefined if the directory is not the root of a workspace. */
 function listWorkspaceGlobs(project: Project, folder: string): readonly string[] | undefined {
   const yaml = project.text(posix.join(folder, 'pnpm-workspace.yaml'));
-  const listed = yaml === undefined ? readManifest(project, folder).workspaces : parseWorkspace(yaml);
+  const listed = yaml === undefined ? readManifest(project, folder).workspaces : parseYaml(yaml);
   if (listed === undefined) return undefined;
   const globs = asList(Array.isArray(listed) ? listed : asObject(listed).packages).map(String);
   // Many wildcards or alternatives would take exponential time to match.

@@ -3,6 +3,7 @@ import { asObject } from '../../../../../../lib/json.ts';
 import { parseToml } from '../../../../../../lib/toml.ts';
 import { compareVersions } from '../../../../../../lib/versions.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
+import { isUsedByCi } from '../ci-versions.ts';
 import { findFolders, limitFolders, type Project } from '../ecosystem.ts';
 import { findNearest, listAncestors, matchesPin, parseVersion, readToolPin } from '../pins.ts';
 import { PROJECT_FILE } from './needs.ts';
@@ -25,8 +26,8 @@ const CLAUSE = /(===?|[<>!~]=|[<>^~])?\s*(\d{1,4}(?:\.\d{1,4}){0,2})(?:\.?[a-z]+
 const MAX_RANGE_CHARS = 200;
 
 /**
- * Selects an installed Python, because PyPI has none. The default stays if it fits; otherwise the nearest version is
- * likeliest to have wheels.
+ * Selects an installed Python, because PyPI has none. Those that CI uses come first. The default stays if it fits;
+ * otherwise the nearest version is likeliest to have wheels.
  */
 export function chooseInterpreter(project: Project): InterpreterChoice {
   const [folder = ''] = project.selected ?? limitFolders(findFolders(project, PROJECT_FILE)).kept;
@@ -34,7 +35,8 @@ export function chooseInterpreter(project: Project): InterpreterChoice {
   const installed = (project.runtimes ?? []).filter(({ version }) => version.startsWith('3.'));
   const minorOf = (runtime?: InstalledRuntime) => Number(runtime?.version.split('.')[1]);
   const distance = (runtime: InstalledRuntime) => Math.abs(minorOf(runtime) - minorOf(installed[0]));
-  const candidates = installed.toSorted((a, b) => distance(a) - distance(b));
+  const rank = ({ version }: InstalledRuntime) => (isUsedByCi(project, version) ? 0 : 1);
+  const candidates = installed.toSorted((a, b) => rank(a) - rank(b) || distance(a) - distance(b));
   const find = (...constraints: readonly (Constraint | undefined)[]) =>
     candidates.find(({ version }) => constraints.every((each) => each?.accepts(version) ?? true));
   const runtime = find(pin, range) ?? find(range) ?? find(pin) ?? installed[0];

@@ -27,6 +27,22 @@ function toProject({ manifest }: Ecosystem, files: Files, runtimes: readonly Ins
   return { paths, manifests, runtimes, has: (path) => path in files, text: (path) => files[path] };
 }
 
+test('workspace / packages / an installed Go or Rust that CI uses is preferred, but not to a pin', () => {
+  const select = (ecosystem: Ecosystem, kind: 'go' | 'rust', files: Files, ciVersions: readonly string[]) => {
+    const runtimes = toRuntimes(kind, { a: '1.90.1', b: '1.85.0', c: '1.80.1' });
+    return ecosystem.selectRuntime?.({ ...toProject(ecosystem, files, runtimes), ciVersions })?.version;
+  };
+  for (const [ecosystem, kind, manifest] of [
+    [GO, 'go', 'go.mod'],
+    [CARGO, 'rust', 'Cargo.toml'],
+  ] as const) {
+    const files = { [manifest]: '' };
+    assert.equal(select(ecosystem, kind, files, ['1.86', '1.85', '1.80']), '1.85.0');
+    assert.equal(select(ecosystem, kind, files, ['1.86']), '1.90.1');
+    assert.equal(select(ecosystem, kind, { ...files, '.tool-versions': `${kind} 1.80.1` }, ['1.85']), '1.80.1');
+  }
+});
+
 suite('workspace / packages / Go', () => {
   const runtimes = toRuntimes('go', { a: '1.23.4', b: '1.25.1', c: '1.22.9' });
   const cases: readonly (readonly [string, Files, string])[] = [
