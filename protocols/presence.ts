@@ -116,6 +116,8 @@ export const NodeCardSchema = z.object({
   writes: z.array(z.string()).optional(),
   /** Its generals may open issues. Not in `writes`, whose length ranks publishers. compat: 0.2.0 omits this. */
   writesIssues: z.literal(true).optional(),
+  /** The enabled `effects`, if its generals have a forge credential. compat: 0.3.0 omits this. */
+  effects: z.array(z.string()).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
   /** Globs over the generals whose output `chat` those channels get. compat: 0.2.0 omits this. */

@@ -8,6 +8,7 @@ import { buildOffer, getDefaultSettings, runsInCluster } from '../../roles/gener
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
+import { listEnabledWrites } from './config/sections/effects.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
@@ -18,6 +19,7 @@ export type EquipmentFields = Pick<
   | 'forges'
   | 'writes'
   | 'writesIssues'
+  | 'effects'
   | 'tools'
   | 'models'
   | 'sandbox'
@@ -53,6 +55,7 @@ export async function inspectEquipment(
     forges,
     ...(writes.length > 0 && { writes }),
     ...(readsCode && config.effects.issues === 'on' && { writesIssues: true as const }),
+    ...(readsCode && { effects: listEnabledWrites(config.effects) }),
     ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),
     ...(tools.length > 0 && { tools }),
     models: mayRunGenerals ? listModelIds(config.model) : [],

@@ -2,11 +2,12 @@ import type { Automation } from '../../protocols/api/definitions.ts';
 import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
 import { NEED_FIXES } from '../../protocols/display/capability-text.ts';
 import { hasTrait } from '../../protocols/generals.ts';
-import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { hasFeature, isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '../../protocols/work/campaign.ts';
 import { isProposalOutput } from '../../protocols/work/proposal.ts';
 import { isRepositoryPaused } from '../../roles/policy/definitions/pause.ts';
 import type { ListConnected } from '../../roles/replica/queries/connected-repositories.ts';
+import { findUnposted, listDemands } from '../unposted.ts';
 import type { PlanIssue } from './checks.ts';
 import { type NodeFacts, type RolloutTarget, willOffer } from './rollout.ts';
 
@@ -51,16 +52,27 @@ async function planGeneral(
   };
 }
 
-/** Finds the proposals that no node could turn into an issue or a draft. */
+/** Finds what the generals of the set would post, but no node may. */
+export function checkEffects(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
+  const { generals, routes } = target.definitions;
+  const cards = nodes.map((node) => {
+    const applied = generals.filter((each) => willOffer(node, each, target)).map(({ manifest }) => manifest);
+    return { ...node.card, generals: [...node.card.generals.filter((each) => !isAppliedGeneral(each)), ...applied] };
+  });
+  const unposted = findUnposted(listDemands([...routes, ...generals.flatMap((each) => each.routes)], generals), cards);
+  return unposted.map(({ problem, fix, isWanted }) => ({ level: isWanted ? 'warning' : 'note', problem, fix }));
+}
+
+/** Finds the proposals for which no node has a forge or a sandbox. */
 export function checkProposals(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
   return target.definitions.generals.flatMap((general) => {
     const { name, output } = general.manifest;
     const offering = nodes.filter((node) => willOffer(node, general, target)).map(({ card }) => card);
     const issues: PlanIssue[] = [];
-    if (isProposalOutput(output) && offering.length > 0 && !offering.some(({ writesIssues }) => writesIssues)) {
-      const problem = `no node that would run ${name} can open issues, which \`output: ${output}\` requires`;
-      const fix = `Set \`effects.issues: on\` and a forge credential on ${offering.map((card) => card.name).join(' or ')}.`;
-      issues.push({ level: 'warning', problem, fix });
+    const hasForge = offering.some(({ asksGitHub, forges }) => asksGitHub || forges?.length);
+    if (isProposalOutput(output) && offering.length > 0 && !hasForge) {
+      const problem = `no node that would run ${name} has a forge credential, which \`output: ${output}\` requires`;
+      issues.push({ level: 'warning', problem, fix: NEED_FIXES.forge });
     }
     if (output === 'pull-request' && !nodes.some(({ card }) => canDevelop(card))) {
       const problem = `no node of this version runs the developer with a sandbox, so the briefs of ${name} may not become tested drafts`;
@@ -70,10 +82,11 @@ export function checkProposals(nodes: readonly NodeFacts[], target: RolloutTarge
   });
 }
 
+/** `checkEffects` reports a sandbox that may not push. */
 function canDevelop(card: NodeCard): boolean {
   return (
     hasFeature(card, 'automations') &&
-    card.sandbox === true &&
+    (card.sandbox === true || card.proofSandbox === true) &&
     card.generals.some(({ name }) => hasTrait(name, 'develops'))
   );
 }

@@ -20,7 +20,7 @@ import type { PeerId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import type { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
 import type { ListConnected } from '../../roles/replica/queries/connected-repositories.ts';
-import { checkProposals, planAutomations } from './automations.ts';
+import { checkEffects, checkProposals, planAutomations } from './automations.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {
   checkChat,
@@ -130,6 +130,7 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
       ...checkOrchestrators(nodes, target),
       ...checkDownOrchestrators(facts, target),
       ...checkGenerals(facts, target),
+      ...checkEffects(facts, target),
       ...checkProposals(facts, target),
       ...routed.flatMap((file) => checkTriggers(file, cards)),
       ...issues,

@@ -7,7 +7,7 @@ import type { Endpoints } from './endpoint.ts';
 
 /** The generals and routes that `mindmesh apply` gives to the whole org (T12). */
 
-const IssueSchema = z.object({ problem: z.string(), fix: z.string() });
+export const IssueSchema = z.object({ problem: z.string(), fix: z.string() });
 export type Issue = z.infer<typeof IssueSchema>;
 
 const NodeRolloutSchema = z.object({

@@ -17,6 +17,7 @@ import { WithheldSchema } from '../work/triggers.ts';
 import { JudgementSchema } from '../work/verdicts.ts';
 import { AskedTreeSchema } from './ask.ts';
 import { CampaignViewSchema } from './campaign.ts';
+import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
 import { OfflineHolderSchema } from './offline-holder.ts';
 import { pageFields } from './page.ts';
@@ -170,6 +171,8 @@ export const StatusViewSchema = z.object({
   concerns: z.array(ConcernSchema),
   /** Models of all live nodes whose context window is assumed. Absent if there are none. */
   assumedContexts: z.array(AssumedContextSchema).optional(),
+  /** What built-in generals would post, but the effects do not allow. No concern: that may be intended. */
+  unposted: z.array(IssueSchema).optional(),
   /** Names of live nodes that do not report their concerns. Absent if there are none. */
   unreported: z.array(z.string()).optional(),
   /** Names of live nodes whose version lacks features of this one. Absent if there are none. */
@@ -517,6 +520,8 @@ export const ExplainViewSchema = z.object({
   capabilities: z.record(z.string(), EquipmentSchema).optional(),
   /** Effects shared by all tasks, like the summary of a pull request. Absent when there are none. */
   effects: z.array(EffectViewSchema).optional(),
+  /** What its generals would post, but the current effects do not allow. */
+  unposted: z.array(IssueSchema).optional(),
   /** Checks of the findings, and withdrawals of remarks. Absent when there are none. */
   judgements: z.array(JudgementSchema).optional(),
   /** The review of its pull request's current head, while that is pending or has failed permanently. */

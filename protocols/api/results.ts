@@ -7,6 +7,7 @@ import { DismissalSchema } from '../work/dismissal.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
 import { AskedTreeSchema } from './ask.ts';
 import { CostSchema } from './cost.ts';
+import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
 import { ReviewViewSchema } from './review-view.ts';
@@ -155,6 +156,8 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   author: z.string().optional(),
   /** The applied set pauses its repository. */
   isPaused: z.boolean().optional(),
+  /** What its generals would post, but the current effects do not allow. */
+  unposted: z.array(IssueSchema).optional(),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
   /** Oldest first. Absent: none. */

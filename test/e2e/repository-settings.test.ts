@@ -70,4 +70,20 @@ describe('a repository with settings, and a mesh without a model', () => {
     assert.equal(told.state, 'failure');
     assert.match(String(told.description), /^\.mindmesh\.yaml:2: reviews\.severity: must be one of info, low/);
   });
+
+  it('e2e / repository settings / status and explain report that a commit status cannot show findings', async () => {
+    const client = mesh.client(NODE);
+    const alice = lab.as('alice');
+    await alice.push({ branch: 'plain', files: { 'b.txt': 'b\n' } });
+    const story = await storyOf(await alice.openPull({ head: 'plain' }));
+    const problem =
+      'findings of code-review-general cannot be posted on GitHub without effects.comments or effects.reviews';
+    const { concerns } = await client.status();
+    assert.equal(concerns.find(({ id }) => id === 'disabled-effects/github')?.problem, problem);
+    for (const { unposted = [] } of [story, await client.subject({ subject: story.subject })])
+      assert.deepEqual(
+        unposted.map((each) => each.problem),
+        [problem],
+      );
+  });
 });

@@ -166,14 +166,7 @@ async function planMerge(
   const { forge, repository, signal } = step.toolContext;
   const { isMergeWanted, effects, runtime } = step.parts;
   const approvers = scopeApprovers(step.parts.approvers, step.task.event.repository);
-  if (forge === undefined || !isMergeWanted(repository)) return [];
-  if (effects?.serves('merge') !== true) {
-    runtime.log.warn(
-      { repository, number: pull.number },
-      'approvals.autoMerge requires effects.merges on this node; the pull request is not merged',
-    );
-    return [];
-  }
+  if (forge === undefined || !isMergeWanted(repository) || effects?.serves('merge') !== true) return [];
   const reviews = (await forge.reviews(pull, signal)).items;
   const permissions = await fetchPermissions(reviews, repository, forge, signal);
   const mayApprove = (review: ForgeReview) => canCommentApprove(review, approvers, permissions.get(review.author));

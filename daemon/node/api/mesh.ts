@@ -3,6 +3,7 @@ import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts
 import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { HealthParts } from '../health/parts.ts';
+import { explainUnposted } from '../health/unposted.ts';
 import { composePeers } from './peers.ts';
 
 type MeshApi = Pick<OperatorApi, 'peers' | 'ping' | 'forgetNode' | 'generals' | 'explain'>;
@@ -24,7 +25,8 @@ export function composeMeshApi(parts: HealthParts): MeshApi {
       return (await loadReport()).annotateGenerals(attachSets(queries.generals(), roster.members(), stamps));
     },
     explain: async (id) => {
-      const view = await queries.explain(id);
+      const found = await queries.explain(id);
+      const view = { ...found, unposted: explainUnposted(found.repository, found.askedBy ? [] : [found], parts) };
       const { event } = await loadEventHistory(view.eventId, { journal, tables });
       return event === undefined ? view : (await loadReport()).annotateExplanation(view, event, alerts.clusterLabel);
     },

@@ -36,6 +36,7 @@ import { createApprovalPredicate } from '../forges/approvers.ts';
 import { composeListConnected } from '../forges/connected.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
+import { explainUnposted, findOwnUnposted } from '../health/unposted.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { addDefinitionsToStatus, addPauseToSubject, composeDefinitionsApi } from './definitions.ts';
 import { composeDoctor } from './doctor.ts';
@@ -110,7 +111,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     },
     routeTest: (request) => routing.test(request),
     ...results,
-    subject: async (query) => addPauseToSubject(await results.subject(query), parts),
+    subject: async (query) => {
+      const view = addPauseToSubject(await results.subject(query), parts);
+      return { ...view, unposted: explainUnposted(view.subject, view.timeline, parts) };
+    },
     onEvent,
     schedule: async (request) => {
       core.store.damage.assertNone();
@@ -165,7 +169,9 @@ function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {
   const [facts, health] = [await collectSelfFacts(parts), await loadOrgHealth(parts)];
   const unheard = await loadUnheardNodes(parts);
-  return addDefinitionsToStatus(buildStatusView(facts, parts.queries.members(), health, unheard.length), parts);
+  const view = buildStatusView(facts, parts.queries.members(), health, unheard.length);
+  const unposted = findOwnUnposted(parts).filter(({ isWanted }) => !isWanted);
+  return addDefinitionsToStatus({ ...view, unposted }, parts);
 }
 
 async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {

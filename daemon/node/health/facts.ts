@@ -13,7 +13,6 @@ import { filterInvited } from '../../adapters/credentials/invites.ts';
 import { findRejection } from '../../adapters/mesh/dial.ts';
 import { findSettingsConcerns } from '../config/concerns.ts';
 import type { Config } from '../config/config.ts';
-import { listEnabledWrites } from '../config/sections/effects.ts';
 import type { Core } from '../core.ts';
 import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
 import { findPriceConcerns } from '../models/model-concerns.ts';
@@ -21,6 +20,7 @@ import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap 
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { listExpiringKeys } from './expiries.ts';
 import type { HealthParts } from './parts.ts';
+import { findOwnUnposted } from './unposted.ts';
 
 /** Returns the facts of this node. They are read every few seconds, so none may scan a table. */
 export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts> {
@@ -69,7 +69,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     refusedHooks: webhooks?.refused(),
     servesGitHub: servesGitHub(config) || pollsGitHub(config),
     lacksSweep: servesGitHub(config) && card.sweeps === undefined && config.ingest.github.sweep.hooks === undefined,
-    effects: core.platform.client && listEnabledWrites(config.effects),
+    unposted: findOwnUnposted(parts),
     forwards: config.ingest.forwardTo !== undefined,
     webhookSecrets: SOURCES.flatMap((source) => config.ingest[source].secrets).length,
     damage: core.store.damage.problem,

@@ -12,6 +12,7 @@ import type { KnownNode } from '../../../roles/replica/queries/nodes/known-nodes
 import type { RetentionHold } from '../../../roles/replica/retention/holds.ts';
 import type { PressureFacts } from '../../pressure-watch.ts';
 import type { StalledReviews } from '../../reviews/review-view.ts';
+import type { Unposted } from '../../unposted.ts';
 
 export interface RefusedKey {
   readonly about: 'model' | 'github' | 'gitea';
@@ -107,8 +108,7 @@ export interface ConcernFacts {
   readonly servesGitHub?: boolean;
   /** The node sweeps none of them, and the sweep was not disabled on purpose. */
   readonly lacksSweep?: boolean;
-  /** Effects that generals may write to GitHub; absent without a token or an App. */
-  readonly effects?: readonly string[];
+  readonly unposted?: readonly Unposted[];
   /** `ingest.forwardTo` is set, which has no effect. */
   readonly forwards?: boolean;
   /** Number of webhook secrets of an aggregator. */

@@ -8,6 +8,7 @@ import { GITHUB } from '../../../roles/policy/forges/github.ts';
 import { formatNames } from '../../../roles/policy/format-names.ts';
 import type { RetiringModel } from '../../../roles/ports/models/model.ts';
 import { mayReviewWithModel } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
+import { FINDINGS } from '../../unposted.ts';
 import { type ConcernFacts, warning, withSubject } from './concern.ts';
 
 /** A general that also runs on a node with a model gets no work here that needs one (W13). */
@@ -79,11 +80,12 @@ function toRetirementWarning({ name, date, successor }: RetiringModel): Concern 
   );
 }
 
-export function checkDisabledEffects({ self, effects }: ConcernFacts): Concern[] {
-  if (!self.roles.includes('general') || effects?.length !== 0) return [];
-  const { source, name } = self.forges?.length && !self.asksGitHub ? GITEA : GITHUB;
-  const fix = `Set effects.comments: on, and any other effects you want. See docs/${source}.md.`;
-  return [warning(source, `generals write nothing to ${name}: all effects are disabled`, fix)];
+export function checkDisabledEffects({ unposted = [] }: ConcernFacts): Concern[] {
+  return unposted.flatMap(({ forge, effects, problem, fix, isWanted }) => {
+    // compat: 0.3.0 has one such concern, whose id names no subject.
+    const id = effects === FINDINGS ? undefined : effects.join('-');
+    return isWanted ? { ...warning((forge === GITHUB_FORGE ? GITHUB : GITEA).source, problem, fix), id } : [];
+  });
 }
 
 export function checkPublishing({ publishProblem }: ConcernFacts): Concern[] {

@@ -1,4 +1,5 @@
 import { plural } from '../../../../lib/plural.ts';
+import type { Issue } from '../../../../protocols/api/definitions.ts';
 import type { Concern, StatusView } from '../../../../protocols/api/operator.ts';
 import { formatBuild } from '../../../../protocols/build.ts';
 import { describeAssumedContext } from '../../../../protocols/display/context-text.ts';
@@ -21,7 +22,8 @@ export const statusRendering: Rendering<StatusView> = {
       ...renderOpening(view, display),
       renderOverview(view, display),
       renderGenerals(view, display),
-      renderAssumedContexts(view, display),
+      renderNotes('model', view.assumedContexts?.map(describeAssumedContext), display),
+      renderNotes('effects', view.unposted, display),
       renderOlderNodes(view, display),
       renderVerdict(view, display),
     ]
@@ -106,9 +108,10 @@ function renderGenerals(view: StatusView, display: Display): string {
   return view.generals.length === 0 ? '' : renderTable(view.generals, GENERAL_COLUMNS, display);
 }
 
-function renderAssumedContexts({ assumedContexts = [] }: StatusView, display: Display): string {
-  const label = `${display.paint.yellow('note')} (model)`;
-  return assumedContexts.map((each) => renderProblem(label, describeAssumedContext(each), display)).join('');
+export function renderNotes(topic: string, notes: readonly Issue[] | undefined, display: Display): string {
+  return (
+    notes?.map((note) => renderProblem(`${display.paint.yellow('note')} (${topic})`, note, display)).join('') ?? ''
+  );
 }
 
 /** Not a problem, because every rolling upgrade passes through this state. */

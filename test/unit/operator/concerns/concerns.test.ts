@@ -12,6 +12,7 @@ import { memberOf } from '../../../fakes/members.ts';
 import { MemoryDisk } from '../../../fakes/memory-disk.ts';
 
 const MINUTE = 60_000;
+const UNPOSTED = { forge: 'github', effects: ['labels'], isWanted: true, problem: 'off', fix: 'Set effects.' } as const;
 const orchestrator = memberOf('boss', { roles: ['orchestrator'] });
 const general = memberOf('gen', { offers: ['security-general'] });
 
@@ -59,7 +60,7 @@ test('operator / concerns / the demo omits only the warnings about setup for rea
     ...HEALTHY,
     self: cardOf('me', { roles: ['aggregator', 'general'] }),
     members: [...HEALTHY.members.slice(0, 2), { ...general, presence }],
-    ...{ model: { configured: false }, servesGitHub: true, lacksSweep: true, effects: [] },
+    ...{ model: { configured: false }, servesGitHub: true, lacksSweep: true, unposted: [UNPOSTED] },
   };
   const listTopics = (facts: ConcernFacts) => findConcerns(facts).map(({ about }) => about);
   assert.deepEqual(listTopics(bare), ['github', 'ingest', 'model', 'github']);
@@ -108,9 +109,9 @@ const cases: readonly Case[] = [
     expected: [['warning', 'gitea', /^cannot post$/]],
   },
   {
-    id: 'all effects are disabled on a node that knows only Gitea',
-    facts: { self: { ...generalCard, asksGitHub: undefined, forges: ['git.example.org'] }, effects: [] },
-    expected: [['warning', 'gitea', /write nothing to Gitea/]],
+    id: 'findings may not be posted on Gitea',
+    facts: { unposted: [{ ...UNPOSTED, forge: 'git.example.org' }] },
+    expected: [['warning', 'gitea', /^off$/]],
   },
   {
     id: 'an older build holds back the retention of two logs',
@@ -343,11 +344,6 @@ const cases: readonly Case[] = [
     expected: [['warning', 'model', /401/]],
   },
   {
-    id: 'generals may write nothing at GitHub, although they are somebody there',
-    facts: { self: generalCard, effects: [] },
-    expected: [['warning', 'github', /all effects are disabled/]],
-  },
-  {
     id: 'what was found cannot be told at GitHub',
     facts: {
       publishProblem: {
@@ -362,8 +358,11 @@ const cases: readonly Case[] = [
     facts: { refusedPolicy: 'orgs.yaml:14: tests[1]: expects deny, but the rule reviews allows it' },
     expected: [['warning', 'policy', /previous one still applies.*orgs\.yaml:14/]],
   },
-  { id: 'generals may comment', facts: { self: generalCard, effects: ['comments'] }, expected: [] },
-  { id: 'a node without generals shows nothing', facts: { effects: [] }, expected: [] },
+  {
+    id: 'nobody has asked for an unposted output',
+    facts: { unposted: [{ ...UNPOSTED, isWanted: false }] },
+    expected: [],
+  },
   {
     id: 'no webhook secret is set',
     facts: { webhookSecrets: 0 },

@@ -21,7 +21,7 @@ const weekly = (repositories: string, output = 'issue') =>
   bump(`when: { schedule: "@weekly", repositories: [${repositories}] }\noutput: ${output}`);
 /** Connected, but without events. */
 const QUIET = Array.from({ length: 501 }, (_, at) => `initech/r${at}`);
-const ISSUES: Partial<NodeCard> = { writesIssues: true };
+const ISSUES: Partial<NodeCard> = { asksGitHub: true, effects: ['issues'] };
 
 function node(name: string, card: Partial<NodeCard> = {}, facts: Partial<NodeFacts> = {}): NodeFacts {
   return { card: cardOf(name, { level: NODE_LEVEL, ...card }), isLive: true, report: { from: [OPS] }, ...facts };
@@ -92,9 +92,26 @@ const CASES: readonly Case[] = [
   },
   {
     id: 'a pull request needs issues and a developer',
-    nodes: [worker('x')],
+    nodes: [worker('x', { asksGitHub: true, effects: [] })],
     files: [weekly('initech/r1', 'pull-request')],
-    warning: /effects\.issues: on.* on x\..*runs the developer/,
+    warning: /bump cannot be posted.*effects\.issues: on.* of x,.*runs the developer/,
+  },
+  {
+    id: 'an issue needs a credential',
+    nodes: [worker('x')],
+    files: [weekly('initech/r1')],
+    warning: /^no node that would run bump has a forge credential/,
+  },
+  {
+    id: 'a reviewer needs a node that may post its findings',
+    nodes: [worker('x', ISSUES)],
+    warning: /^findings of billing cannot be posted on GitHub/,
+  },
+  {
+    id: 'an effect counts only on the nodes that would run the general',
+    nodes: [worker('a', ISSUES), worker('x', { asksGitHub: true, effects: [], cluster: 'eu' })],
+    files: [bump('when: manual\noutput: issue\nwhere: [eu]')],
+    warning: /bump cannot be posted.* of x,/,
   },
   {
     id: 'repositories without events can be listed and excluded',

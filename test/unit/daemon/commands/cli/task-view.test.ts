@@ -129,6 +129,14 @@ test('cli / status / an assumed context window is a note with its fix, not a pro
   );
 });
 
+test('cli / status and explain / what a general may not post is a note with its fix', () => {
+  const unposted = [{ problem: 'triage-general cannot set labels', fix: 'Set effects.labels.' }];
+  const look = { paint: PLAIN, wide: false, width: undefined, now: NOW };
+  const note = /^note \(effects\): triage-general cannot set labels\n {2}fix: Set effects\.labels\.$/m;
+  assert.match(statusRendering.table({ ...WELL, unposted }, look), note);
+  assert.match(explainRendering.table({ ...EXPLAIN_MODEL, unposted }, look), note);
+});
+
 test('cli / status / older nodes are named, and are no problem', () => {
   const text = statusRendering.table(
     { ...WELL, olderNodes: ['a', 'b'] },

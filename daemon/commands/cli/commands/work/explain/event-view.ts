@@ -22,6 +22,7 @@ import { sanitize } from '../../../output/sanitize.ts';
 import { nodeName } from '../../../views/candidates.ts';
 import { renderEquipment } from '../../../views/capabilities.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
+import { renderNotes } from '../../../views/status.ts';
 import { effectLine, renderTask } from '../../../views/task.ts';
 import { renderWaiting } from '../../../views/waiting.ts';
 import { renderCampaign } from './campaign-view.ts';
@@ -42,6 +43,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
           ...view.tasks.map((task) => renderTask(view.askedBy ? withoutRule(task) : task, view.names ?? {}, display)),
           ...(view.judgements ?? []).map((judgement) => renderJudgement(judgement, display)),
           renderSharedEffects(view, display),
+          renderNotes('effects', view.unposted, display),
           renderWaiting(view.waiting, display),
           renderOutcome(view, display),
           renderUnfinishedReview(view, display),

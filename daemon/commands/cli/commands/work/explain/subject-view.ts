@@ -29,6 +29,7 @@ import { textWidth, wrap } from '../../../output/wrap.ts';
 import { listTreeLines } from '../../../views/asked-tree.ts';
 import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
+import { renderNotes } from '../../../views/status.ts';
 import { effectLine, paintState } from '../../../views/task.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
@@ -76,7 +77,7 @@ function renderSubject(view: SubjectView, display: Display): string {
     ...view.timeline.map((entry) => formatEntry(entry, display)),
     formatOmissions(view),
   ];
-  const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}`;
+  const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}${renderNotes('effects', view.unposted, display)}`;
   return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
 }
 
