@@ -158,7 +158,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     assert.equal(await at('claude-jobs', 'get', 'jobs', limits), '900 300');
     const found = await settledDoctor();
     assert.match(found.Jobs, /^warning: .*did not reach the model gateway.* → .*jobs\.gateway\.url/);
-    assert.match(found.NetworkPolicies, /^warning: not enforced: .* → .*kubeNetworkPoliciesEnabled.*Cilium/);
+    assert.match(found.NetworkPolicies, /^warning: not enforced: .* → Enforce NetworkPolicies: .*`runs` exists/);
   });
 
   it('cluster / doctor / names a full quota, and the rights that an older role lacks', async () => {

@@ -5,6 +5,7 @@ import type { KubeClient } from '../../adapters/kube/client.ts';
 import { isPod, readPodNamespace } from '../../adapters/kube/is-pod.ts';
 import type { ProbeResult } from '../../adapters/kube/probe.ts';
 import type { ProbeTargets } from '../../adapters/kube/probe-manifest.ts';
+import { suggestPolicyEnforcement } from '../../adapters/sandbox/shared/policy-fix.ts';
 import type { Config } from '../config/config.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { usesKubernetes } from '../runs/kube.ts';
@@ -80,7 +81,7 @@ function findTargets({ loaded: { config }, roles, servers }: DoctorParts): Probe
 async function reportUntestedPolicies(): Promise<string> {
   throw new CheckFailure(
     'not tested: the test needs a Job, and jobs.host disables Jobs on this node',
-    'Make sure that the network plugin enforces NetworkPolicies: use Cilium, Calico, or on Talos, Flannel with kubeNetworkPoliciesEnabled.',
+    `Ignore this if the cluster enforces them. ${suggestPolicyEnforcement()}`,
   );
 }
 

@@ -4,6 +4,7 @@ import { findRemedy } from '../../adapters/kube/cluster-errors.ts';
 import type { JobProblemDetail } from '../../adapters/kube/job-state.ts';
 import type { ProbeResult } from '../../adapters/kube/probe.ts';
 import type { ProbeTargets } from '../../adapters/kube/probe-manifest.ts';
+import { suggestPolicyEnforcement } from '../../adapters/sandbox/shared/policy-fix.ts';
 import type { Config } from '../config/config.ts';
 
 type JobSettings = Pick<Config['jobs'], 'image' | 'namespace'>;
@@ -79,7 +80,7 @@ export async function checkNetworkPolicies(
   if (denied === 'ok') {
     throw new CheckFailure(
       `not enforced: a Job reached port ${pod.denied} of this orchestrator, so coding agents are not isolated`,
-      `Check that the NetworkPolicy \`runs\` exists in ${namespace}, and that the network plugin enforces it: on Talos set kubeNetworkPoliciesEnabled: true for Flannel, or use Cilium or Calico.`,
+      `${suggestPolicyEnforcement()} Check that the NetworkPolicy \`runs\` exists in ${namespace}.`,
     );
   }
   // Without a model nothing listens on the gateway's port, but a reset also proves that packets arrive.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ProbeReport } from '../../../../daemon/adapters/kube/probe-manifest.ts';
+import { suggestPolicyEnforcement } from '../../../../daemon/adapters/sandbox/shared/policy-fix.ts';
 import { checkNetworkPolicies } from '../../../../daemon/node/api/doctor-jobs.ts';
 import { checkStoreVolume } from '../../../../daemon/node/api/doctor-volumes.ts';
 import { errorMessage } from '../../../../protocols/errors.ts';
@@ -22,6 +23,15 @@ for (const [id, report, verdict] of reports) {
     });
     assert.match(await check.catch(errorMessage), verdict);
   });
+}
+
+for (const [kernel, advice] of [
+  ['6.12.57-talos', /kubeNetworkPoliciesEnabled/],
+  ['5.15.167.4-microsoft-standard-WSL2', /^(?!.*Talos).*WSL 2.*Calico/],
+  ['6.8.0-1021-aws', /^(?!.*Talos).*at your provider/],
+] as const) {
+  test(`doctor / NetworkPolicies / the advice fits the kernel ${kernel}`, () =>
+    assert.match(suggestPolicyEnforcement(kernel), advice));
 }
 
 test('doctor / volumes / the innermost mount of the data directory counts', () => {

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { toLossError } from '../../shared/pods.ts';
+import { suggestPolicyEnforcement } from '../../shared/policy-fix.ts';
 
 /** Returns the output of a program in the helper of a Pod, which has the network of the tests. Rejects if it fails. */
 type RunHelper = (argv: readonly string[]) => Promise<string>;
@@ -11,8 +12,7 @@ const CONNECT_TIMEOUT_MS = 1_200;
 /** Some network plugins apply a policy only a moment after the Pod has started. */
 const POLICY_DELAY_MS = 10_000;
 const ISOLATED = 'isolated';
-const ISOLATION_FIX =
-  'Enforce NetworkPolicies in the cluster: on Talos, set kubeNetworkPoliciesEnabled or install Cilium. Check that the namespace of the sandboxes has its policy. To run tests with network access instead, set sandbox.jobs.isolation: unchecked.';
+const ISOLATION_FIX = `${suggestPolicyEnforcement()} Check that the namespace of the sandboxes has its policy. To run tests with network access instead, set sandbox.jobs.isolation: unchecked.`;
 
 /** How a firewall or a closed port rejects a connection. Any other error says nothing about the network. */
 const REJECTION = /^E(CONNREFUSED|HOSTUNREACH|NETUNREACH|TIMEDOUT|PERM|ACCES)$/;
