@@ -2,6 +2,7 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { formatNames } from '../../../roles/policy/format-names.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withSubject } from './concern.ts';
+import { usesOnlyGitea } from './keys.ts';
 import { lacksOrchestrator } from './work.ts';
 
 export function checkIngest({ self, webhookSecrets, closed, draining }: ConcernFacts): Concern[] {
@@ -39,7 +40,8 @@ export function checkRefusedDeliveries({ refusedHooks = [] }: ConcernFacts): Con
 export function checkMissingSweep({ self, members, lacksSweep, uptimeMs }: ConcernFacts): Concern[] {
   const others = members.filter(({ peer, live, presence }) => live && peer !== self.peer && !presence.draining);
   const isSwept = others.some(({ presence: { card } }) => card.org === self.org && card.sweeps !== undefined);
-  if (!lacksSweep || isSwept || (others.length === 0 && uptimeMs < STARTUP_GRACE_MS)) return [];
+  const isStarting = others.length === 0 && uptimeMs < STARTUP_GRACE_MS;
+  if (!lacksSweep || isSwept || isStarting || usesOnlyGitea({ self, members })) return [];
   const problem =
     'the check for missed webhooks is disabled: GitHub deliveries are lost while no aggregator is reachable';
   const fix =

@@ -52,7 +52,7 @@ export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts)
 
 /** Checked by aggregators, because only they know whether the org gets events from GitHub. */
 export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernFacts): Concern[] {
-  if (!servesGitHub) return [];
+  if (!servesGitHub || usesOnlyGitea({ self, members })) return [];
   const withoutCredential = members
     // compat: 0.1.0. Nodes that announce no health may not announce their credential either.
     .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
@@ -66,8 +66,14 @@ export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernF
     .sort();
   const problem = `there is no GitHub credential on ${names.join(', ')}: generals there cannot read diffs or write to GitHub`;
   const fix =
-    'Set github.app or github.token on those nodes, and restart them. See docs/github.md. If you do not use GitHub, remove its webhook secret (ingest.github.secrets) from the aggregators.';
+    'Set github.app or github.token on those nodes, and restart them. See docs/github.md. For Gitea, set gitea.url and gitea.token. Without a forge, remove ingest.github.secrets from the aggregators.';
   return [warning('github', problem, fix)];
+}
+
+/** The credentials decide, because an install may have a webhook secret for GitHub that nobody asked for. */
+export function usesOnlyGitea({ self, members }: Pick<ConcernFacts, 'self' | 'members'>): boolean {
+  const cards = members.map(({ presence }) => presence.card).filter(({ org }) => org === self.org);
+  return cards.some(({ forges }) => forges?.length) && !cards.some(({ asksGitHub }) => asksGitHub);
 }
 
 /** Only for GitHub, because an aggregator that serves Gitea always has a token. */

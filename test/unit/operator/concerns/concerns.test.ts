@@ -53,6 +53,24 @@ test('operator / concerns / a node without a GitHub credential is named with its
   );
 });
 
+test('operator / concerns / a webhook secret for GitHub causes no warning if all credentials are for Gitea', () => {
+  const health = { boot: 'first', concerns: [] };
+  const gitea = memberOf(
+    'gen',
+    { offers: ['security-general'], forges: ['git.example.org'] },
+    { presence: { health } },
+  );
+  const listIds = (...others: ConcernFacts['members']) =>
+    findConcerns({ ...HEALTHY, servesGitHub: true, lacksSweep: true, members: [orchestrator, gitea, ...others] }).map(
+      ({ id }) => id,
+    );
+  assert.deepEqual(listIds(), []);
+  assert.deepEqual(listIds(memberOf('hub', { asksGitHub: true })), [
+    'github-credentials/github',
+    'missing-sweep/ingest',
+  ]);
+});
+
 test('operator / concerns / the demo omits only the warnings about setup for real repositories', () => {
   const health = { boot: 'first', concerns: [] };
   const presence = { ...general.presence, health, card: { ...general.presence.card, asksGitHub: undefined } };
