@@ -2,6 +2,7 @@ import { checkAbsentNodes, listAbsentNodes } from '../../../operator/health/conc
 import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
 import { findConcerns, findNodeConcerns } from '../../../operator/health/concerns/concerns.ts';
 import { checkStall } from '../../../operator/health/concerns/store.ts';
+import { checkUnofferedGenerals } from '../../../operator/health/concerns/work.ts';
 import { mergeOrgHealth, type OrgHealth, readConcerns } from '../../../operator/health/org-health.ts';
 import { HealthReport } from '../../../operator/health/report.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
@@ -35,10 +36,11 @@ async function collectMeshFacts(parts: HealthParts): Promise<ConcernFacts> {
   return addKnownNodes(await collectNodeFacts(parts), parts);
 }
 
-/** Only a general without a model needs the stored nodes here. A store that cannot be read must still be announced. */
+/** Only a missing model or general needs the stored nodes here. A store that cannot be read must still be announced. */
 async function collectAnnouncedFacts(parts: HealthParts): Promise<ConcernFacts> {
   const facts = await collectNodeFacts(parts);
-  if (facts.model.configured || !facts.self.roles.includes('general')) return facts;
+  const lacksModel = !facts.model.configured && facts.self.roles.includes('general');
+  if (!lacksModel && checkUnofferedGenerals(facts).length === 0) return facts;
   return addKnownNodes(facts, parts).catch(() => facts);
 }
 

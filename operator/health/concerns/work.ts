@@ -4,6 +4,8 @@ import type { Concern } from '../../../protocols/api/operator.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
 import { serviceName } from '../../../roles/policy/failure.ts';
+import { formatNames } from '../../../roles/policy/format-names.ts';
+import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /** An event that is still open after this time deserves attention. */
@@ -28,7 +30,7 @@ export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): bo
   return !isLive && !self.roles.includes('orchestrator') && uptimeMs >= STARTUP_GRACE_MS;
 }
 
-export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFacts): Concern[] {
+export function checkUnofferedGenerals({ self, members, routed, uptimeMs, known = [] }: ConcernFacts): Concern[] {
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const offered = new Set(
     members
@@ -38,9 +40,15 @@ export function checkUnofferedGenerals({ members, routed, uptimeMs }: ConcernFac
   const missing = [...new Set(routed)].filter((general) => !offered.has(general));
   if (missing.length === 0) return [];
   const problem = `routes name generals that no live node runs: ${missing.join(', ')}`;
-  return [
-    warning('work', problem, 'Add them to `generals` of a node with the role general, or remove them from the routes.'),
-  ];
+  const replaced = findReplacedNodes(known);
+  const stopped = known
+    .filter((node) => node.card.org === self.org && !node.isForgotten && !replaced.has(node))
+    .flatMap(({ card }) => (card.generals.some(({ name }) => missing.includes(name)) ? card.name : []));
+  const fix =
+    stopped.length > 0
+      ? `Start ${formatNames(stopped.sort())} again: in Kubernetes, scale up the workload.`
+      : 'Add them to `generals` of a node with the role general, or remove them from the routes.';
+  return [warning('work', problem, fix)];
 }
 
 /** Returns the generals that this org has to offer itself, because no partner lends them for the same route. */

@@ -95,6 +95,18 @@ test('operator / concerns / a first node whose peers are down is not advised to 
   assert.match(fixOf({ ...general, live: false }), /^Start the other nodes/);
 });
 
+test('operator / concerns / generals whose node has stopped need that node, not another configuration', async () => {
+  const left = memberOf('generals-0', { offers: ['security-general'] }, { live: false, presence: { draining: true } });
+  const known = await loadKnownNodes([left], new MemoryDisk());
+  const fixOf = (facts: Partial<ConcernFacts>) =>
+    findConcerns({ ...HEALTHY, members: [orchestrator], known, ...facts }).find(
+      ({ id }) => id === 'unoffered-generals/work',
+    )?.fix ?? '';
+  assert.match(fixOf({}), /^Start generals-0 again: in Kubernetes, scale up the workload\.$/);
+  assert.match(fixOf({ routed: ['ours'] }), /^Add them to `generals`/);
+  assert.match(fixOf({ known: known.map((node) => ({ ...node, isForgotten: true })) }), /^Add them to/);
+});
+
 const WAITING = new Map([['security-general', 12]]);
 
 function restingOn(name: string, service?: string) {
