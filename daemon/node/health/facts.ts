@@ -43,6 +43,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     ),
     joined: mesh.sources(),
     joinProblems: mesh.joinProblems(),
+    suspectedTag: suspectTag(config, core),
     overlayProblems: core.overlay.problems(),
     unreached: mesh
       .links()
@@ -132,6 +133,13 @@ function findMissingSandbox({ runs, sandbox }: Config, core: Core): ConcernFacts
   const isOptional = runs.length > 0 && sandbox.enabled === 'auto' && !sandbox.jobs.enabled;
   const develops = core.card.generals.some(({ name }) => hasTrait(name, 'develops'));
   return develops && !isOptional ? core.sandbox.findProblem() : undefined;
+}
+
+function suspectTag(config: Config, { mesh, overlay }: Core): ConcernFacts['suspectedTag'] {
+  // A node that rejects this one has received its packets.
+  if ([...mesh.joinProblems(), ...mesh.links()].some(({ problem }) => findRejection(problem))) return undefined;
+  const listed = config.mesh.peers.flatMap(({ addresses }) => addresses);
+  return overlay.suspectTag([...mesh.joinProblems().map(({ where }) => where), ...listed]);
 }
 
 export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejections'] {

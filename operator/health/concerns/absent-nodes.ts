@@ -5,7 +5,7 @@ import { compareText } from '../../../protocols/ids.ts';
 import { type NodeCard, presenceIntervalMs } from '../../../protocols/presence.ts';
 import type { KnownNode } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
-import { type ConcernFacts, warning, withSubject } from './concern.ts';
+import { type ConcernFacts, warning, withSubject, withTagAdvice } from './concern.ts';
 import { formatTime } from './work.ts';
 
 /** A node that is cut off from a large mesh misses all others. */
@@ -22,7 +22,7 @@ export function checkAbsentNodes(facts: ConcernFacts): Concern[] {
       explains: [first, ...others].map(({ card }) => `${CONCERN_IDS.unheardNode}/${card.name}`),
     })),
     ...describeSilentNodes(silent, facts.self),
-    ...unmet.map(describeUnmetPeer),
+    ...unmet.map(describeUnmetPeer).map((concern) => ({ ...concern, fix: withTagAdvice(concern.fix, facts) })),
   ];
 }
 

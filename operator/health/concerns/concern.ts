@@ -75,6 +75,8 @@ export interface ConcernFacts {
   readonly joined: readonly string[];
   /** Why lookups and dials found no peer. */
   readonly joinProblems?: readonly { readonly where: string; readonly problem: string }[];
+  /** The tag of the org on the tailnet, if this machine does not have it, or is not known to. */
+  readonly suspectedTag?: { readonly name: string; readonly isMissing: boolean };
   /** Why the machines of the tailnet cannot be listed. */
   readonly overlayProblems?: readonly { readonly where: string; readonly problem: string }[];
   /**
@@ -229,6 +231,13 @@ export function warning(about: string, problem: string, fix: string, remedy?: Re
 /** Distinguishes a concern from others of its check, so that a new one is posted although an old one lasts. */
 export function withSubject(subject: string, concern: Concern): Concern {
   return { ...concern, id: subject };
+}
+
+/** Puts the missing tag first, if that may be why this node has met no peer. */
+export function withTagAdvice(fix: string, { suspectedTag: tag, members, self }: ConcernFacts): string {
+  if (tag === undefined || members.some(({ peer, live }) => live && peer !== self.peer)) return fix;
+  const cause = tag.isMissing ? `This machine lacks ${tag.name}.` : `On a tailnet, this machine needs ${tag.name}.`;
+  return `${cause} Connect it with an auth key that has this tag: the shipped policy closes the mesh port to other machines. If that is not the cause: ${fix}`;
 }
 
 /** Among errors, causes come first. */

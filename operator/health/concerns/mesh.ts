@@ -1,7 +1,7 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { ROLES } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
+import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withTagAdvice } from './concern.ts';
 
 /**
  * Clock offset from peers. From the first threshold on, credentials and timestamps are affected; beyond the second,
@@ -16,21 +16,17 @@ export function checkShutdown({ draining, damage }: ConcernFacts): Concern[] {
   return [warning('node', problem, 'Wait until the node has stopped, then start it again if needed.')];
 }
 
-export function checkIsolation({
-  self,
-  listed,
-  joined,
-  joinProblems = [],
-  members,
-  uptimeMs,
-}: ConcernFacts): Concern[] {
+export function checkIsolation(facts: ConcernFacts): Concern[] {
+  const { self, listed, joined, joinProblems = [], members, uptimeMs } = facts;
   // The first node of a mesh lists no peers: the others join it.
   if (members.some(({ peer, live }) => live && peer !== self.peer)) return [];
   if (joined.length > 0) {
     if (uptimeMs < STARTUP_GRACE_MS) return [];
     const tried = joinProblems.map(({ where, problem }) => `${where}: ${problem}`).join('; ');
     const fix = 'Check that the name resolves to running nodes, and that all nodes have the same mesh.secret.';
-    return [warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, fix)];
+    return [
+      warning('mesh', `no peer was found at ${joined.join(', ')}${tried && ` (${tried})`}`, withTagAdvice(fix, facts)),
+    ];
   }
   if (listed.length > 0) return [];
   const missing = ROLES.filter((role) => !self.roles.includes(role));

@@ -6,6 +6,8 @@ import type { Machine, OverlayPath } from './machines.ts';
 export interface ControlServer {
   /** Display name of the server. */
   readonly name: string;
+  /** The tags of this machine when the others were last listed, if the server knows which machine this is. */
+  readonly ownTags?: readonly string[];
   /** @throws Error with the fix in its message */
   machines(): Promise<readonly Machine[]>;
   /** Calls the listener when the list may have changed. Resolves when the watch ends. */

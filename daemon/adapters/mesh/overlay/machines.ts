@@ -23,7 +23,7 @@ export function isOnOverlay(address: string): boolean {
   return OVERLAY_NETWORKS.contain(address);
 }
 
-const ORG_TAG_PREFIX = 'tag:org-';
+export const ORG_TAG_PREFIX = 'tag:org-';
 
 export interface MachineFilter {
   /** A machine has to have one of these tags. */

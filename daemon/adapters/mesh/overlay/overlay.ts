@@ -3,7 +3,7 @@ import type { HostPort } from '../addresses.ts';
 import type { AddressSource } from '../discovery/address-source.ts';
 import type { JoinProblem } from '../discovery/finder.ts';
 import { type ControlServer, MachineList } from './machine-list.ts';
-import { isOnOverlay, type OverlayPath, selectNodeAddresses } from './machines.ts';
+import { isOnOverlay, ORG_TAG_PREFIX, type OverlayPath, selectNodeAddresses } from './machines.ts';
 
 export interface OverlayOptions {
   readonly org: string;
@@ -26,10 +26,12 @@ const BORDER_TAG = 'tag:mindmesh-orchestrator';
 /** Finds nodes among the machines of the tailnets that this machine is on. */
 export class Overlay {
   readonly #options: OverlayOptions;
+  readonly #servers: readonly ControlServer[];
   readonly #lists: readonly MachineList[];
 
   constructor(options: OverlayOptions, { servers, runtime }: OverlayParts) {
     this.#options = options;
+    this.#servers = servers;
     this.#lists = servers.map((server) => new MachineList(server, { runtime }));
   }
 
@@ -46,6 +48,19 @@ export class Overlay {
   /** Servers whose list of machines cannot be refreshed, with the reason. */
   problems(): readonly JoinProblem[] {
     return this.#lists.flatMap(({ name, problem }) => (problem === undefined ? [] : [{ where: name, problem }]));
+  }
+
+  /**
+   * Returns the tag of this org, if its absence may be why this machine reaches no peer.
+   * @param unreached multiaddrs that do not respond
+   */
+  suspectTag(unreached: readonly string[]): { readonly name: string; readonly isMissing: boolean } | undefined {
+    const name = `${ORG_TAG_PREFIX}${this.#options.org}`;
+    const tags = this.#servers.find(({ ownTags }) => ownTags !== undefined)?.ownTags;
+    if (tags !== undefined) return tags.includes(name) ? undefined : { name, isMissing: true };
+    return unreached.some((address) => isOnOverlay(address.split('/')[2] ?? ''))
+      ? { name, isMissing: false }
+      : undefined;
   }
 
   /** Returns a lookup of how packets travel to an address, as far as it is known. */

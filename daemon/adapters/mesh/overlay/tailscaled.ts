@@ -9,6 +9,7 @@ const StatusSchema = z.object({
   BackendState: z.string(),
   /** False in userspace mode. */
   TUN: z.boolean().default(true),
+  Self: z.object({ Tags: z.array(z.string()).nullish() }).nullish(),
   Peer: z
     .record(
       z.string(),
@@ -40,6 +41,7 @@ const WATCH_BUS_PATH = '/localapi/v0/watch-ipn-bus?mask=20482';
 /** Client of this machine's tailscaled. Its LocalAPI serves every local user who may open the socket. */
 export class Tailscaled implements ControlServer {
   readonly name = 'tailscaled';
+  ownTags: readonly string[] | undefined;
   readonly #socket: string;
 
   constructor(socket: string) {
@@ -55,6 +57,7 @@ export class Tailscaled implements ControlServer {
         'tailscaled is in userspace mode, so this node cannot connect to other machines: start tailscaled without --tun=userspace-networking, or set TS_USERSPACE=false',
       );
     }
+    this.ownTags = status.Self?.Tags ?? [];
     return Object.values(peers ?? {}).map(({ TailscaleIPs, Tags, CurAddr, Relay, PeerRelay }) => ({
       addresses: TailscaleIPs ?? [],
       tags: Tags ?? [],

@@ -107,6 +107,16 @@ test('operator / concerns / generals whose node has stopped need that node, not 
   assert.match(fixOf({ known: known.map((node) => ({ ...node, isForgotten: true })) }), /^Add them to/);
 });
 
+test('operator / concerns / a machine that reaches no peer is advised to get the tag of its org', () => {
+  const fixOf = (facts: Partial<ConcernFacts>, isMissing = true) =>
+    findConcerns({ ...HEALTHY, members: [], suspectedTag: { name: 'tag:org-acme', isMissing }, ...facts }).find(
+      ({ about }) => about === 'mesh',
+    )?.fix ?? '';
+  assert.match(fixOf({ listed: [], joined: ['tailscaled'] }), /^This machine lacks tag:org-acme\. /);
+  assert.match(fixOf({}, false), /^On a tailnet, this machine needs tag:org-acme\. .*mesh\.peers/);
+  assert.match(fixOf({ members: [orchestrator] }), /^Check that the node is running/);
+});
+
 const WAITING = new Map([['security-general', 12]]);
 
 function restingOn(name: string, service?: string) {

@@ -150,6 +150,23 @@ describe('mesh / overlay / trouble', () => {
     assert.deepEqual(peer?.way, { way: 'relay', relay: '192.0.2.1:7777:vni:1' });
   });
 
+  test('the tag of the org is suspected if tailscaled does not list it, or a tailnet address does not respond', async () => {
+    const options = { org: 'acme', tags: wanted.tags, port: 7946, borderPort: 7947 };
+    const socket = join(tmpdir(), `tailscaled-tags-${process.pid}.sock`);
+    const status = { BackendState: 'Running', Self: {} };
+    await listening((_request, response) => response.end(JSON.stringify(status)), socket);
+    const tailscaled = new Tailscaled(socket);
+    const overlay = new Overlay(options, { servers: [tailscaled], runtime: manualRuntime() });
+    const unreached = ['/ip4/100.64.0.2/tcp/7946'];
+    assert.equal(overlay.suspectTag(['tailscaled', '/ip4/10.0.0.2/tcp/7946', '/dns4/mesh/tcp/7946']), undefined);
+    assert.deepEqual(overlay.suspectTag(unreached), { name: 'tag:org-acme', isMissing: false });
+    await tailscaled.machines();
+    assert.deepEqual(overlay.suspectTag([]), { name: 'tag:org-acme', isMissing: true });
+    status.Self = { Tags: ['tag:org-acme'] };
+    await tailscaled.machines();
+    assert.equal(overlay.suspectTag(unreached), undefined);
+  });
+
   test('a Headscale that refuses the key, or is something else, says so', async () => {
     let status = 401;
     const { port } = await listening((_request, response) => response.writeHead(status).end('{}'), 0);
