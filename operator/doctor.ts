@@ -1,7 +1,9 @@
 import { withTimeout } from '../lib/timeout.ts';
 import type { CheckView } from '../protocols/api/doctor.ts';
-import { asMeshError, MeshError } from '../protocols/errors.ts';
+import { asMeshError, errorMessage } from '../protocols/errors.ts';
 import type { Runtime } from '../roles/ports/runtime.ts';
+
+type Timers = Pick<Runtime, 'after'>;
 
 /** A check of something that a node depends on. */
 export interface DoctorCheck {
@@ -27,24 +29,31 @@ export class CheckFailure extends Error {
   }
 }
 
+/** Fails a check with one row for each failure, if there is any. */
+export function assertNoFailures(failures: readonly unknown[]): void {
+  if (failures.length > 0) throw new AggregateError(failures, failures.map(errorMessage).join('; '));
+}
+
 const CHECK_TIMEOUT_MS = 20_000;
 
 /** Runs all checks concurrently. */
-export function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Pick<Runtime, 'after'>): Promise<CheckView[]> {
-  return Promise.all(checks.map((check) => runCheck(check, runtime)));
+export async function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Timers): Promise<CheckView[]> {
+  return (await Promise.all(checks.map((check) => runCheck(check, runtime)))).flat();
 }
 
-async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Pick<Runtime, 'after'>): Promise<CheckView> {
+async function runCheck({ name, run, isWarning }: DoctorCheck, runtime: Timers): Promise<CheckView[]> {
   const onTimeout = () => {
     const fix = 'Check the service and the network to it, or for a local check the volume of node.dataDir.';
     throw new CheckFailure(`timed out after ${CHECK_TIMEOUT_MS / 1_000} s`, fix);
   };
   try {
-    return { name, state: 'ok', about: await withTimeout(runtime, CHECK_TIMEOUT_MS, run(), onTimeout) };
-  } catch (error) {
-    const { message, fix } = error instanceof CheckFailure || error instanceof MeshError ? error : asMeshError(error);
-    const failure = error instanceof CheckFailure ? error : undefined;
-    const state = isWarning || failure?.isWarning ? 'warning' : 'error';
-    return { name, state, about: message, fix, code: failure?.code };
+    return [{ name, state: 'ok', about: await withTimeout(runtime, CHECK_TIMEOUT_MS, run(), onTimeout) }];
+  } catch (thrown) {
+    return (thrown instanceof AggregateError ? thrown.errors : [thrown]).map((error: unknown) => {
+      const failure = error instanceof CheckFailure ? error : undefined;
+      const { message, fix } = failure ?? asMeshError(error);
+      const state = isWarning || failure?.isWarning ? 'warning' : 'error';
+      return { name, state, about: message, fix, code: failure?.code };
+    });
   }
 }

@@ -69,8 +69,8 @@ async function doctor(): Promise<Findings> {
     await at('ops', 'exec', POD, '--', 'sh', '-c', 'mindmesh doctor --output json || true'),
   );
   const line = (wanted: string): string => {
-    const check = checks.find(({ name }) => name === wanted);
-    return check === undefined ? 'absent' : `${check.state}: ${check.about} → ${check.fix}`;
+    const rows = checks.filter(({ name }) => name === wanted);
+    return rows.map(({ state, about, fix }) => `${state}: ${about} → ${fix}`).join('\n') || 'absent';
   };
   return {
     Jobs: line('Jobs'),
@@ -119,7 +119,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     assert.match(found.NetworkPolicies, /^warning: not tested: the probe Job did not run/);
     assert.match(
       found.volumes,
-      /^warning: .*emptyDir.*no StorageClass gone.* → .*#move-to-volumes.*jobs\.storageClass/,
+      /^warning: .*emptyDir.* → .*#move-to-volumes.*\nwarning: .*no StorageClass gone.* → .*jobs\.storageClass/,
     );
     assert.match(found.metrics, /^warning: .*mindos-orchestrator-hpa cannot scale → .*metrics-server/);
   });
@@ -169,7 +169,7 @@ describe('doctor in a Pod', { timeout: LONG_MS }, () => {
     await at('claude-jobs', 'wait', 'quota/full', '--for=jsonpath={.status.hard.pods}=0');
     const found = await settledDoctor();
     assert.match(found.Jobs, /^warning: .*exceeded quota.* → .*ResourceQuota/);
-    assert.match(found.volumes, /^warning: .*PersistentVolumeClaim store; .*cannot list.* → .*rbac\.yaml/);
+    assert.match(found.volumes, /^warning: .*cannot list.* → .*rbac\.yaml/);
     assert.match(found.metrics, /^warning: .*unknown whether autoscalers need it.* → .*rbac\.yaml/);
   });
 });

@@ -198,7 +198,9 @@ test('e2e / join / invites alone turn a single node into a mesh, and a different
   await home.configure({ secret: { file: 'secret' } });
   home.start();
   await awaitOutput(first, 'status', /^.*attention:\nerror \(mesh\): the handshake with node home fails: mesh\.secret/);
-  assert.match(await first.output('doctor'), /peers .*the handshake with node home fails/);
+  const examined = await first.output('doctor');
+  assert.match(examined, /peers .*the handshake with node home fails/);
+  assert.doesNotMatch(examined, /health .*the handshake/);
   assert.equal((await home.mindmesh('status')).peers.connected, 0);
 });
 

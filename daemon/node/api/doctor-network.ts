@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CheckFailure } from '../../../operator/doctor.ts';
+import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import { buildProviderUrl } from '../../adapters/model/addresses.ts';
 import { resolveProxy } from '../../adapters/network/process-wide.ts';
@@ -68,11 +68,10 @@ export async function checkGit({ node }: Config, { addresses }: Platform): Promi
 /** A warning only: the node may not need the variable, and the checks of its servers fail if it does. */
 function assertUsable(topic: NetworkProblem['topic']): void {
   const problems = getProcessNetwork().problems.filter((each) => each.topic === topic);
-  if (problems.length === 0) return;
-  const joinAll = (part: 'problem' | 'fix', separator: string) => problems.map((each) => each[part]).join(separator);
-  throw new CheckFailure(joinAll('problem', '; '), `${joinAll('fix', ' ')} Then restart the node.`, {
-    isWarning: true,
-  });
+  const options = { isWarning: true };
+  assertNoFailures(
+    problems.map((each) => new CheckFailure(each.problem, `${each.fix} Then restart the node.`, options)),
+  );
 }
 
 function listServerUrls(

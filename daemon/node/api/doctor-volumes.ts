@@ -1,6 +1,5 @@
 import * as z from 'zod';
-import { CheckFailure } from '../../../operator/doctor.ts';
-import { asMeshError } from '../../../protocols/errors.ts';
+import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
 
 const PodVolumesSchema = z.object({
@@ -23,17 +22,11 @@ const DEFAULT_CLASS_ANNOTATIONS = [
   'storageclass.beta.kubernetes.io/is-default-class',
 ];
 
-/** Reports all findings, so that a problem with one volume does not hide the state of the other. */
+/** Awaits all findings, so that a problem with one volume does not hide that of the other. */
 export async function joinFindings(findings: readonly Promise<string>[]): Promise<string> {
-  const results = await Promise.all(
-    findings.map((finding) =>
-      finding.catch((error: unknown) => (error instanceof CheckFailure ? error : asMeshError(error))),
-    ),
-  );
-  const summary = results.map((result) => (typeof result === 'string' ? result : result.message)).join('; ');
-  const fixes = new Set(results.flatMap((result) => (typeof result === 'string' ? [] : [result.fix])));
-  if (fixes.size > 0) throw new CheckFailure(summary, [...fixes].join(' '));
-  return summary;
+  const results = await Promise.allSettled(findings);
+  assertNoFailures(results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : [])));
+  return (await Promise.all(findings)).join('; ');
 }
 
 /** Checks whether the data directory outlives the Pod. */

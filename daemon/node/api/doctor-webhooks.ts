@@ -1,4 +1,4 @@
-import { CheckFailure } from '../../../operator/doctor.ts';
+import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { digestRepositoryName } from '../../../roles/policy/repository-digest.ts';
 import type { Subscriptions } from '../../../roles/ports/forge/platform.ts';
@@ -51,7 +51,5 @@ export async function checkWebhookEvents(
 }
 
 function assertNoGaps(gaps: readonly WebhookGap[]): void {
-  if (gaps.length === 0) return;
-  const fixes = new Set(gaps.map(({ fix }) => fix));
-  throw new CheckFailure(gaps.map(({ problem }) => problem).join('; '), [...fixes].join(' '));
+  assertNoFailures(gaps.map(({ problem, fix }) => new CheckFailure(problem, fix)));
 }

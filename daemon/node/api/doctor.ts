@@ -1,12 +1,12 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '../../../lib/plural.ts';
-import { CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operator/doctor.ts';
-import { checkOverdueRenewal, checkReplacedKeys } from '../../../operator/health/concerns/credential.ts';
-import { checkRejections } from '../../../operator/health/concerns/mesh.ts';
-import { DAMAGE_FIX } from '../../../operator/health/concerns/store.ts';
-import type { DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
+import { assertNoFailures, CheckFailure, type DoctorCheck, runDoctorChecks } from '../../../operator/doctor.ts';
+import { checkClockDrift, checkRejections } from '../../../operator/health/concerns/mesh.ts';
+import { checkStoreDamage } from '../../../operator/health/concerns/store.ts';
+import type { CheckView, DOCTOR_ENDPOINTS } from '../../../protocols/api/doctor.ts';
 import type { Handlers } from '../../../protocols/api/endpoint.ts';
+import type { Concern } from '../../../protocols/api/operator.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
@@ -30,12 +30,13 @@ import { checkAuthorities, checkGit, checkProxy } from './doctor-network.ts';
 import { assertPartnerClocks, buildPartnerChecks } from './doctor-partners.ts';
 import { checkWebhookEvents } from './doctor-webhooks.ts';
 
-const MAX_CONCERNS = 5;
+const HEALTH = 'health';
 
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
   const forges = listConnected(core.platform);
+  const checkGits = async () => (await Promise.all(forges.map((forge) => checkGit(config, forge)))).join(', ');
   const checks = [
     ...buildSettingChecks(parts.loaded),
     ...buildOverlayChecks(core),
@@ -51,34 +52,29 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...(roles.model === undefined ? [] : buildModelChecks(config)),
     ...forges.map((forge) => ({ name: forge.name, run: () => probeForge(forge) })),
     ...buildWebhookChecks(config, core),
-    ...(forges.length > 0 && config.node.roles.includes('general')
-      ? [
-          {
-            name: 'git',
-            run: async () => (await Promise.all(forges.map((forge) => checkGit(config, forge)))).join(', '),
-          },
-        ]
-      : []),
+    ...(forges.length > 0 && config.node.roles.includes('general') ? [{ name: 'git', run: checkGits }] : []),
     ...(roles.toolChecks ?? []),
-    { name: 'health', run: () => checkHealth(parts) },
+    { name: HEALTH, run: () => checkHealth(parts) },
   ];
   const partners = () => buildPartnerChecks(roles.partnerServices?.partners(), core.roster.members());
   const stalled = { name: 'store', run: () => Promise.reject(new MeshError('disk-stalled', {})) };
   // Each check that writes would block one of the few threads that the other commands need.
   const select = () => (core.stalls.state === 'stalled' ? [stalled] : [...checks, ...partners()]);
-  return { doctor: () => runDoctorChecks(select(), core.runtime) };
+  return { doctor: async () => (await runDoctorChecks(select(), core.runtime)).filter(isFirstMention) };
+}
+
+/** A concern of this node quotes the same problem that the check of that part has found. */
+function isFirstMention({ name, about }: CheckView, _: number, all: readonly CheckView[]): boolean {
+  return name !== HEALTH || !all.some((row) => row.name !== HEALTH && row.state !== 'ok' && about.includes(row.about));
 }
 
 /** The other checks cover only this node, which may have no model and no GitHub credential. */
 async function checkHealth(parts: HealthParts): Promise<string> {
   const { concerns } = await loadOrgHealth(parts);
-  if (concerns.length === 0) return 'no node reports a problem';
-  const shown = concerns.slice(0, MAX_CONCERNS);
-  const more =
-    concerns.length > MAX_CONCERNS ? ` (and ${concerns.length - MAX_CONCERNS} more, see mindmesh status)` : '';
-  const join = (texts: string[]) => texts.map((text, i) => (texts.length > 1 ? `(${i + 1}) ${text}` : text)).join(' ');
-  const problems = shown.map(({ nodes, problem }) => (nodes ? `on ${nodes.join(', ')}: ${problem}` : problem));
-  throw new CheckFailure(join(problems) + more, join(shown.map(({ fix }) => fix)), { isWarning: true });
+  const toFailure = ({ nodes, problem, fix }: Concern) =>
+    new CheckFailure(nodes ? `on ${nodes.join(', ')}: ${problem}` : problem, fix, { isWarning: true });
+  assertNoFailures(concerns.map(toFailure));
+  return 'no node reports a problem';
 }
 
 /** These warnings are not part of the health check, because they must not fail `status --check`. */
@@ -152,24 +148,13 @@ async function checkPeers(core: Core): Promise<string> {
   return `${others.length} live${answers}`;
 }
 
-/** A larger drift affects credentials and timestamps. */
-const MAX_CLOCK_DRIFT_MS = 30_000;
-
 function checkClock({ roster, card }: Core, { partnerServices }: HealthParts['roles']): string {
-  const drifts = roster
-    .members()
-    .filter(({ peer }) => peer !== card.peer)
-    .map(({ driftMs, presence }) => ({ driftMs, name: presence.card.name }));
-  const [worst] = drifts.sort((a, b) => Math.abs(b.driftMs) - Math.abs(a.driftMs));
-  if (worst === undefined || Math.abs(worst.driftMs) < MAX_CLOCK_DRIFT_MS) {
-    assertPartnerClocks(partnerServices?.partners());
-    return worst === undefined ? 'no other node to compare with' : 'in sync with the other nodes';
-  }
-  const seconds = Math.round(Math.abs(worst.driftMs) / 1_000);
-  throw new CheckFailure(
-    `the clock of this node differs from that of ${worst.name} by ${seconds} s`,
-    'Synchronize the clocks of both machines with a time server (NTP).',
-  );
+  const members = roster.members();
+  assertNoFailures(checkClockDrift({ members, self: card }).map(({ problem, fix }) => new CheckFailure(problem, fix)));
+  assertPartnerClocks(partnerServices?.partners());
+  return members.some(({ peer }) => peer !== card.peer)
+    ? 'in sync with the other nodes'
+    : 'no other node to compare with';
 }
 
 function checkCredential(core: Core): string {
@@ -185,11 +170,6 @@ function checkCredential(core: Core): string {
   }
   const end = new Date(facts.endsAt).toISOString();
   if (facts.endsAt <= core.runtime.wall()) throw new CheckFailure(`the credential expired at ${end}`, fix);
-  const [concern] = [
-    ...checkOverdueRenewal(facts.endsAt - core.runtime.wall()),
-    ...checkReplacedKeys(facts.unrevokedKeys),
-  ];
-  if (concern !== undefined) throw new CheckFailure(concern.problem, concern.fix, { isWarning: true });
   if (facts.issuerEndsAt === undefined) return `valid until ${end}`;
   return `valid until ${end}; the issuing key expires at ${new Date(facts.issuerEndsAt).toISOString()}`;
 }
@@ -206,7 +186,8 @@ const SLOW_SYNC_MS = 100;
 
 async function checkStore({ node }: Config, { store: { damage } }: Core): Promise<string> {
   await damage.scrub();
-  if (damage.problem !== undefined) throw new CheckFailure(`the store is damaged: ${damage.problem}`, DAMAGE_FIX);
+  const [damaged] = checkStoreDamage({ damage: damage.problem });
+  if (damaged !== undefined) throw new CheckFailure(damaged.problem, damaged.fix);
   const file = join(node.dataDir, `doctor-${process.pid}`);
   const startedAt = performance.now();
   try {

@@ -79,7 +79,7 @@ export function checkReplacedKeys(ids: readonly string[] = []): Concern[] {
   return [withSubject('replaced', warning('org', problem, fix))];
 }
 
-export function checkOverdueRenewal(leftMs: number, why = ''): Concern[] {
+function checkOverdueRenewal(leftMs: number, why: string): Concern[] {
   if (leftMs <= 0 || leftMs >= RENEWAL_OVERDUE_MS) return [];
   const problem = `the credential of this node expires in ${formatRemaining(leftMs, HOUR_MS, 'hour')} and has not been renewed${why}`;
   return [warning('org', problem, `${RENEW_FIX} Other orgs reject a node whose credential has expired.`)];

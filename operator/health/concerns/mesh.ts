@@ -113,7 +113,7 @@ export function checkUnlistedNodes({ self, unlisted = [] }: ConcernFacts): Conce
     );
 }
 
-export function checkClockDrift({ members, self }: ConcernFacts): Concern[] {
+export function checkClockDrift({ members, self }: Pick<ConcernFacts, 'members' | 'self'>): Concern[] {
   return members.flatMap(({ peer, live, driftMs, presence }) => {
     const offsetMs = Math.abs(driftMs);
     if (peer === self.peer || !live || offsetMs < DRIFT_WARNING_MS) return [];

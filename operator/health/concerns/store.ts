@@ -22,7 +22,7 @@ export function checkStall(state: DiskState, dataDir: string): Concern[] {
   return [{ ...concern, id: CONCERN_IDS.diskStall, explains: ['oldest-open-event', 'stalled-reviews'] }];
 }
 
-export function checkStoreDamage({ damage }: ConcernFacts): Concern[] {
+export function checkStoreDamage({ damage }: Pick<ConcernFacts, 'damage'>): Concern[] {
   if (damage === undefined) return [];
   return [error('store', `the store is damaged, so this node accepts no events or tasks: ${damage}`, DAMAGE_FIX)];
 }

@@ -1,8 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CheckFailure, runDoctorChecks } from '../../../operator/doctor.ts';
+import { assertNoFailures, CheckFailure, runDoctorChecks } from '../../../operator/doctor.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';
+
+test('operator / doctor / a check with several problems has a row for each', async () => {
+  const run = async () => {
+    assertNoFailures([new CheckFailure('slow', 'Wait.', { isWarning: true }), new CheckFailure('full', 'Free it.')]);
+    return 'fine';
+  };
+  const rows = await runDoctorChecks([{ name: 'disk', run }], manualRuntime());
+  assert.deepEqual(
+    rows.map(({ name, state, about, fix }) => [name, state, about, fix].join(' ')),
+    ['disk warning slow Wait.', 'disk error full Free it.'],
+  );
+});
 
 test('operator / doctor / each check gives its result, and one that never answers ends after 20 s', async () => {
   const runtime = manualRuntime();

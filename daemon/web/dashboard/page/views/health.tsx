@@ -70,7 +70,7 @@ function Doctor() {
       {checks.length > 0 && (
         <ul class="plain">
           {checks.map(({ name, state, about, fix }) => (
-            <li key={name}>
+            <li key={`${name}: ${about}`}>
               <State is={state} /> <strong>{name}</strong>: <Text>{about}</Text>
               {fix && (
                 <div class="quiet">
