@@ -11,8 +11,8 @@ export function describePlan({ apply, create, adopt, prune }: Plan): void {
   for (const object of prune) console.log(`  would delete ${refOf(object)}`);
 }
 
-/** Each step is idempotent, so another run continues after an interruption. */
-export async function install(plan: Plan, folder: OrgFolder, orchestrator?: Workload): Promise<void> {
+/** Applies the objects without waiting for their Pods. Returns the obsolete objects that are left. */
+export function applyPlan(plan: Plan, folder: OrgFolder): Manifest[] {
   const owner = ownerOf(folder);
   const apply = (objects: readonly Manifest[]): void => {
     const before = getLive(objects);
@@ -40,10 +40,15 @@ export async function install(plan: Plan, folder: OrgFolder, orchestrator?: Work
   remove(conflicting);
 
   console.log('\nNodes');
+  apply(plan.apply.filter(isWorkload));
+  return plan.prune.filter((object) => !conflicting.includes(object));
+}
+
+/** Each step is idempotent, so another run continues after an interruption. */
+export async function install(plan: Plan, folder: OrgFolder, orchestrator?: Workload): Promise<void> {
+  const obsolete = applyPlan(plan, folder);
   const workloads = plan.apply.filter(isWorkload);
-  apply(workloads);
   await awaitRollout(workloads);
-  const obsolete = plan.prune.filter((object) => !conflicting.includes(object));
   const replaced = obsolete.filter(isWorkload);
   const successors = replaced.length === 0 || !orchestrator ? [] : [orchestrator, ...workloads.filter(isAggregator)];
   for (const successor of successors) await awaitHandover(replaced, successor);

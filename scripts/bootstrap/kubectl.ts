@@ -34,12 +34,26 @@ export function list<T = Manifest>(kinds: string, ...flags: readonly string[]): 
   return parseItems(runProgram('kubectl', ['get', kinds, ...flags, '--output=json'], { timeout: TIMEOUT_MS }));
 }
 
+/** Returns kubectl's arguments that precede a command in a Pod, or in a Pod of a workload. */
+export function execArgsOf(object: Manifest): string[] {
+  return [
+    'exec',
+    '--stdin',
+    `--namespace=${object.metadata.namespace}`,
+    targetOf(object),
+    '--container=mindmesh',
+    '--',
+  ];
+}
+
+/** Always the same Pod, which continues with the Job of its last `doctor`. */
+function targetOf({ kind, metadata }: Manifest): string {
+  return kind === 'StatefulSet' ? `pod/${metadata.name}-0` : `${kind.toLowerCase()}/${metadata.name}`;
+}
+
 /** Runs a mindmesh command in a Pod, and returns its JSON output. `doctor` and `org verify` also print JSON when they fail. */
-export function mindmesh<T>({ kind, metadata }: Manifest, args: readonly string[], input = ''): T {
-  // Always the same Pod, which continues with the Job of its last `doctor`.
-  const target = kind === 'StatefulSet' ? `pod/${metadata.name}-0` : `${kind.toLowerCase()}/${metadata.name}`;
-  const exec = ['exec', '--stdin', `--namespace=${metadata.namespace}`, target, '--container=mindmesh', '--'];
-  const command = [...exec, 'mindmesh', ...args, '--output=json'];
+export function mindmesh<T>(object: Manifest, args: readonly string[], input = ''): T {
+  const command = [...execArgsOf(object), 'mindmesh', ...args, '--output=json'];
   const { status, stdout, stderr, error } = spawnSync('kubectl', command, {
     input,
     encoding: 'utf8',
@@ -47,7 +61,7 @@ export function mindmesh<T>({ kind, metadata }: Manifest, args: readonly string[
     timeout: TIMEOUT_MS,
   });
   if (status === 0 || status === REVIEW_EXIT.incomplete || stdout.startsWith('[')) return JSON.parse(stdout);
-  throw new Error(`mindmesh ${args[0]} failed in ${target}: ${error?.message ?? (stdout + stderr).trim()}`);
+  throw new Error(`mindmesh ${args[0]} failed in ${targetOf(object)}: ${error?.message ?? (stdout + stderr).trim()}`);
 }
 
 function parseItems<T>(json: string): T[] {

@@ -7,7 +7,7 @@ import type { StatusView } from '../../protocols/api/operator.ts';
 import { reportErrors } from '../rigs/cluster/report-errors.ts';
 import { withUsage } from '../shared/with-usage.ts';
 import { type OrgFolder, prepareFolder } from './folder.ts';
-import { describePlan, install } from './install.ts';
+import { applyPlan, describePlan, install } from './install.ts';
 import { OWNER_LABEL, writeUndo } from './inventory.ts';
 import { Keys } from './keys.ts';
 import { getLive, kustomize, mindmesh, requireCluster } from './kubectl.ts';
@@ -17,6 +17,7 @@ import { type Options, parseOptions, USAGE, UsageError } from './options.ts';
 import { makePlan } from './plan.ts';
 import { preflight } from './preflight.ts';
 import { render, withoutBorder } from './render.ts';
+import { restore, withAwaitRestore } from './restore.ts';
 import { applySharedSettings } from './shared-settings.ts';
 import { smokeTest, smokeTestJoined } from './smoke-test.ts';
 import { printJoinedSummary, printSummary } from './summary.ts';
@@ -73,7 +74,13 @@ async function installHome(installation: Installation): Promise<void> {
   console.log(`  passed; the agent image is ${orchestrator.settings.jobs.image}`);
   if (options.isDryRun) return describePlan(plan);
 
-  await install(plan, folder, orchestrator.workload);
+  if (options.backupFile) {
+    const waiting = await render(withAwaitRestore(wanted, namespaces.agents), folder, keys);
+    applyPlan(makePlan(waiting, folder), folder);
+    await restore(options.backupFile, orchestrator.workload);
+  }
+  // A restore has created the objects that the first plan would create.
+  await install(options.backupFile ? makePlan(objects, folder) : plan, folder, orchestrator.workload);
   console.log('\nSmoke test');
   printSummary(folder, { objects, nodes, gaps: await smokeTest(nodes, orchestrator) });
 }

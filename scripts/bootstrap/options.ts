@@ -17,6 +17,7 @@ run mindmesh init --bootstrap FOLDER.
   --folder FOLDER           directory for configuration, policy, manifests and keys (default: NAME, next to this repository)
   --environment NAME        staging or production, in FOLDER/kubernetes (default: production)
   --dry-run                 prints the changes without applying them
+  --restore FILE            starts a new install from a backup: docs/kubernetes.md#back-up-and-restore
   -h, --help                shows this help
 
 These options are saved in the directory:
@@ -46,6 +47,7 @@ export interface Options {
   readonly folder: string;
   readonly environment: string;
   readonly isDryRun: boolean;
+  readonly backupFile: string | undefined;
   readonly image: string | undefined;
   readonly namespaces: readonly string[];
   readonly profile: string | undefined;
@@ -70,6 +72,7 @@ export function parseOptions(args: string[]): Options {
       folder: text,
       environment: { type: 'string', default: 'production' },
       'dry-run': { type: 'boolean', default: false },
+      restore: text,
       image: text,
       namespace: { type: 'string', multiple: true, default: [] },
       profile: text,
@@ -100,6 +103,7 @@ export function parseOptions(args: string[]): Options {
     folder: resolve(values.folder || resolve(import.meta.dirname, '../../..', org)),
     environment,
     isDryRun: values['dry-run'],
+    backupFile: requireReadable(values.restore),
     image: image || undefined,
     namespaces: values.namespace,
     profile: values.profile || undefined,
@@ -136,6 +140,8 @@ export function overrideLayout({ expose, ...layout }: Layout, options: Options):
     throw new UsageError(
       'an invite admits one node, whose key must be on a volume: omit --no-volumes, --profile and --expose',
     );
+  if (options.backupFile && (data.joined || !data.volumes))
+    throw new UsageError('--restore is for a home cluster with volumes: omit --join, or pass --volumes');
   return data;
 }
 

@@ -27,6 +27,16 @@ export function awaitRollout(workloads: readonly Workload[]): Promise<void> {
   );
 }
 
+/** Waits until commands can run in the first Pod of a StatefulSet, which need not be ready. */
+export function awaitRunning(workload: Workload): Promise<void> {
+  const name = `${workload.metadata.name}-0`;
+  const listPending = (): string[] => {
+    const pod = listPods([workload]).find(({ metadata }) => metadata.name === name && !metadata.deletionTimestamp);
+    return pod?.status?.phase === 'Running' ? [] : [`${name} is starting`, ...(pod ? diagnose(pod) : [])];
+  };
+  return waitUntil(listPending, 10, 'the Pod does not run. Check it with kubectl describe, then run this script again');
+}
+
 /**
  * Waits until the successors have the records of the workloads that they replace. Being ready is not enough: new Pods
  * that reach only each other are ready, too.

@@ -5,8 +5,8 @@ import { DEFECT, finding, LOGIN } from '../e2e/review-command/rig.ts';
 import { APP } from '../support/github-lab/accounts.ts';
 import { startEnterprise } from '../support/init-rig.ts';
 import { fillIn, readExamples } from './manual.ts';
-import { awaitReview, listConcerns, startInit, startModel, viewPull } from './services.ts';
-import { Terminal } from './terminal.ts';
+import { awaitReview, connect, listConcerns, startInit, startModel, viewPull } from './services.ts';
+import { type Running, Terminal } from './terminal.ts';
 
 const [INIT, VALIDATE = ''] = readExamples('docs/running.md', '## Start').commands;
 const [BACKUP, RESTORE] = readExamples('docs/running.md', '## Back up and restore').commands;
@@ -71,4 +71,41 @@ test('journey / a node is backed up, loses its disk and is restored', async (t) 
     [],
   );
   assert.deepEqual(await listConcerns(terminal), []);
+});
+
+const WAITING = 'waiting for a backup to be restored';
+
+/** Starts a node with `node.awaitRestore`, and returns when it waits. */
+async function startWaiting(terminal: Terminal): Promise<Running> {
+  terminal.write('mindmesh.yaml', 'node: { awaitRestore: true }\n');
+  const node = terminal.start('exec mindmesh run');
+  await terminal.until('the node to wait', () => node.printed().includes(WAITING));
+  return node;
+}
+
+test('journey / a node that awaits a restore does nothing until it has the whole backup', async (t) => {
+  const terminal = await Terminal.open(t);
+  const readPeer = async () => (await terminal.until('the node to start', () => connect(terminal).status())).peer;
+  const lost = await terminal.run();
+  const peer = await readPeer();
+  await terminal.type('mindmesh backup - --with-keys > backup.gz');
+  await lost.kill('SIGKILL');
+  await terminal.type('rm -r .mindmesh');
+
+  assert.equal(await (await startWaiting(terminal)).kill('SIGTERM'), 0);
+  const node = await startWaiting(terminal);
+  assert.match(await terminal.type('head -c -20 backup.gz | mindmesh restore -', 1), /is damaged/);
+  await assert.rejects(fetch(`http://127.0.0.1:${terminal.ports.aggregator}/health`));
+  await terminal.type('mindmesh restore - < backup.gz');
+  assert.equal(await readPeer(), peer);
+
+  await node.kill('SIGTERM');
+  assert.ok(!(await terminal.run()).printed().includes(WAITING));
+});
+
+test('journey / a node that awaits a restore starts empty when the setting is removed', async (t) => {
+  const terminal = await Terminal.open(t);
+  await startWaiting(terminal);
+  await terminal.type('rm mindmesh.yaml');
+  assert.deepEqual(await terminal.until('the node to start', () => connect(terminal).events({})), []);
 });

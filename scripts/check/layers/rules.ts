@@ -118,7 +118,7 @@ export const LAYER_RULES: LayerRules = {
       ],
     },
     { path: 'daemon/commands/dev/', imports: DEV },
-    { path: 'daemon/commands/cli/commands/node/run.ts', imports: STARTER },
+    { path: 'daemon/commands/cli/commands/node/run.ts', imports: [...STARTER, 'daemon/node/await-restore.ts'] },
     { path: 'daemon/commands/cli/commands/node/dev.ts', imports: STARTER },
     command('commands/maintenance/backup.ts', ['daemon/adapters/backup/']),
     // These commands work on the files of a stopped node.

@@ -54,6 +54,10 @@ const schema = z
       .describe(
         'Unix socket for the command line, mode 0600. Relative to node.dataDir; at most 100 bytes as an absolute path.',
       ),
+    awaitRestore: z
+      .boolean()
+      .default(false)
+      .describe('A node without data does not start until `mindmesh restore` has filled node.dataDir.'),
     ballast: size('64MiB').describe(
       'Size of a file that reserves disk space. It is deleted when the disk is full, so that accepted work can finish and the node can start again. 0 reserves none.',
     ),
