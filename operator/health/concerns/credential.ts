@@ -8,6 +8,9 @@ const RENEWAL_OVERDUE_MS = 11 * HOUR_MS;
 /** An issuing key is replaced by hand. */
 const ISSUER_EXPIRY_WARNING_MS = 14 * DAY_MS;
 
+/** The Pods of an install start together, so the issuer may not listen yet. */
+const ENROLMENT_GRACE_MS = 60_000;
+
 const RENEW_FIX =
   'Start an issuer of the org, or get a new credential: run `mindmesh join` with an invite, or `mindmesh org issue`. In Kubernetes, run the command that `mindmesh org invite` prints.';
 
@@ -35,6 +38,7 @@ export function checkCredential(facts: ConcernFacts): Concern[] {
     issuerOrg === self.org
       ? fix
       : `Set \`node.org: ${issuerOrg}\` on this node and the others of its mesh, and restart them. Or remove the issuing key, if it is not meant for this node.`;
+  const mayStillCome = facts.uptimeMs < ENROLMENT_GRACE_MS && credential.fix === undefined && issuerOrg === self.org;
   return [
     ...refused,
     ...(org === self.org
@@ -46,7 +50,9 @@ export function checkCredential(facts: ConcernFacts): Concern[] {
             `Set node.org to ${org}.`,
           ),
         ]),
-    ...(credential.leftMs === undefined ? [warning('org', `this node cannot get a credential${why}`, obtainFix)] : []),
+    ...(credential.leftMs === undefined && !mayStillCome
+      ? [warning('org', `this node cannot get a credential${why}`, obtainFix)]
+      : []),
     ...(leftMs <= 0 ? [describeExpiry(why, fix, facts)] : []),
     ...checkOverdueRenewal(leftMs, why).map((concern) => withSubject('expiry', concern)),
   ];

@@ -201,6 +201,16 @@ const cases: readonly Case[] = [
     expected: [['warning', 'org', /get a credential.*no issuer answers/]],
   },
   {
+    id: 'a Pod that has started before its issuer',
+    facts: { uptimeMs: 30_000, credential: { org: 'acme', problem: 'ECONNREFUSED' } },
+    expected: [],
+  },
+  {
+    id: 'a Pod that its issuer refuses at once',
+    facts: { uptimeMs: 30_000, credential: { org: 'acme', problem: 'unknown account', fix: 'Add it to org.pods.' } },
+    expected: [['warning', 'org', /get a credential.*unknown account/]],
+  },
+  {
     id: 'an issuing key ends soon',
     facts: { credential: { org: 'acme', leftMs: 24 * HOUR, issuerLeftMs: 13 * 24 * HOUR } },
     expected: [['warning', 'org', /issuing key expires in 13 days/]],
