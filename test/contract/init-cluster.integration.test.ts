@@ -56,7 +56,7 @@ test('contract / init / later options reach the values, and each secret only the
 
   const { settings, ingress } = values();
   assert.match(read('acme/values.yaml'), /^image: mine:1 # kept$/m);
-  assert.deepEqual(ingress, { hosts: { webhooks: 'hooks.example.org' } });
+  assert.deepEqual(ingress, { hosts: { webhooks: 'hooks.example.org', orchestrator: 'off' } });
   assert.deepEqual(settings.ops.notices.channels, [{ slack: '#ops' }]);
   assert.deepEqual(settings.agents.effects, { reviews: 'on', pullRequests: 'on', comments: 'off', checks: 'off' });
   assert.deepEqual([settings.agents.sandbox, settings.ops.sandbox], [{ jobs: { enabled: true } }, undefined]);

@@ -67,7 +67,7 @@ test('cluster / installs / one file becomes two drafts that were tested in Jobs'
     await forge.create(name, { ...FILES, 'README.md': `It needs Node ${node}.\n` });
   const host = await kubectl(['get', 'service/mindos-orchestrator', '-n', 'mindmesh', '-ojsonpath={.spec.clusterIP}']);
   const exports = fillIn(blocksOf(SETUP, 'sh')[0], {
-    'https://mindmesh.example.org': `http://${host}:${PORTS.orchestrator}`,
+    'http://localhost:8090': `http://${host}:${PORTS.orchestrator}`,
   });
   variables = await type(`{ ${exports} } 2>/dev/null; declare -p ORCHESTRATOR_API_URL MINDMESH_TOKEN`);
 

@@ -45,6 +45,7 @@ describe('cluster / journeys / first install', () => {
   test('after the commands of the page, a pull request gets a finding with its fix', async () => {
     assert.doesNotMatch(await guide.type(guide.commands), /WARNING|GitHub/);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
+    assert.equal(await kubectl(['get', 'ingresses', '-A', '-oname']), '');
     await guide.assertReviewed();
   });
 
@@ -61,7 +62,7 @@ describe('cluster / journeys / first install', () => {
       '-ojsonpath={.spec.clusterIP}',
     ]);
     const exports = fillIn(blocksOf(readSection('docs/automations.md', '### In Kubernetes'), 'sh')[0], {
-      'https://mindmesh.example.org': `http://${host}:${PORTS.orchestrator}`,
+      'http://localhost:8090': `http://${host}:${PORTS.orchestrator}`,
     });
     mkdirSync(join(dir, 'generals'));
     const example = fillIn(readPage('examples/automations/upgrade.md'), { 'acme/*': forge.nameOf('*') });

@@ -9,7 +9,14 @@ import { createFileAtomic, writeFileAtomic } from '../../../../../node/config/wr
 
 export const VALUES_FILE = 'values.yaml';
 const MARK = '`mindmesh init` writes `settings` from mindmesh.yaml';
-const NEW_VALUES = `# Values of the chart. ${MARK}, and keeps the other values that you add.\n\nsettings: {}\n`;
+const NEW_VALUES = `# Values of the chart. ${MARK}, and keeps the other values that you add.
+
+ingress:
+  hosts:
+    webhooks: 'off'
+    orchestrator: 'off' # a host name for the API and the dashboard
+settings: {}
+`;
 /** Helm reads YAML 1.1, in which `on` is not a text. */
 const FOR_HELM = { schema: 'yaml-1.1', lineWidth: 0 } as const;
 /** Files of `keys/` that have their own value, or must stay on this machine. */
