@@ -19,12 +19,17 @@ export function findOwnUnposted(parts: HealthParts): Unposted[] {
 
 type Handled = { readonly kind: string; readonly tasks: readonly { readonly general: string }[] };
 
-/** Returns what the generals of these events of a subject may not post there. */
-export function explainUnposted(subject: string, events: readonly Handled[], parts: HealthParts): Unposted[] {
+/** Returns what the generals of these events of a subject may not post there, if there is anything. */
+export function explainUnposted(
+  subject: string,
+  events: readonly Handled[],
+  parts: HealthParts,
+): Unposted[] | undefined {
   const routes = events.map(({ kind, tasks }) => ({ match: { kind }, generals: tasks.map(({ general }) => general) }));
   const { generals } = parts.roles.routes.current();
   const defined = routes.flatMap((route) => route.generals.flatMap((name) => generals.get(name) ?? []));
-  return findInOrg(parts, listDemands(routes, defined)).filter(({ forge }) => forge === parseForge(subject));
+  const found = findInOrg(parts, listDemands(routes, defined)).filter(({ forge }) => forge === parseForge(subject));
+  return found.length > 0 ? found : undefined;
 }
 
 /** Reads no table, because a node with a damaged store must still report its health. */
