@@ -171,7 +171,7 @@ async function loadStatus(parts: OperatorParts): Promise<StatusView> {
   const unheard = await loadUnheardNodes(parts);
   const view = buildStatusView(facts, parts.queries.members(), health, unheard.length);
   const unposted = findOwnUnposted(parts).filter(({ isWanted }) => !isWanted);
-  return addDefinitionsToStatus({ ...view, unposted }, parts);
+  return addDefinitionsToStatus({ ...view, ...(unposted.length > 0 && { unposted }) }, parts);
 }
 
 async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {
