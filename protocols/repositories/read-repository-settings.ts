@@ -70,7 +70,7 @@ function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocum
 const EXCLUSION_HINT = /[!！]|ignore|exclu/i;
 
 /** A key of the tests below `reviews` is indented wrongly. */
-const UNRELATED_TO_TESTS = /^(?:signOff|reviews\.(?!test|setup|image|service))/i;
+const UNRELATED_TO_TESTS = /^(?:signOff|baseBranch|branchPrefix|reviews\.(?!test|setup|image|service))/i;
 
 const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
 

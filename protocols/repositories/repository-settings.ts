@@ -5,6 +5,7 @@ import { GENERALS, parseGeneralName } from '../generals.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
 import { listOf } from '../settings/type-hints.ts';
+import { RunBranchSchema } from '../work/run.ts';
 import { ImageSchema, ServicesSchema } from './test-environment.ts';
 
 /** Read from the default branch of the repository. */
@@ -168,6 +169,14 @@ function asTests(value: unknown): unknown {
   return isByFolder ? entries.map(([folder, command]) => ({ folder, command })) : value;
 }
 
+/** A last word is a directory: `bot` means `bot/`, while `bot-` stays. */
+const BranchPrefixSchema = z
+  .string()
+  .trim()
+  .max(100, 'is longer than 100 characters')
+  .refine((text) => RunBranchSchema.safeParse(`${text}1`).success, 'is not the start of a branch name, like mindmesh/')
+  .transform((text) => text.replace(/[\p{L}\p{N}]$/u, '$&/'));
+
 /** Settings that a repository's maintainers choose for the mesh. */
 export const RepositorySettingsSchema = z.strictObject({
   reviews: z.preprocess((value) => (isNever(value) ? { enabled: false } : value), ReviewsSchema.prefault({})),
@@ -179,6 +188,10 @@ export const RepositorySettingsSchema = z.strictObject({
     .refine((all) => all.length <= MAX_SETUP_COMMANDS, `has more than ${MAX_SETUP_COMMANDS} commands`)
     .prefault([]),
   tests: z.preprocess(asTests, listOf(TestSchema).prefault([])),
+  /** What the developer's drafts start from and target. Default: the default branch. */
+  baseBranch: z.string().trim().pipe(RunBranchSchema).optional(),
+  /** Replaces `feature/` and `bugfix/` in the branch names of drafts. */
+  branchPrefix: BranchPrefixSchema.optional(),
   /** Commits of agents get the trailer `Signed-off-by`. templates/run/branch.sh.hbs reads this key too. */
   signOff: z.boolean().optional(),
 });

@@ -4,6 +4,7 @@ import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts'
 import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
+import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { findGrant } from '../tables/grant.ts';
 import { beginReview, createStateFromPull } from './begin-review.ts';
@@ -57,9 +58,18 @@ export async function beginDevelopment(
   const approved = { number, title, body, textHash, said };
   const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
   const requests = pull && (await loadEarlierRequests(pull, context, parts)).text;
+  const { repository } = event;
+  const source = { repository, branch: defaultBranch || undefined, forge: parts.forge, signal };
+  const { baseBranch, branchPrefix } = await loadRepositorySettings(source);
+  if (!pull && baseBranch && (await parts.forge.tip({ repository, branch: baseBranch }, signal)) === undefined)
+    return {
+      end: createNoteAnalysis(
+        `Skipped: the branch \`${baseBranch}\` does not exist. Correct \`baseBranch\` in \`.mindmesh.yaml\`, then approve the issue again with \`/mindmesh ok\`.`,
+      ),
+    };
   const state =
     pull === undefined
-      ? { ...createDeveloperState(approved, defaultBranch || 'main'), earlier }
+      ? { ...createDeveloperState(approved, baseBranch || defaultBranch || 'main'), earlier, branchPrefix }
       : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
   const refusal = await refuseSecondDraft(state, { ...context, assignment }, parts);
   return refusal ?? { to: 'plan', state, skipCheckpoint: true };

@@ -139,7 +139,9 @@ async function followRenamedBase(
 ): Promise<DeveloperState> {
   const base = data.defaultBranch || state.base;
   if (state.review !== undefined || base === state.base) return state;
-  return (await forge.tip({ repository, branch: state.base }, signal)) === undefined ? { ...state, base } : state;
+  if ((await forge.tip({ repository, branch: state.base }, signal)) !== undefined) return state;
+  const { baseBranch = base } = await loadRepositorySettings({ repository, branch: base, forge, signal });
+  return { ...state, base: baseBranch };
 }
 
 /** Returns the state with the restrictions on an issue that a general proposed (T13), or stops the work. */

@@ -8,6 +8,8 @@ const MAX_BODY_CHARS = 3_000;
 
 export interface BranchNameInput {
   readonly kind: Plan['kind'];
+  /** Default: the kind and a slash. */
+  readonly prefix?: string;
   /** Issue number. */
   readonly number: number;
   readonly title: string;
@@ -19,7 +21,7 @@ export interface BranchNameInput {
  * Returns `feature/7-retry-limits`, and `feature/7-retry-limits-2` for the second development. Only the numbers make
  * branch names unique. Anyone may have written the title, so only its ASCII letters and digits are kept.
  */
-export function buildBranchName({ kind, number, title, earlier = 0 }: BranchNameInput): string {
+export function buildBranchName({ kind, prefix = `${kind}/`, number, title, earlier = 0 }: BranchNameInput): string {
   const words = title
     .normalize('NFKD')
     .replaceAll(/\p{M}/gu, '')
@@ -33,7 +35,7 @@ export function buildBranchName({ kind, number, title, earlier = 0 }: BranchName
     slug = longer;
   }
   const name = slug || (words[0] ?? '').slice(0, MAX_SLUG_CHARS);
-  return [`${kind}/${number}`, name, earlier === 0 ? '' : earlier + 1].filter((part) => part !== '').join('-');
+  return [`${prefix}${number}`, name, earlier === 0 ? '' : earlier + 1].filter((part) => part !== '').join('-');
 }
 
 /** Returns the changes whose text still counts: from the last one with `describesAll`. Empty text replaces nothing. */

@@ -48,8 +48,8 @@ export async function publishPullRequest(
   const { event, assignment, signal } = work;
   const { repository } = event;
   await recordGeneration(buildGeneration(state, work, 'generated', parts), assignment, parts);
-  const { plan, issue, earlier } = state;
-  const branch = buildBranchName({ kind: plan?.kind ?? 'feature', ...issue, earlier });
+  const { plan, issue, earlier, branchPrefix: prefix } = state;
+  const branch = buildBranchName({ kind: plan?.kind ?? 'feature', prefix, ...issue, earlier });
   const effectBase = { ...assignment, hops: event.hops + 1 };
   const commit = await buildCommit(changeSet, state, work, parts);
   const push: BranchBody = { expected: null, commit };

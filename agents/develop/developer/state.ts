@@ -40,8 +40,10 @@ export const StateSchema = z.object({
     /** Comments on the issue up to the approval of this text (agents/develop/developer/issue-comments.ts). */
     said: z.array(z.object({ by: z.string(), text: z.string() })).optional(),
   }),
-  /** Branch to start from: the default branch, or that of the reviewed pull request. */
+  /** Branch to start from: the base of drafts, or that of the reviewed pull request. */
   base: z.string(),
+  /** The setting at the start of the work, so that a repeated step cannot create a second branch. */
+  branchPrefix: z.string().optional(),
   /** Commit to start from, once known; every node that continues uses the same one. */
   baseSha: z.string().optional(),
   /** What is being answered; absent while there is no pull request yet. */

@@ -1,12 +1,15 @@
 import type * as z from 'zod';
+import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
 import { describeZodError } from '../../../protocols/zod-error.ts';
 import type { Wait } from '../../../roles/general/workflow/waits.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
 import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
+import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
+import { locateEvent } from '../../context/task/tool-context.ts';
 import { beginDevelopment } from '../../develop/developer/begin.ts';
 import { isProposalWork } from '../../develop/developer/proposals.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
@@ -36,14 +39,19 @@ export async function buildDevelopmentTask(
   // The event may not show it.
   if (isProposalWork(next.state, context, parts))
     return 'Coding agents do not implement issues that a general proposed.';
-  const { event } = context;
+  const { event, signal } = context;
   const isVouched = canAgentWrite(await resolveRunTrust(context, parts));
   if (!isVouched)
     return 'Coding agents implement only issues that a member wrote or approved. Comment `/mindmesh ok` on the issue to approve it.';
   const { issue, base } = next.state;
   // A branch that a developer made without a run is not continued.
   const review = isRunBranchName('issue', base) ? next.state.review : undefined;
-  const checked = parseIssueTask({ ...terms, repository: event.repository, issue, review }, parts);
+  const { baseBranch } = await loadRepositorySettings({ ...locateEvent(event), forge: parts.forge, signal });
+  const { repository } = event;
+  // An open pull request keeps its target, because another target would get a second one.
+  const open = baseBranch && review && (await parts.forge.pullRequest({ repository, number: review.number }, signal));
+  const work = { repository, issue, review, ...omitUndefined({ targetBranch: open ? open.base.ref : baseBranch }) };
+  const checked = parseIssueTask({ ...terms, ...work }, parts);
   return checked.success
     ? checked.data
     : `This issue is not a valid task for a coding agent: ${describeZodError(checked.error)}`;

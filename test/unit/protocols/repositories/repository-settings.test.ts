@@ -216,6 +216,17 @@ for (const { id, text, reviews = {}, tests = [], setup = [], problems = [], lack
   });
 }
 
+test('repository settings / the base and the prefix of drafts must form branch names', () => {
+  const read = (text: string) => {
+    const { settings, problems } = readRepositorySettings(text);
+    return [settings.baseBranch, settings.branchPrefix, problems.length];
+  };
+  assert.deepEqual(read('baseBranch: develop\nbranchPrefix: bot/'), ['develop', 'bot/', 0]);
+  assert.deepEqual(read('baseBranch: 1.10\nbranchPrefix: bot'), ['1.10', 'bot/', 0]);
+  assert.deepEqual(read('branchPrefix: team/bot-'), [undefined, 'team/bot-', 0]);
+  assert.deepEqual(read('baseBranch: release/*\nbranchPrefix: ../a b'), [undefined, undefined, 2]);
+});
+
 const LOST: readonly (readonly [text: string, problem: RegExp])[] = [
   ['reviews:\n  paths: "!keys/"\n  paths: src/', /:3: .*unique/],
   ['reviews:\n  paths: src/** !src/keys/', /several patterns/],
