@@ -17,6 +17,9 @@ export const CONTRIBUTING_FILE = 'CONTRIBUTING.md';
 /** Forges show the first of these as the guide of the whole repository. */
 const ROOT_GUIDES = [`.github/${CONTRIBUTING_FILE}`, CONTRIBUTING_FILE, `docs/${CONTRIBUTING_FILE}`];
 
+/** A tool may keep its file in a hidden directory of the same name, such as `.claude/CLAUDE.md`. */
+const HIDDEN_AGENT_FILES = AGENT_FILES.map((name) => `.${name.replace('.md', '').toLowerCase()}/${name}`);
+
 const MAX_PROBES = 30;
 export const MAX_AGENT_CHARS = 8_000;
 export const MAX_GUIDE_CHARS = 4_000;
@@ -41,10 +44,10 @@ export async function loadGuidelines(
   const base = await openSource(commits?.base ?? branch, toolContext, forge);
   const { tree, read } = base;
   const isReadable = await createReadableFilter(toolContext);
-  const candidates = listCandidates(changed);
+  const candidates = listCandidates(changed, [...AGENT_FILES, ...HIDDEN_AGENT_FILES]);
   const listed = new Set(tree?.items);
   // A truncated tree may be missing even files at its root.
-  const probed = tree?.cut ? candidates.slice(0, MAX_PROBES) : [];
+  const probed = tree?.cut ? listCandidates(changed, AGENT_FILES).slice(0, MAX_PROBES) : [];
   const found = await Promise.all(probed.map(read));
   const existing = candidates.filter((path) => listed.has(path) || found[probed.indexOf(path)] !== undefined);
   const guides = ROOT_GUIDES.filter((path) => existing.includes(path));
@@ -56,7 +59,7 @@ export async function loadGuidelines(
     const maxChars = name.endsWith(CONTRIBUTING_FILE) ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
     const whole = clean(text);
     const caveats = whole.length > maxChars ? [`Only ${maxChars} characters of ${name} were read.`] : [];
-    return { text: `${clean(`=== ${name}`)}\n${excerptGuideline(whole, maxChars)}`, caveats };
+    return { text: `${clean(`=== ${name}${describeScope(name)}`)}\n${excerptGuideline(whole, maxChars)}`, caveats };
   });
   const rules = reader === 'reviewer' ? await loadReviewRules(changed, base, files, toolContext, forge) : undefined;
   const notes = [...Map.groupBy([...unread, ...(rules?.unread ?? [])], ({ reason }) => reason)].map(([reason, all]) => {
@@ -68,6 +71,11 @@ export async function loadGuidelines(
     documents: [...texts.map((text) => ({ heading: HEADING, label: 'RULES', text })), ...(rules?.documents ?? [])],
     caveats: [...notes, ...shown.flatMap(({ caveats }) => caveats), ...(rules?.caveats ?? [])].map(clean),
   };
+}
+
+function describeScope(path: string): string {
+  const hidden = HIDDEN_AGENT_FILES.find((name) => `/${path}`.endsWith(`/${name}`));
+  return hidden === undefined ? '' : ` (for ${path.slice(0, -hidden.length) || 'all files'})`;
 }
 
 async function openSource(ref: string, { repository, signal }: ToolContext, forge: Forge): Promise<RuleSource> {
@@ -106,13 +114,13 @@ async function loadReviewRules(
 }
 
 /** Files for agents come before guides for people; within each, those that cover most of the change come first. */
-function listCandidates(changed: readonly string[]): readonly string[] {
+function listCandidates(changed: readonly string[], names: readonly string[]): readonly string[] {
   const counts = Map.groupBy(changed.flatMap(listDirectories), (folder) => folder);
   const count = (folder: string) => counts.get(folder)?.length ?? 0;
   const folders = [...counts.keys()].sort((a, b) => count(b) - count(a) || b.length - a.length || compareText(a, b));
   return [
     ...new Set([
-      ...folders.flatMap((folder) => AGENT_FILES.map((name) => folder + name)),
+      ...folders.flatMap((folder) => names.map((name) => folder + name)),
       COPILOT_FILE,
       ...folders.flatMap((folder) => (folder === '' ? [] : folder + CONTRIBUTING_FILE)),
       ...ROOT_GUIDES,

@@ -79,6 +79,14 @@ test('briefing / house rules / only those above a changed file, nearest first, e
   ]);
 });
 
+test('briefing / house rules / a file in its tool’s hidden directory applies to the directory above', async () => {
+  const files = { '.claude/CLAUDE.md': 'Root.', 'api/.claude/CLAUDE.md': 'API.', 'web/.claude/CLAUDE.md': 'Web.' };
+  assert.deepEqual(await rulesOf(files, ['api/a.ts']), [
+    '=== api/.claude/CLAUDE.md (for api/)',
+    '=== .claude/CLAUDE.md (for all files)',
+  ]);
+});
+
 test('briefing / house rules / are found in a tree that the forge cuts', async () => {
   const files = { 'CLAUDE.md': 'Root.', 'api/AGENTS.md': 'API.', 'CONTRIBUTING.md': 'Guide.' };
   assert.deepEqual(await rulesOf(files, ['api/a.ts'], true), [
