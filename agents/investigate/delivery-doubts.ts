@@ -42,7 +42,7 @@ export function listDeliveryDoubts(blamed: Blamed, seen: AlertEvidence): Doubt[]
   const rival = applied.find((directory) => isParallel(blamed.path, directory));
   if (rival !== undefined && !applied.some((directory) => isWithin(blamed.path, directory)))
     return [{ objection: `but the file belongs to another environment than \`${rival}\`, which the cluster applies` }];
-  const checks = [checkRepository, checkComponent, checkPath, checkTime];
+  const checks = [checkRepository, checkTags, checkComponent, checkPath, checkTime];
   const all = deliveries.map((delivery) => checks.flatMap((check) => check(delivery, blamed, seen) ?? []));
   const sound = all.filter((doubts) => !doubts.some(({ objection }) => objection));
   return sound.sort((a, b) => a.length - b.length)[0] ?? all[0] ?? [];
@@ -65,6 +65,20 @@ function checkRepository(delivery: Delivery, blamed: Blamed, seen: AlertEvidence
     isNamedLike(delivery, blamed.repository) ||
     hasOwnTags(delivery, blamed, seen);
   return isTied ? undefined : { caveat: 'repository matched only by version' };
+}
+
+/** A monorepo may tag only one of its components. */
+function checkTags(delivery: Delivery, blamed: Blamed, seen: AlertEvidence): Doubt | undefined {
+  if (delivery.source !== 'rollout' || hasOwnTags(delivery, blamed, seen)) return undefined;
+  const workloads = [
+    ...listAlertWorkloads(seen),
+    ...Object.keys(seen.workloads).flatMap((key) => readWorkload(key) ?? []),
+  ];
+  const tags = listCommitsOf(blamed, seen).filter(({ version }) => version !== undefined);
+  const owner = workloads.find(
+    (each) => each !== delivery.workload && tags.some(({ name = '' }) => isTagOf(name, each, delivery.step?.is ?? '')),
+  );
+  return owner === undefined ? undefined : { objection: `but the compared tags belong to ${owner}` };
 }
 
 /** In a monorepo, the release of one component also contains commits to the others, but does not deploy them. */

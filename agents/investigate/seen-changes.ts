@@ -4,7 +4,7 @@ import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
 import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import type { CodeState } from './code/access.ts';
-import { isTagOf } from './code/tags.ts';
+import { isTagOf, readPrefix, readVersion } from './code/tags.ts';
 import type { LastDeployment } from './last-deployment.ts';
 import { parseDeployment, parseRollouts } from './legacy.ts';
 
@@ -73,25 +73,29 @@ interface Commit {
   readonly sha: string;
   /** What the model called it. */
   readonly name?: string;
+  /** The version in that name, if its prefix is the only one in the repository. */
+  readonly version?: string;
 }
 
 /** Returns the ends of a compared range, and of each change in it. */
-export function listCommits({ kind, from, to, asked, changes = [] }: CodeRead): Commit[] {
+export function listCommits({ kind, from, to, asked, solePrefix, changes = [] }: CodeRead): Commit[] {
   if (kind !== 'changes' || from === undefined) return [];
   const inner = changes.flatMap(({ base, head }) => [{ sha: base }, { sha: head }]);
-  return [{ sha: from, name: asked?.from }, { sha: to, name: asked?.to }, ...inner];
+  const toEnd = (sha: string, name?: string): Commit =>
+    name && solePrefix && readPrefix(name) === solePrefix ? { sha, name, version: readVersion(name) } : { sha, name };
+  return [toEnd(from, asked?.from), toEnd(to, asked?.to), ...inner];
 }
 
 /**
  * A commit is named by the start of its hash, or by a version. A branch may have moved since the rollout.
  * @param images those that have `word` as their tag
  */
-export function isNameOf(word: string, { sha, name = '' }: Commit, images: readonly string[] = []): boolean {
+export function isNameOf(word: string, { sha, name = '', version }: Commit, images: readonly string[] = []): boolean {
   const toVersion = (text: string) => text.replace(/^v|\.$/g, '');
   return (
     (word.length >= MIN_SHA_DIGITS && sha.startsWith(word)) ||
     (/\d/.test(name) && toVersion(name) === toVersion(word)) ||
-    images.some((image) => isTagOf(name, image, word))
+    images.some((image) => isTagOf(name, image, word) || version === toVersion(word))
   );
 }
 

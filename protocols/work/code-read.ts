@@ -26,6 +26,8 @@ export const CodeReadSchema = z.object({
   to: z.string(),
   /** For `changes`: the two ends as the model named them, such as tags. */
   asked: z.object({ from: z.string(), to: z.string() }).optional(),
+  /** The prefix of those tags, if no version tag of the repository has another. */
+  solePrefix: z.string().optional(),
   /** The files whose lines were shown. */
   paths: z.array(z.string()),
   /** For a diff and a file: which lines, numbered as in `to`. */

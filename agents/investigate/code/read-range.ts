@@ -13,6 +13,7 @@ import { formatDiffPart } from '../../runtime/tools/files/read-diff.ts';
 import { maskText } from '../../runtime/tools/node/node-tool.ts';
 import { formatTextResult } from '../../runtime/tools/tool-result.ts';
 import { type Change, groupCommits, listCandidates } from './group-commits.ts';
+import { findSolePrefix, readPrefix } from './tags.ts';
 
 export interface RangeContext extends ToolContext {
   readonly forge: Forge;
@@ -55,6 +56,8 @@ export async function listChanges(
     ...(hasMore ? [`Older changes are omitted. Continue with skip ${skip + used}.`] : []),
     ...(isCut ? ['The range is too long: its oldest commits cannot be listed. Choose a newer from.'] : []),
   ];
+  const prefix = readPrefix(to) ?? readPrefix(from);
+  const isSole = prefix !== undefined && prefix === findSolePrefix(await ownCommits.listTags(repository, signal));
   const lines = described.map(({ text }) => text).join('\n');
   return {
     text: lines === '' ? notes.join('\n') : formatTextResult('CHANGES', lines, redact, notes),
@@ -63,6 +66,7 @@ export async function listChanges(
       repository,
       ...range,
       asked: { from, to },
+      ...(isSole && { solePrefix: prefix }),
       paths: [],
       isPartial: hasMore || isCut || skip > 0 || undefined,
       changes: described.map(({ change }) => change),

@@ -110,7 +110,7 @@ async function suggestTags(
   if (tags.length === 0) return undefined;
   const shown = JSON.stringify(tags.slice(0, MAX_SIMILAR_TAGS).map((tag) => maskText(tag, redact)));
   const more = tags.length > MAX_SIMILAR_TAGS ? ` and ${tags.length - MAX_SIMILAR_TAGS} more` : '';
-  return `Similar tags: ${shown}${more}. Use only tags that have the name of the image.`;
+  return `Similar tags: ${shown}${more}. Do not use the tags of another component.`;
 }
 
 function chooseLastLine({

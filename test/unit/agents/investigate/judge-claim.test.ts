@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listChangedLines } from '../../../../agents/investigate/code/read-range.ts';
+import { findSolePrefix } from '../../../../agents/investigate/code/tags.ts';
 import { type ChangeEvidence, judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
 import type { LastDeployment } from '../../../../agents/investigate/last-deployment.ts';
 import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
@@ -431,6 +432,22 @@ test('investigator / verdict / only the tags of the image’s own component conf
         prefix,
       );
   }
+});
+
+test('investigator / verdict / the only prefix of a repository’s tags counts, unless it names another workload', async () => {
+  const messages = [
+    ...(await inspect({ images: ['billing:1.4.0', 'billing:1.5.0'] })),
+    ...(await inspect({ name: 'search', images: ['search:7.0.0'] })),
+  ];
+  const compare = (prefix: string, ...others: string[]) => {
+    const asked = { from: `${prefix}1.4.0`, to: `${prefix}1.5.0` };
+    const solePrefix = findSolePrefix([asked.from, asked.to, ...others]);
+    return judge({ messages, codeRead: [{ ...RANGE, asked, solePrefix }, DIFF] }).verdict;
+  };
+  assert.equal(compare('release/', 'stable', 'v0.9.0'), 'suspect');
+  assert.equal(compare('release/', 'billing-v1.0.0'), 'unconfirmed');
+  assert.equal(compare('chart-', 'v1.5.0'), 'unconfirmed');
+  assert.equal(compare('search-v'), 'unconfirmed');
 });
 
 test('investigator / verdict / a rollback between the tags of a component confirms no suspect', async () => {
