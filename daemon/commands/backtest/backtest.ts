@@ -39,10 +39,12 @@ const NOT_KEPT_NOTE =
  */
 export async function planBacktest(request: BacktestRequest, options: ReviewOptions): Promise<Backtest> {
   const redact = createRedactor(collectSecrets(options.config));
-  const { repository, head, commits: selected, sample, notes } = await selectCommits(request, options);
+  const { repository, head, describeSample, notes, ...selection } = await selectCommits(request, options);
   const steps = new Steps(repository, request, options);
-  const reviews = selected.map((commit) => new CommitReview(commit, steps));
-  const estimate = sumSpending(reviews.map((review) => review.estimate));
+  const candidates = selection.candidates.map((commit) => new CommitReview(commit, steps));
+  const others = selection.others.map((commit) => new CommitReview(commit, steps));
+  const listReviews = () => [...drawRelated(candidates, request.culprits), ...others];
+  const estimate = sumSpending(listReviews().map((review) => review.estimate));
   const { limit = deriveLimit(estimate) } = request;
   const { reviewers, model, judgeModel, resultsDir } = steps;
   if (model !== undefined && judgeModel === undefined) {
@@ -55,7 +57,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
     throw new MeshError('usage', { problem }, { fix: 'Use --max-tokens, or set the price in model.catalog.' });
   }
   const toView = (result?: { readonly stop?: BacktestProblem }): BacktestView => {
-    const commits = reviews.map((review) => review.toRow());
+    const commits = listReviews().map((review) => review.toRow());
     const totals = computeTotals(commits);
     const failure = result && (result.stop ?? findFailure(commits) ?? explainNoResult(totals, request));
     return {
@@ -67,7 +69,7 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       model: model && modelIdOf(model),
       judge: judgeModel && modelIdOf(judgeModel),
       commits: redactTexts(commits, redact) as typeof commits,
-      sample,
+      sample: describeSample(commits.length - others.length),
       totals,
       estimate,
       limit,
@@ -81,7 +83,13 @@ export async function planBacktest(request: BacktestRequest, options: ReviewOpti
       ],
     };
   };
-  return { plan: toView(), run: async () => toView({ stop: await runReviews(reviews, limit, steps, options) }) };
+  return { plan: toView(), run: async () => toView({ stop: await runReviews(listReviews, limit, steps, options) }) };
+}
+
+/** Takes the first candidates, and one more for each that the judge found unrelated. */
+function drawRelated(candidates: readonly CommitReview[], count: number): readonly CommitReview[] {
+  const last = candidates.filter(({ isUnrelated }) => !isUnrelated)[count - 1];
+  return last === undefined ? candidates : candidates.slice(0, candidates.indexOf(last) + 1);
 }
 
 export function hasModel({ model }: ReviewOptions['config']): boolean {
@@ -112,7 +120,7 @@ function explainNoResult(
 ): BacktestProblem | undefined {
   if (caught !== undefined) return undefined;
   const causes = [
-    ...(unrelated > 0 ? [`the judge found ${plural(unrelated, 'fix', 'fixes')} unrelated to the reviewed commit`] : []),
+    ...(unrelated > 0 ? [`the judge found ${plural(unrelated, 'fix', 'fixes')} unrelated to the blamed commit`] : []),
     ...(excluded > 0
       ? [
           `${plural(excluded, 'bug is', 'bugs are')} in files that reviews.paths excludes, today or in the reviewed commit`,

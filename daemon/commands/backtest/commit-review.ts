@@ -1,6 +1,6 @@
 import type { BacktestBug, BacktestCommit, BacktestProblem, Spending } from '../../../protocols/api/backtest.ts';
 import { hasCode } from '../../../protocols/errors.ts';
-import type { FailedJudgement, Judgement } from './judge.ts';
+import { BugJudgement } from './bug-judgement.ts';
 import type { KeptReview } from './results.ts';
 import type { SelectedBug, SelectedCommit } from './select-commits.ts';
 import { sumSpending } from './spending.ts';
@@ -12,7 +12,7 @@ export class CommitReview {
   readonly name: string;
   readonly #commit: SelectedCommit;
   readonly #steps: Steps;
-  readonly #judgements = new Map<SelectedBug, Judgement | FailedJudgement | undefined>();
+  readonly #judgements = new Map<SelectedBug, BugJudgement>();
   #review: KeptReview | undefined;
   #failedReview: FailedReview | undefined;
   #failure: BacktestProblem | undefined;
@@ -23,7 +23,13 @@ export class CommitReview {
     this.#steps = steps;
     this.#failure = commit.failure;
     this.#review = commit.visible && steps.findReview(commit.change, commit.visible);
-    this.#loadJudgements();
+    for (const bug of commit.bugs)
+      if (bug.evidence) this.#judgements.set(bug, new BugJudgement(bug.evidence, this.#review?.findings, steps));
+  }
+
+  /** Whether the commit was blamed wrongly for all its bugs, and so needs no review. */
+  get isUnrelated(): boolean {
+    return this.#judgements.size > 0 && this.#judgements.values().every(({ isUnrelated }) => isUnrelated);
   }
 
   get isReviewed(): boolean {
@@ -32,11 +38,12 @@ export class CommitReview {
 
   /** The expected cost of what is left; no tokens if nothing is. */
   get estimate(): Spending {
-    const { visible, bugs } = this.#commit;
-    const judgements = bugs.flatMap((bug) =>
-      bug.evidence && !this.#judgements.get(bug) ? [this.#steps.estimateJudgement(bug.evidence)] : [],
-    );
-    return sumSpending([...(visible && !this.#review ? [this.#steps.estimateReview(visible)] : []), ...judgements]);
+    const { visible } = this.#commit;
+    const review = visible && !this.#review && !this.isUnrelated ? [this.#steps.estimateReview(visible)] : [];
+    return sumSpending([
+      ...review,
+      ...this.#judgements.values().flatMap((each) => each.estimate(this.#review?.findings)),
+    ]);
   }
 
   /**
@@ -44,28 +51,20 @@ export class CommitReview {
    * @throws the reason of the signal, or a MeshError that every commit would have
    */
   async run(): Promise<BacktestProblem | undefined> {
-    const { change, visible, bugs } = this.#commit;
-    if (visible === undefined) return undefined;
-    if (this.#review === undefined) {
-      const result = await this.#steps.review(change, visible, this.name).catch((error: unknown) => {
-        if (!hasCode(error, 'git-failed')) throw error;
-        this.#failure = { problem: error.message, fix: error.fix };
-      });
-      if (result === undefined) return undefined;
-      if ('failure' in result) {
-        this.#failedReview = result;
-        return result.isUnanswered ? result.failure : undefined;
-      }
-      this.#review = result;
-      this.#loadJudgements();
+    const { change, visible } = this.#commit;
+    const failure = await this.#judge();
+    if (failure || visible === undefined || this.isReviewed || this.isUnrelated) return failure;
+    const result = await this.#steps.review(change, visible, this.name).catch((error: unknown) => {
+      if (!hasCode(error, 'git-failed')) throw error;
+      this.#failure = { problem: error.message, fix: error.fix };
+    });
+    if (result === undefined) return undefined;
+    if ('failure' in result) {
+      this.#failedReview = result;
+      return result.isUnanswered ? result.failure : undefined;
     }
-    for (const bug of bugs) {
-      if (bug.evidence === undefined || this.#judgements.get(bug)) continue;
-      const result = await this.#steps.judge(bug.evidence, this.#review.findings, this.name);
-      this.#judgements.set(bug, result);
-      if ('failure' in result) return result.failure;
-    }
-    return undefined;
+    this.#review = result;
+    return this.#judge();
   }
 
   toRow(): BacktestCommit {
@@ -95,22 +94,19 @@ export class CommitReview {
     const { commit, subject, kind, confidence, reason } = bug.fix;
     const link = { fix: { commit, subject, kind }, link: { confidence, reason } };
     if (bug.evidence === undefined) return { ...link, outcome: this.#commit.failure ? 'not-reviewed' : 'excluded' };
-    if (this.#review === undefined) return { ...link, outcome: this.#unmeasured() };
-    const judgement = this.#judgements.get(bug);
-    if (judgement === undefined || 'failure' in judgement) return { ...link, outcome: 'not-judged', ...judgement };
-    const remark = this.#review.findings.find(({ id }) => id === judgement.finding);
-    const { verdict, isDiffTruncated, usage } = judgement;
-    return { ...link, outcome: verdict, reason: judgement.reason, isDiffTruncated, remark, usage };
+    return { ...link, outcome: this.#unmeasured(), ...this.#judgements.get(bug)?.toResult(this.#review?.findings) };
   }
 
   #unmeasured() {
-    if (this.#failure ?? this.#failedReview) return 'not-reviewed';
+    if (this.#failure || this.#failedReview || this.isUnrelated) return 'not-reviewed';
     return this.#commit.visible ? 'pending' : 'excluded';
   }
 
-  #loadJudgements(): void {
-    const { findings } = this.#review ?? {};
-    for (const bug of this.#commit.bugs)
-      this.#judgements.set(bug, bug.evidence && findings && this.#steps.findJudgement(bug.evidence, findings));
+  async #judge(): Promise<BacktestProblem | undefined> {
+    for (const judgement of this.#judgements.values()) {
+      const failure = await judgement.advance(this.#review?.findings, this.name);
+      if (failure) return failure;
+    }
+    return undefined;
   }
 }

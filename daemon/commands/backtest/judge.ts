@@ -4,6 +4,7 @@ import { formatChange } from '../../../agents/repository/diff/page-text.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import type { BacktestProblem, BugVerdict } from '../../../protocols/api/backtest.ts';
 import type { ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
+import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { buildEventId, buildSlotId } from '../../../protocols/ids.ts';
 import type { AssumedContext } from '../../../protocols/work/context-window.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
@@ -18,7 +19,7 @@ import { listConfiguredProviders } from '../../node/models/model-plan.ts';
 import { collectSecrets } from '../../node/secrets.ts';
 import { composeAttendedModel } from '../review/attended-model.ts';
 import { MemoryLog } from '../review/memory-log.ts';
-import { formatAssumedNote, sumUsage } from '../review/report.ts';
+import { sumUsage } from '../review/report.ts';
 import { keepAlive, PEER, SILENT_LOG, SILENT_METER } from '../review/standalone.ts';
 
 /** What the judge may see of a bug. */
@@ -28,6 +29,8 @@ export interface BugEvidence {
   readonly fix: ShownCommit;
   /** `reviews.paths` of both commits and of today. */
   readonly paths: readonly string[];
+  /** The files with the bug, under their names in both commits. They are shown first. */
+  readonly blamed: readonly string[];
 }
 
 interface ShownCommit {
@@ -66,8 +69,8 @@ const NO_REMARK = 'none';
 const MODEL_FIX = 'Check the API key, the URL and the judge’s model (--judge), then run the command again.';
 
 /**
- * Asks a model whether a fix corrects a bug of a change, and which finding of its review names that bug. It is asked
- * even without findings: otherwise a wrong link would count as missed only for a reviewer that says nothing.
+ * Asks a model whether a fix corrects a bug of a change, and which finding of its review names that bug. Without
+ * findings, it judges only the link.
  * @throws the reason of the signal
  */
 export async function judgeFindings(
@@ -81,7 +84,11 @@ export async function judgeFindings(
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const stores = { journal: log, tables: log, runtime, meter: SILENT_METER, redact };
   const onStep = (_general: string, step: string) => onProgress(`Judge: ${step}`);
-  const onAssumed = (assumed: AssumedContext) => onProgress(`Judge: ${formatAssumedNote(assumed)}`);
+  const onAssumed = (assumed: AssumedContext) => {
+    const { problem, fix } = describeAssumedContext(assumed);
+    // AI_CONTEXT_TOKENS does not apply to the model of --judge.
+    onProgress(`Judge: ${problem}. ${assumed.isRateLimit ? fix : 'Set its context in model.catalog.'}`);
+  };
   const model = composeAttendedModel(config.model, { ...stores, onStep, onAssumed });
   const measure = () => sumUsage(log.records, listConfiguredProviders(config.model));
 
@@ -134,14 +141,14 @@ export async function judgeFindings(
 
 /** Omits severities and reviewers, which must not influence the judge. Remarks are truncated, but never omitted. */
 function formatEvidence(
-  { change, fix }: BugEvidence,
+  { change, fix, blamed }: BugEvidence,
   remarks: ReadonlyMap<string, ReviewFinding>,
   bytes: number,
   redact: Redact,
 ) {
   const clean = (text: string, share: number) => truncate(redact(cleanPlain(text).value), Math.ceil(bytes * share));
-  const format = ({ message, files }: ShownCommit, other: ShownCommit, title: string) => {
-    const isNamed = (path: string) => other.files.some((file) => file.path === path);
+  const format = ({ message, files }: ShownCommit, title: string) => {
+    const isNamed = (path: string) => blamed.includes(path);
     const { text: diff, unread } = formatChange(
       files,
       { bytes: Math.floor(bytes * SHARES.diff), redact, isNamed },
@@ -154,8 +161,8 @@ function formatEvidence(
     return `${id} (${redact(place)}): ${clean(`${title}\n${detail}`, SHARES.remarks / remarks.size)}`;
   });
   return {
-    change: format(change, fix, 'the diff of the change'),
-    fix: format(fix, change, 'the diff of the later fix'),
+    change: format(change, 'the diff of the change'),
+    fix: format(fix, 'the diff of the later fix'),
     remarks: texts.length === 0 ? '' : fenceUntrusted('REMARKS', texts.join('\n\n')),
   };
 }

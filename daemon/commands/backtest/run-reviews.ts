@@ -12,23 +12,28 @@ const INTERRUPTED = { problem: 'the backtest was interrupted', fix: 'Run the sam
 /**
  * Runs the unfinished reviews in order, a few at a time, until the signal aborts, the limit is reached or the model keeps
  * failing. Returns why some were not started or not finished.
+ * @param listReviews grows when a commit needs a replacement
  * @throws MeshError for settings that no commit can be reviewed with
  */
 export async function runReviews(
-  reviews: readonly CommitReview[],
+  listReviews: () => readonly CommitReview[],
   limit: SpendingLimit,
   steps: Pick<Steps, 'spent'>,
   { signal, onProgress }: Pick<ReviewOptions, 'signal' | 'onProgress'>,
 ): Promise<BacktestProblem | undefined> {
+  const reviews = listReviews();
   // A gap before the last reviewed commit failed in an earlier run. It comes last, so that it cannot stop every run.
   const lastReviewed = reviews.findLastIndex(({ isReviewed }) => isReviewed);
   const retried = reviews.filter(({ isReviewed }, at) => !isReviewed && at < lastReviewed);
-  const ordered = [...reviews.filter((review) => !retried.includes(review)), ...retried];
-  const queue = ordered.filter(({ estimate }) => estimate.tokens > 0);
+  const started = new Set<CommitReview>();
+  const listQueued = () =>
+    [...listReviews().filter((review) => !retried.includes(review)), ...retried].filter(
+      (review) => !started.has(review) && review.estimate.tokens > 0,
+    );
   const running = new Map<CommitReview, { readonly expected: Spending; readonly ended: Promise<void> }>();
   const errors: unknown[] = [];
   let failures: BacktestProblem[] = [];
-  let done = reviews.length - queue.length;
+  let done = reviews.length - listQueued().length;
 
   const run = async (review: CommitReview) => {
     try {
@@ -36,7 +41,7 @@ export async function runReviews(
       failures = failure ? [...failures, failure] : [];
       const { outcome, bugs } = review.toRow();
       const outcomes = bugs.length > 0 ? bugs.map((bug) => bug.outcome) : [outcome];
-      onProgress(`[${++done}/${reviews.length}] ${review.name} ${outcomes.join(', ').replaceAll('-', ' ')}`);
+      onProgress(`[${++done}/${listReviews().length}] ${review.name} ${outcomes.join(', ').replaceAll('-', ' ')}`);
     } catch (error) {
       if (!signal.aborted) errors.push(error);
     }
@@ -50,20 +55,20 @@ export async function runReviews(
       return { ...last, problem: `stopped after ${failures.length} failures in a row: ${last.problem}` };
     const expected = sumSpending([review.estimate, ...running.values().map((each) => each.expected)]);
     if (isAffordable(limit, steps.spent, expected)) return undefined;
-    const rest = queue.slice(queue.indexOf(review)).map(({ estimate }) => estimate);
+    const rest = listQueued().map(({ estimate }) => estimate);
     return describeOverLimit(limit, review.estimate, rest);
   };
-  const listRunning = () => [...running.values()].map(({ ended }) => ended);
 
   let stop: BacktestProblem | undefined;
-  for (const review of queue) {
-    while (running.size >= CONCURRENT_COMMITS || (running.size > 0 && findObstacle(review)))
-      await Promise.race(listRunning());
-    stop = findObstacle(review);
-    if (stop) break;
-    running.set(review, { expected: review.estimate, ended: run(review) });
+  for (;;) {
+    const [next] = listQueued();
+    stop = next && findObstacle(next);
+    if (next && !stop && running.size < CONCURRENT_COMMITS) {
+      started.add(next);
+      running.set(next, { expected: next.estimate, ended: run(next) });
+    } else if (running.size > 0) await Promise.race(running.values().map(({ ended }) => ended));
+    else break;
   }
-  await Promise.all(listRunning());
   if (errors.length > 0) throw errors[0];
   return signal.aborted ? INTERRUPTED : stop;
 }

@@ -10,6 +10,7 @@ import type { ReviewOptions } from '../review/review.ts';
 import { withTemporaryDirectory } from '../review/temporary-directory.ts';
 import { Exclusions, isFileReadable, type VisibleChange } from './exclusions.ts';
 import type { Change, Fix, History, HistoryProgress } from './history/history.ts';
+import { extendSample } from './history/sample.ts';
 import { searchHistory } from './history/search-history.ts';
 import { SKIP_REASONS } from './history/skip-reasons.ts';
 import type { BugEvidence } from './judge.ts';
@@ -17,9 +18,11 @@ import type { BugEvidence } from './judge.ts';
 export interface Selection {
   readonly repository: string;
   readonly head: string;
-  /** Those with bugs first. */
-  readonly commits: readonly SelectedCommit[];
-  readonly sample: BacktestSample;
+  /** The commits with bugs: the requested number, then those that may replace wrongly blamed ones. */
+  readonly candidates: readonly SelectedCommit[];
+  readonly others: readonly SelectedCommit[];
+  /** @param drawn the number of candidates that were used */
+  readonly describeSample: (drawn: number) => BacktestSample;
   readonly notes: readonly string[];
 }
 
@@ -37,6 +40,8 @@ export interface SelectedBug {
   readonly evidence?: BugEvidence;
 }
 
+/** About half of the links are wrong. The bound limits the cost of a judge that rejects them all. */
+const CANDIDATES_PER_COMMIT = 4;
 const PROGRESS_STEP = 50;
 const UNSHALLOW =
   'Run `git fetch --unshallow`. In CI, set `fetch-depth: 0` (GitHub Actions) or `GIT_DEPTH: 0` (GitLab).';
@@ -65,9 +70,10 @@ export function selectCommits(
     if (history.outcome !== 'found' || history.tip === undefined) throw explainNoBugs(history, isNamed);
     const { repository } = await findOrigin(checkout);
     const exclusions = await Exclusions.load(checkout, history.tip, signal);
+    const drawn = isNamed ? history : extendSample(history, culprits * CANDIDATES_PER_COMMIT);
     const commits: SelectedCommit[] = [];
     for (const { fixes: chosen, ...change } of [
-      ...history.culprits,
+      ...drawn.culprits,
       ...history.others.map((each) => ({ ...each, fixes: [] })),
     ]) {
       try {
@@ -82,7 +88,14 @@ export function selectCommits(
         });
       }
     }
-    return { repository, head: history.tip, commits, sample: countFixes(history), notes: listNotes(history, isNamed) };
+    return {
+      repository,
+      head: history.tip,
+      candidates: commits.filter(({ bugs }) => bugs.length > 0),
+      others: commits.filter(({ bugs }) => bugs.length === 0),
+      describeSample: (count) => countFixes(extendSample(history, count)),
+      notes: listNotes(history, isNamed),
+    };
   });
 }
 
@@ -126,9 +139,9 @@ async function loadCommit(
       message,
       files: files.filter((file) => isFileReadable(paths, file)),
     });
-    const evidence = { repository, change: show(change, visible), fix: show(fix, fixed), paths };
-    const isSeen = (path: string) => isPathReadable(paths, path) && !visible.omitted.includes(path);
     const names = [fix.paths, await exclusions.locateBug(change, fix)];
+    const evidence = { repository, change: show(change, visible), fix: show(fix, fixed), paths, blamed: names.flat() };
+    const isSeen = (path: string) => isPathReadable(paths, path) && !visible.omitted.includes(path);
     const isHidden =
       [evidence.change, evidence.fix].some(({ files }) => files.length === 0) ||
       names.some((each) => each.length > 0 && !each.some(isSeen));

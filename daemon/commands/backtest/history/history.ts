@@ -84,6 +84,8 @@ export interface History {
   readonly groups: BacktestSample['groups'];
   /** The sample, in the order in which it was drawn. */
   readonly culprits: readonly Culprit[];
+  /** All culprits with all their fixes, in that order. */
+  readonly linked: readonly Culprit[];
   /** Changes of code from the same period that no known fix points to. */
   readonly others: readonly Change[];
   /** Every examined fix that is not in the sample. */

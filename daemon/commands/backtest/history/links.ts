@@ -5,7 +5,7 @@ import type { Commit, CommitGraph } from './commit-graph.ts';
 import { exceeds, type SourceChange } from './diffs.ts';
 import type { Confidence } from './history.ts';
 import { MAX_CHANGE, MAX_FIX } from './limits.ts';
-import { announcesFix, explainsRevert, isImport, listNamedCulprits } from './messages.ts';
+import { announcesFix, explainsRevert, isImport, isSyncMerge, listNamedCulprits } from './messages.ts';
 import { Skip } from './skip-reasons.ts';
 import { isCode, isSourcePath } from './source-code.ts';
 import { findSuspects, isIncidental, type Suspects } from './suspect-lines.ts';
@@ -34,7 +34,7 @@ export function listFixes(graph: CommitGraph): Commit[] {
     const reverted = graph.listReverted(commit);
     // The revert of a revert applies a change again.
     if (reverted.length > 0) return reverted.every((each) => graph.listReverted(each).length === 0);
-    return commit.parents.length > 0 && announcesFix(commit.message);
+    return commit.parents.length > 0 && !isSyncMerge(commit.message) && announcesFix(commit.message);
   });
   // The commits of a branch are more precise than its merge, unless the merge names the culprit.
   const merges = new Set(fixes.map((fix) => graph.getMerge(fix)));

@@ -1,6 +1,7 @@
 import { type BacktestSample, type FixKind, SAMPLE_LINES } from '../../../../protocols/api/backtest.ts';
 import type { Hunk } from '../../../../roles/text/diff/hunks.ts';
-import type { Change, Culprit, Fix, SkippedFix, SkipReason } from './history.ts';
+import type { Change, Culprit, Fix, History, SkippedFix, SkipReason } from './history.ts';
+import { MAX_BUGS_PER_COMMIT } from './limits.ts';
 import { isCode } from './source-code.ts';
 
 interface Draw {
@@ -51,6 +52,14 @@ export function drawSample(ordered: readonly Culprit[], count: number, bugsPerCo
       largeCommit: countGroup((_, culprit) => isLarge(culprit)),
     },
   };
+}
+
+/** Returns the result of the same search with a larger sample. */
+export function extendSample(history: History, count: number): History {
+  if (count <= history.culprits.length) return history;
+  const draw = drawSample(history.linked, count, MAX_BUGS_PER_COMMIT);
+  const unlinked = history.skipped.filter(({ reason }) => reason !== 'same-culprit' && reason !== 'not-drawn');
+  return { ...history, ...draw, skipped: [...unlinked, ...draw.skipped] };
 }
 
 function isLarge({ lines }: Change): boolean {

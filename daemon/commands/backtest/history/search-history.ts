@@ -12,7 +12,15 @@ import { classifyFix, drawSample, orderForSampling } from './sample.ts';
 import { catchSkip, Skip } from './skip-reasons.ts';
 
 const CONCURRENT_FIXES = 4;
-const NOTHING = { scannedCommits: 0, isTruncated: false, examinedFixes: 0, olderFixes: 0, timeouts: 0, others: [] };
+const NOTHING = {
+  scannedCommits: 0,
+  isTruncated: false,
+  examinedFixes: 0,
+  olderFixes: 0,
+  timeouts: 0,
+  linked: [],
+  others: [],
+};
 
 /**
  * Finds past fixes, the changes that introduced their bugs, and other changes to compare them with. Unless git times
@@ -71,6 +79,7 @@ async function search(repository: Repository, options: HistoryOptions): Promise<
     timeouts: repository.timeouts,
     groups: sample.groups,
     culprits: sample.culprits,
+    linked: culprits,
     others: await Promise.all(others.map((commit) => toChange(parts.diffs, commit))),
     skipped: [...skipped, ...sample.skipped],
   };

@@ -43,7 +43,7 @@ const PLAN_COLUMNS: readonly Column<Row>[] = [
 export const backtestRendering: Rendering<BacktestView> = {
   table: (view, display) => {
     if (view.state === 'planned') return formatPlan(view, display);
-    const started = listRows(view).filter(({ commit }) => commit.outcome !== 'pending');
+    const started = listRows(view).filter(({ commit, bug }) => (bug ?? commit).outcome !== 'pending');
     return [...started.map((row) => formatRow(row, display)), formatSummary(view, display)].join('\n');
   },
   names: ({ commits }) => commits.map(({ commit }) => commit),
@@ -122,6 +122,7 @@ function formatSummary(view: BacktestView, display: Display): string {
     ...count('Not reviewed', totals.notReviewed),
     ...count('Not judged', totals.notJudged),
     ...optionalRow('Blocked', others.blocked === undefined ? undefined : blocked),
+    ...optionalRow('Median size', formatSizes(view)),
     ...count('Unchecked', totals.unchecked, ` of ${reviews} (the check of findings failed; not saved)`),
     ...count('Less context', totals.contextLimited, ` of ${reviews} (see below)`),
     ...listSettings(view),
@@ -146,6 +147,15 @@ function formatSummary(view: BacktestView, display: Display): string {
   ];
   const heading = [paint.bold(formatVerdict(totals)), ...(problem ?? [])].map((text) => renderParagraph(text, display));
   return `${heading.join('')}${renderFacts(facts, display)}\n${formatSample(view.sample, display)}${formatNotes(notes, display)}`;
+}
+
+/** Smaller commits are blocked less often, so the reader needs both sizes. */
+function formatSizes({ commits }: BacktestView): string | undefined {
+  const [blamed, others] = [true, false].map((hasBugs) => {
+    const reviewed = commits.filter(({ findings, bugs }) => findings && bugs.length > 0 === hasBugs);
+    return reviewed.map(({ lines }) => lines).sort((a, b) => a - b)[Math.floor(reviewed.length / 2)];
+  });
+  return blamed && others ? `${plural(blamed, 'line')} with a bug, ${others} without` : undefined;
 }
 
 function formatSample({ examined, selected, skipped, notExamined, groups }: BacktestSample, display: Display): string {

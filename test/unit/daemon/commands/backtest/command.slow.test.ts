@@ -31,7 +31,7 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   );
   assert.match(
     out,
-    /\nCaught 2 of 3 bugs; 1 more not counted\.\n[\s\S]*Missed +1\n +Unrelated +1 .*\n +Blocked +1 of 1 commit without a known bug/,
+    /\nCaught 2 of 3 bugs; 1 more not counted\.\n[\s\S]*Missed +1\n +Unrelated +1 .*\n +Blocked +1 of 1 commit without a known bug\n +Median size +\d+ lines with a bug, \d+ without/,
   );
   assert.match(err, /custom URL, the default is the small model \S+\s+To measure\s+another,\s+add\s+--model/);
   assert.match(out, /A model \(openai\/\S+\) judged .* may remember public code/);
@@ -42,11 +42,11 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
   assert.deepEqual(listOutcomes(again), ['caught', 'missed', 'caught', 'unrelated', 'blocked']);
   assert.deepEqual([server.requests.length, again.spent.calls, again.estimate.tokens], [requests, 0, 0]);
   const { usage, caughtAsSerious } = again.totals;
-  assert.deepEqual([usage.reviews.calls + usage.judge.calls, usage.judge.calls, caughtAsSerious], [paid, 4, 2]);
+  assert.deepEqual([usage.reviews.calls + usage.judge.calls, usage.judge.calls, caughtAsSerious], [paid, 6, 2]);
 
   const reviews = asked.reviewers.length;
   const judged = await json([...ONE_BUG, '--judge', 'gpt-6.2-sol']);
-  assert.deepEqual([judged.spent.calls, judged.spent.models, asked.reviewers.length], [1, ['gpt-6.2-sol'], reviews]);
+  assert.deepEqual([judged.spent.calls, judged.spent.models, asked.reviewers.length], [2, ['gpt-6.2-sol'], reviews]);
   for (const other of [
     ['--model', 'gpt-6.2-sol'],
     ['--reviewers', 'all'],
@@ -54,12 +54,24 @@ test('backtest / command / reports each bug and the totals, and pays only for wh
     assert.equal((await json([...ONE_BUG, ...other, '--dry-run'])).commits[0]?.outcome, 'pending', other.join(' '));
 
   const { failure } = await json([again.commits[3]?.bugs[0]?.fix.commit ?? assert.fail()]);
-  assert.equal(failure?.problem, 'the judge found 1 fix unrelated to the reviewed commit');
+  assert.equal(failure?.problem, 'the judge found 1 fix unrelated to the blamed commit');
   assert.match(failure.fix, /-o wide.*Name other fixes/);
 
   const dir = again.resultsDir ?? assert.fail();
   for (const name of readdirSync(dir)) writeFileSync(join(dir, name), '{"findings":');
   assert.equal((await json([...ONE_BUG, '--dry-run'])).commits[0]?.outcome, 'pending');
+});
+
+test('backtest / command / a wrongly blamed commit gets no review, and another is drawn', async (t) => {
+  const judge: Mind = ({ text }) => answerJudge('none', !text.includes('Add the last item'));
+  const { history, asked, json } = await startRig(t, { judge });
+  plantBugs(history);
+  const args = ['--limit', '2', '--others', '0'];
+  const view = await json(args);
+  assert.deepEqual([view.code, ...listOutcomes(view)], [0, 'unrelated', 'missed', 'missed']);
+  assert.deepEqual([view.sample.selected, asked.judge.length, asked.reviewers.length], [3, 3, 2]);
+  const again = await json(args);
+  assert.deepEqual([again.commits, again.sample, again.spent.calls], [view.commits, view.sample, 0]);
 });
 
 test('backtest / command / Ctrl-C prints what is finished, and the next run does only the rest', async (t) => {
@@ -73,7 +85,7 @@ test('backtest / command / Ctrl-C prints what is finished, and the next run does
   const { spent } = await json(ONE_BUG, { interrupted: () => early.signal });
   assert.ok(spent.calls >= 1 && spent.costUsd > 0, 'the calls of an interrupted review count');
 
-  script.review = () => answerReview();
+  script.review = findDefect;
   const interrupt = new AbortController();
   script.judge = () => {
     interrupt.abort();
@@ -92,7 +104,10 @@ test('backtest / command / Ctrl-C prints what is finished, and the next run does
 });
 
 test('backtest / command / a failing model, a failing judge and an incomplete review are never a miss', async (t) => {
-  const { history, script, run, json } = await startRig(t, { refuses: () => true });
+  const { history, script, run, json } = await startRig(t, {
+    review: findDefect,
+    refuses: (body) => !body.includes('You judge'),
+  });
   plantBugs(history);
   const refused = await json([]);
   assert.deepEqual(
@@ -116,6 +131,9 @@ test('backtest / command / a failing model, a failing judge and an incomplete re
   assert.equal(unjudged.code, 6);
   assert.match(unjudged.out, /^not judged[\s\S]*No result[\s\S]*401 Not today[\s\S]*--judge/);
   assert.doesNotMatch(unjudged.out, /missed/i);
+
+  const unlinked = await json([...ONE_BUG, '--model', 'gpt-6.2-sol']);
+  assert.deepEqual([unlinked.code, ...listOutcomes(unlinked), unlinked.totals.reviews], [6, 'not-judged', 0]);
 
   script.refuses = () => false;
   assert.deepEqual(listOutcomes(await json(ONE_BUG)), ['missed']);

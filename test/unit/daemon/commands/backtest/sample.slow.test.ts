@@ -47,6 +47,20 @@ test('backtest / sample / has large fixes, additions and large commits, and acco
   assert.deepEqual(countFixes(await json([...columns, ...PLAN])), { examined: 4, selected: 4 });
 });
 
+test('backtest / sample / the judge sees the blamed file although it was moved, and a merge of main is no fix', async (t) => {
+  const { history, asked, json } = await startRig(t);
+  history.commit('Initial commit', { 'README.md': '# Shop\n' });
+  const others = Object.fromEntries([...'abcdefghijklmnop'].map((name) => [`src/${name}.js`, writeLines(150, name)]));
+  history.commit('Add a report', { ...others, 'src/report.js': writeLines(150, 'column') });
+  history.git(['mv', 'src/report.js', 'src/table.js']);
+  history.commit('Move the report');
+  history.commit('Fix a column', { 'src/table.js': ['(10)', '(-10)'] });
+  history.commit("Merge branch 'main' into Fix/#12", { 'src/a.js': ['(10)', '(-10)'] });
+  const view = await json(['--others', '0']);
+  assert.deepEqual([view.sample.examined, view.commits[0]?.bugs[0]?.isDiffTruncated], [1, true]);
+  assert.match(asked.judge[0] ?? '', /^=== src\/report\.js/m);
+});
+
 test('backtest / sample / reports a timeout of git', async (t) => {
   const { history, json } = await startRig(t);
   plantBugs(history);
