@@ -164,6 +164,7 @@ export class Approvals {
       if (!conversation?.textHash || (brief === undefined && !isWanted(conversation.repo_full_name))) return [];
       const { textHash, code, eventId, slot, updated_at: at } = conversation;
       const what = `development of issue #${conversation.issue_number}`;
+      const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
       if (brief !== undefined) {
         const obstacle = describeWaiverObstacle(brief);
         const note = obstacle === undefined ? '' : `; ${obstacle}`;
@@ -171,6 +172,7 @@ export class Approvals {
         const request = {
           subject,
           textHash,
+          ...shortCode,
           what: `${what}, proposed by ${brief.general}${change || ''}${note}`,
           eventId,
           slot,
@@ -178,7 +180,6 @@ export class Approvals {
         };
         return this.#describeBrief(request, withWaived);
       }
-      const shortCode = code === undefined ? {} : { code: code.slice(0, CODE_DIGITS) };
       return [
         this.#withState(
           { subject, textHash, ...shortCode, what, eventId, slot, at },

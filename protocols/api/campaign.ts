@@ -39,6 +39,8 @@ const CampaignRowSchema = z.object({
   isUntested: z.boolean().optional(),
   /** Set if the general proposed something, but did not finish its task, or if the draft omits protected files. */
   isPartial: z.boolean().optional(),
+  /** Set while a person must make a change by hand. It is no state, because older clients reject unknown states. */
+  needsPerson: z.boolean().optional(),
   /** Set while a person's edit of the brief waits for approval. `approvalCode` does not cover it. */
   isEdited: z.boolean().optional(),
   /** Whether this campaign proposed, answered or failed here, rather than finding everything as it was. */
@@ -48,7 +50,7 @@ const CampaignRowSchema = z.object({
 export type CampaignRow = z.infer<typeof CampaignRowSchema>;
 
 export const CampaignViewSchema = CampaignSchema.omit({ repositories: true }).extend({
-  /** incomplete: no work remains, but a repository failed, was cancelled or omitted, or its result has expired. */
+  /** incomplete: no task remains, but a repository failed, needs a person, was cancelled or omitted, or has expired. */
   state: z.enum(['running', 'waiting-for-approval', 'incomplete', 'done']),
   /** The most important first. */
   rows: z.array(CampaignRowSchema),

@@ -6,8 +6,8 @@ export const CAMPAIGN_RULE = 'campaign';
 
 /** A repository that is skipped still gets its event, without a task. The `rule` of its decision says why. */
 export const CAMPAIGN_SKIPS = {
-  'campaign-overlap': 'an earlier campaign of this general was still pending for this repository',
-  'campaign-withdrawn': 'the general was removed, or no longer lists this repository',
-  'campaign-expired': 'the campaign did not reach this repository within half of node.retention',
+  'campaign-overlap': 'an earlier run had not finished this repository yet',
+  'campaign-withdrawn': 'the automation was removed, or no longer lists this repository',
+  'campaign-expired': 'the run did not reach this repository within half of node.retention',
 } as const;
 export type CampaignSkip = keyof typeof CAMPAIGN_SKIPS;

@@ -4,7 +4,11 @@ import { formatAmount, formatNanoUsd } from '../work/cost.ts';
 
 /** Shared by the CLI, the dashboard and chat messages. Loads no schema. */
 
-export function formatCampaignState({ state, isUntested }: { state: string; isUntested?: boolean }): string {
+type Stated = { readonly state: string } & Pick<CampaignRow, 'isUntested' | 'needsPerson'>;
+
+export function formatCampaignState({ state, isUntested, needsPerson }: Stated): string {
+  // In other states, the approval or the draft comes first, and the detail names the rest.
+  if (needsPerson && ['issue', 'answered', 'merged'].includes(state)) return 'waiting for a person';
   return `${isUntested ? 'untested ' : ''}${state.replaceAll('-', ' ')}`;
 }
 
@@ -24,7 +28,7 @@ export function formatCampaignTotals(campaign: CampaignView): string {
   if (rows.length === 0) return `No connected repository matched. ${caveat}`.trim();
   const count = plural(rows.length, 'repository', 'repositories');
   const unknown = rows.some(({ state }) => state === 'expired') ? ', without expired work' : '';
-  const beyond = omitted === undefined ? '' : ` ${omitted} more exceeded the limit of a campaign and did not run.`;
+  const beyond = omitted === undefined ? '' : ` ${omitted} more exceeded the limit of one run and were skipped.`;
   return `${count}: ${formatStateCounts(rows)}. Cost: ${formatCampaignCost(campaign)}${unknown}.${beyond} ${caveat}`.trim();
 }
 
@@ -32,7 +36,7 @@ export function formatCampaignTotals(campaign: CampaignView): string {
 export function listApprovalSteps(eventId: string, { approvalCode }: CampaignView): [string, string][] {
   if (approvalCode === undefined) return [];
   return [
-    ['Read the briefs', 'mindmesh approvals ls -o yaml'],
+    ['Read the proposals', 'mindmesh approvals ls -o yaml'],
     ['Approve them all', `mindmesh approvals approve ${eventId} ${approvalCode}`],
   ];
 }

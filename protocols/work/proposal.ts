@@ -8,8 +8,13 @@ export function isProposalOutput(output: string | undefined): output is Proposal
   return PROPOSAL_OUTPUTS.some((each) => each === output);
 }
 
+/** How much of a proposed change is left to a person, because the developer cannot make it. */
+export const ManualShareSchema = z.enum(['some', 'all']);
+export type ManualShare = z.infer<typeof ManualShareSchema>;
+
 /** The issue that a task wrote or found. Absent from a result if the general had nothing to propose, and none is open. */
 export const ProposalNoteSchema = z.object({
+  /** `issue` if there is nothing to build, whatever the general's output is. */
   output: z.enum(PROPOSAL_OUTPUTS),
   /** kept: the open issue stays as it is · declined: a person closed the same proposal, so it is not made again. */
   outcome: z.enum(['opened', 'updated', 'kept', 'declined']),
@@ -21,6 +26,7 @@ export const ProposalNoteSchema = z.object({
   isObsolete: z.boolean().optional(),
   /** The task that wrote the text, which may be an earlier one, could not check everything. */
   isPartial: z.boolean().optional(),
+  manual: ManualShareSchema.optional(),
 });
 export type ProposalNote = z.infer<typeof ProposalNoteSchema>;
 
@@ -31,6 +37,9 @@ const BriefSchema = z.object({
   digest: z.string(),
   /** Of the issue as the general wrote it. A waiver covers no other text. */
   textHash: z.string(),
+  /** The approval code in that text, which cannot contain its own hash. compat: 0.3.0 comments the hash instead. */
+  code: z.string().optional(),
+  manual: ManualShareSchema.optional(),
   /** The default branch, because the brief outlives its event. */
   base: z.string(),
   /** What the task read that an untrusted author may have written, such as `issues`. No waiver covers such a brief. */
@@ -49,12 +58,17 @@ export function parseBrief(conversation: { readonly analysis?: unknown } | undef
 
 /** Says why the task that wrote a brief rules out a waiver; undefined if it does not. */
 export function describeWaiverObstacle({ untrusted, isPartial }: Brief): string | undefined {
-  if (isPartial) return 'no waiver applies, because the brief may be incomplete';
-  return untrusted === undefined ? undefined : `no waiver applies, because the general read ${untrusted}`;
+  if (isPartial) return 'no waiver applies, because the proposal may be incomplete';
+  return untrusted === undefined ? undefined : `no waiver applies, because the automation read ${untrusted}`;
 }
 
 /** What a model proposes. */
-export const ProposalTextSchema = z.object({ title: z.string().trim().min(1), text: z.string().trim().min(1) });
+export const ProposalTextSchema = z.object({
+  title: z.string().trim().min(1),
+  /** Empty if everything is left to a person. */
+  text: z.string().trim(),
+  manual: z.string().trim().nullish().describe('Changes that a person must make, because the developer agent cannot.'),
+});
 export type ProposalText = z.infer<typeof ProposalTextSchema>;
 
 /** Matches anywhere, because a person may add text below it. `withMarker` disables a copy in a model's text. */

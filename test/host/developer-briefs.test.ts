@@ -58,7 +58,7 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     assert.equal(git('diff', '--name-only', 'main', BRANCH), 'mean.js');
     assert.doesNotMatch(JSON.stringify(model.requests), /back door/);
     assert.match(JSON.stringify(model.requests), /style\.md: agents may not change/);
-    assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this brief/);
+    assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this proposal/);
     assert.match(
       pulls[0]?.text ?? '',
       /Part of #\d+\s+Not included: agents may not change `style.md`, `.mindmesh.yaml`/,
@@ -104,7 +104,7 @@ test('host / briefs / the open draft of a closed brief prevents a second one', a
     await node.replica.append({ ...(await world.offer()), conversationId: 'acme/app#5', textHash: BRIEF_HASH });
     await finished(node, await startWaived(world, node));
     assert.deepEqual([world.model.asked, world.pulls.length], [[], 1]);
-    assert.match(world.issues.texts.at(-1) ?? '', /pull request 1 of the same general is still open/);
+    assert.match(world.issues.texts.at(-1) ?? '', /pull request 1 of the same automation is still open/);
     assert.equal(
       (await loadBriefState(world.event.subject, { journal: node.replica, tables: node.disk })).is,
       'pending',
@@ -121,7 +121,7 @@ test('host / briefs / the build of another brief prevents a second draft', async
       distributionRecord(5, [], { subject: 'acme/app#5', slots, development: { textHash: BRIEF_HASH } }),
     );
     await finished(node, await startWaived(world, node));
-    assert.match(world.issues.texts.at(-1) ?? '', /issue 5 of the same general is being built/);
+    assert.match(world.issues.texts.at(-1) ?? '', /issue 5 of the same automation is being built/);
   });
 });
 
@@ -160,7 +160,7 @@ test('host / briefs / a waiver does not follow a repository to a name that it do
     const node = await world.boot(new MemoryDisk(), 'work', undefined, undefined, WAIVING);
     await finished(node, await startWaived(world, node));
     assert.deepEqual([world.model.asked, world.pulls], [[], []]);
-    assert.match(world.issues.ofAgents.at(-1)?.body ?? '', /does not cover this brief/);
+    assert.match(world.issues.ofAgents.at(-1)?.body ?? '', /does not cover this proposal/);
   });
 });
 

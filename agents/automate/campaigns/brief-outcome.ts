@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { CampaignRow } from '../../../protocols/api/campaign.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { describeWaiverObstacle, type ProposalNote, parseBrief } from '../../../protocols/work/proposal.ts';
+import { type ProposalNote, parseBrief } from '../../../protocols/work/proposal.ts';
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
@@ -13,7 +13,7 @@ import { type BriefState, loadBriefState } from '../../develop/tables/brief-stat
 import { withNumber } from '../../develop/tables/issue-plan.ts';
 
 export interface Outcome
-  extends Pick<CampaignRow, 'state' | 'detail' | 'url' | 'isUntested' | 'isPartial' | 'isEdited'> {
+  extends Pick<CampaignRow, 'state' | 'detail' | 'url' | 'isUntested' | 'isPartial' | 'isEdited' | 'needsPerson'> {
   /** The events in which the developer worked on the brief, for any campaign. */
   readonly builds?: readonly EventId[];
 }
@@ -53,22 +53,16 @@ export async function describeBrief(
   const draft = states.find(({ is }) => is === 'draft' || is === 'merged');
   const state = latest?.is === 'building' || latest?.is === 'failed' ? latest : (draft ?? latest);
   const isEdited = (texts.length > 1 && latest?.is === 'pending') || undefined;
-  const edit = isEdited && 'A person edited the brief, so it waits for its own approval.';
+  const edit = isEdited && 'A person edited the proposal, so it must be approved in its issue.';
   if (current === undefined && state === undefined)
-    return { state: 'expired', detail: 'this node has no record of the brief', builds };
-  if (state === undefined) return { state: 'superseded', detail: 'the text of the brief has changed', builds };
+    return { state: 'expired', detail: 'this node has no record of the proposal', builds };
+  if (state === undefined) return { state: 'superseded', detail: 'the proposal has changed since this run', builds };
   if (state.is !== 'pending') {
     const built = await describeBuild({ ...state, is: state.is }, proposal, builds, parts);
     return { ...built, isEdited, detail: joinDetails(edit, built.detail) };
   }
   if (isObsolete) return { state: 'issue', detail: summary, builds };
-  const obstacle = brief && describeWaiverObstacle(brief);
-  return {
-    state: 'waiting-for-approval',
-    isEdited,
-    detail: edit ?? joinDetails(obstacle && `(${obstacle})`, state.reason ?? summary),
-    builds,
-  };
+  return { state: 'waiting-for-approval', isEdited, detail: edit ?? state.reason ?? summary, builds };
 }
 
 export function joinDetails(...details: (string | undefined)[]): string | undefined {
@@ -87,7 +81,7 @@ async function describeBuild(
   const { outcome: tests = '', isPartial } = runs.findLast(({ eventId }) => eventId === latest) ?? {};
   const why = is === 'closed' ? `the ${pull === undefined ? 'issue' : 'draft'} was closed` : reason;
   // The rest of the reason is the output of the tests.
-  const failure = joinDetails('The tests failed.', why?.split('\n', 1)[0], `See \`mindmesh explain ${latest}\`.`);
+  const failure = joinDetails('The tests failed.', why?.split('\n', 1)[0], 'See the comments of the issue.');
   const detail = is === 'failed' && tests === 'failed' ? failure : why;
   if (pull === undefined || latest === undefined) return { state: is, detail, builds };
   const effects = (await loadEventHistory(latest, parts)).tasks.flatMap((task) => task.effects);
@@ -97,7 +91,7 @@ async function describeBuild(
   const tested = TEST_OUTCOMES[tests] ?? { detail: 'its description says whether it is tested' };
   const omitted = isPartial && {
     isPartial,
-    detail: `${tested.detail}; it leaves the protected files of ${subject} to a person`,
+    detail: `${tested.detail}; a person must change the protected files that the pull request lists`,
   };
   return {
     state: is,

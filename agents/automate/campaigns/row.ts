@@ -6,11 +6,13 @@ import { formatCause } from '../../../protocols/work/incomplete.ts';
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import type { ProposalNote } from '../../../protocols/work/proposal.ts';
 import type { Result } from '../../../protocols/work/result.ts';
+import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { loadEventCost } from '../../../roles/replica/queries/event-cost.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getSessionOrders } from '../../../roles/replica/queries/session-orders.ts';
 import { type EventHistory, findLastFailure } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { hasFindingAtLeast } from '../../runtime/outputs/output.ts';
 import { describeBrief, joinDetails, type Outcome } from './brief-outcome.ts';
 
 const MAX_DETAIL_CHARACTERS = 1_200;
@@ -18,6 +20,7 @@ const MAX_DETAIL_CHARACTERS = 1_200;
 const SKIP_REASONS: Readonly<Record<string, string>> = CAMPAIGN_SKIPS;
 
 const DECIDED_STATES: readonly Outcome['state'][] = ['denied', 'closed', 'building', 'draft', 'merged'];
+const OPEN_STATES: readonly Outcome['state'][] = ['waiting-for-approval', 'building', 'draft'];
 
 export function isWritten({ outcome }: ProposalNote): boolean {
   return outcome === 'opened' || outcome === 'updated';
@@ -84,7 +87,7 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
   const problem = incomplete && `${formatCause(incomplete)}. ${incomplete.problem ?? degraded ?? ''}`;
   if (proposal?.isPartial) {
     const outcome = await describeProposal(proposal, isWritten(proposal) ? text : 'unchanged', parts);
-    const cause = problem ?? 'the task that wrote it could not check everything.';
+    const cause = problem ?? 'the run that wrote it could not check everything.';
     return { ...outcome, isPartial: true, detail: joinDetails(`Incomplete, because ${cause}`, outcome.detail) };
   }
   if (problem !== undefined) {
@@ -103,7 +106,19 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
       detail: `no model was used: ${passed ?? degraded ?? text}`,
     };
   if (chat !== undefined) return { state: 'answered', detail: text };
+  // The model proposed nothing, but reports a problem.
+  if (hasFindingAtLeast(result, 'medium')) return { state: 'answered', needsPerson: true, detail: reason };
   return { state: 'nothing-to-do', detail: reason || passed };
+}
+
+function withManualWork(row: Outcome, { manual, subject, url }: ProposalNote, { tables }: EventHistoryParts): Outcome {
+  if (manual === undefined) return row;
+  if (manual === 'all') return { ...row, needsPerson: true };
+  // The merge leaves the issue open, until a person has done the rest.
+  const isLeft = row.state === 'merged' && getConversation(subject, tables)?.status === 'ready_for_dev';
+  if (!isLeft && !OPEN_STATES.includes(row.state)) return row;
+  const note = `A person must make part of the change, as ${row.url === url ? 'the issue' : url} describes.`;
+  return { ...row, needsPerson: true, detail: joinDetails(note, row.detail && `(${row.detail})`) };
 }
 
 async function describeProposal(proposal: ProposalNote, detail: string, parts: EventHistoryParts): Promise<Outcome> {
@@ -118,11 +133,12 @@ async function describeProposal(proposal: ProposalNote, detail: string, parts: E
       detail: `a person ${output === 'issue' ? 'closed an issue with' : 'declined'} the same proposal earlier`,
     };
   }
-  if (!isObsolete || row.state === 'closed' || row.state === 'merged') return row;
+  if (!isObsolete) return withManualWork(row, proposal, parts);
+  if (row.state === 'closed' || row.state === 'merged') return row;
   return {
     ...row,
     detail: joinDetails(
-      'The general no longer proposes this, so the issue can be closed.',
+      'This is no longer needed, so the issue can be closed.',
       row.detail?.replace(/^unchanged:?/, ''),
     ),
   };

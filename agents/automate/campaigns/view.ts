@@ -51,7 +51,7 @@ function combineStates(rows: readonly CampaignRow[], lacksRows: boolean): Campai
   const has = (...states: CampaignRow['state'][]) => rows.some(({ state }) => states.includes(state));
   if (has('queued', 'running', 'building')) return 'running';
   if (has('waiting-for-approval') || rows.some(({ isEdited }) => isEdited)) return 'waiting-for-approval';
-  return lacksRows || has('failed', 'cancelled', 'expired') || rows.some(({ isPartial }) => isPartial)
+  return lacksRows || has('failed', 'cancelled', 'expired') || rows.some((row) => row.isPartial || row.needsPerson)
     ? 'incomplete'
     : 'done';
 }

@@ -7,14 +7,14 @@ import { detectOutage } from '../../../roles/policy/failure.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import { markUnpublished } from './publish.ts';
-import { PROPOSAL_LIMITS, sanitizeProposal } from './text.ts';
+import { formatContent, PROPOSAL_LIMITS, sanitizeProposal } from './text.ts';
 
 /** Returns why this task could publish no proposal, which is known before a model is paid for. */
 export function findObstacle({ task: { event }, parts }: StepContext): string | undefined {
   // Cluster data must not reach a repository (T10).
   if (event.repository === '' || mayUseNodeTools(event))
     return 'The task is not about a repository. Use an event of a repository, or set when.repositories.';
-  if (event.hops + 1 > MAX_HOPS) return `${HOP_LIMIT}. Start the general manually.`;
+  if (event.hops + 1 > MAX_HOPS) return `${HOP_LIMIT}. Start the automation manually.`;
   if (parts.effects?.serves('issue') === true) return undefined;
   return `Set effects.issues to "on" in the configuration of ${parts.self.name}, and give that node a credential for the forge.`;
 }
@@ -35,7 +35,7 @@ export async function readLimitation({ toolContext: { repository, signal }, part
 }
 
 /** Sanitizes the proposal of an answer. If no model answered, says why. */
-export function checkAnswer(analysis: Analysis, { parts }: StepContext): Analysis {
+export function checkAnswer(analysis: Analysis, { manifest, parts }: StepContext): Analysis {
   const { proposed, incomplete, engine, answer, degraded } = analysis;
   if (engine !== 'model') {
     if (incomplete === undefined) return { ...analysis, passed: analysis.passed ?? degraded };
@@ -46,9 +46,12 @@ export function checkAnswer(analysis: Analysis, { parts }: StepContext): Analysi
   }
   if (proposed === undefined) return analysis;
   const safe = sanitizeProposal(proposed, parts.redact);
-  if (safe.text !== '' && safe.text.length <= PROPOSAL_LIMITS.text) return { ...analysis, proposed: safe };
+  const text = formatContent(safe);
+  // Without a developer, there are no parts to tell apart.
+  if (text !== '' && text.length <= PROPOSAL_LIMITS.text)
+    return { ...analysis, proposed: manifest.output === 'issue' ? { title: safe.title, text } : safe };
   // Half of a brief would be built as if it were whole.
-  const problem = `The text has ${safe.text.length} characters, but must have 1 to ${PROPOSAL_LIMITS.text}. State a length in the general's instructions.`;
+  const problem = `The text has ${text.length} characters, but must have 1 to ${PROPOSAL_LIMITS.text}. State a length in the automation's instructions.`;
   return markUnpublished({ ...analysis, proposed: undefined }, problem);
 }
 

@@ -18,7 +18,7 @@ const HEADINGS: Readonly<Record<EarlierProposal['fate'], string>> = {
   active:
     'Your open proposal. To keep it as it is, answer with proposal null; never just reword it. A new proposal replaces it, so repeat what still applies, with the checkboxes that people ticked. If nothing of it applies any more, answer with proposal null and obsolete true, and say why in the summary.',
   frozen:
-    'This proposal of yours is already being built, although the default branch does not show it yet. Do not repeat any of it. Propose only what is new, which goes into a separate issue.',
+    'This proposal of yours is already being built, although the code does not show it yet. Do not repeat any of it. Propose only what is new, which goes into a separate issue.',
   edited:
     'A person edited this proposal of yours and then closed it, which is how they get a new issue. That does not mean that they declined it. Propose what the repository still needs.',
   declined:

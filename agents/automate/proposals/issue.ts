@@ -5,10 +5,11 @@ import { computeDigest } from '../../../protocols/ids.ts';
 import type { ProposalText } from '../../../protocols/work/proposal.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import { CODE_DIGITS } from '../../develop/routing/approval-code.ts';
 import { nameNextIssue } from '../../repository/issues/chain.ts';
 import { computeSum, digestGeneral, formatStamp, MAX_DECLINED_PROPOSALS, STAMP_DIGITS } from './stamp.ts';
 import { type EarlierProposal, listDeclined, requireForge, type Survey } from './survey.ts';
-import { digestContent, withFooter } from './text.ts';
+import { digestContent, formatIssueBody, getManualShare } from './text.ts';
 
 /** Forges have no conditional edit. A task that read the same old text has finished its edit after this time. */
 export const SETTLE_MS = 3_000;
@@ -17,23 +18,32 @@ export type WrittenIssue = Pick<EarlierProposal, 'number' | 'url' | 'textHash'>;
 
 /** Returns the effect that opens the general's issue, or replaces exactly the text that the model saw. */
 export function planIssue(
-  { title, text, isPartial }: ProposalText & { readonly isPartial: boolean },
+  { isPartial, ...proposal }: ProposalText & { readonly isPartial: boolean },
   survey: Survey,
   { task, manifest, parts }: StepContext,
 ) {
-  const { open, frozen, closed, newest, digest, basis, at } = survey;
-  const full = parts.redact(withFooter(text, manifest, isPartial ? task.event.id : undefined));
+  const { open, frozen, closed, newest, digest, basis, at, base, branch = base } = survey;
+  const { title, text } = proposal;
+  const manual = getManualShare(proposal);
+  // With the time, nobody can prepare two texts that have one code.
+  const code = computeDigest([title, text, proposal.manual ?? '', String(at)], CODE_DIGITS);
+  const isBuilt = manifest.output === 'pull-request' && manual !== 'all';
+  const build = isBuilt ? { code, branch, after: frozen.map(({ number }) => number) } : undefined;
+  const full = parts.redact(
+    formatIssueBody(proposal, { general: manifest.name, origin: task.event, build, isPartial }),
+  );
   const declined = new Set([open, ...frozen, closed].flatMap(listDeclined));
   const stamp = formatStamp({
     proposal: digestGeneral(manifest.name),
     sum: computeSum(title, full),
-    content: digestContent(text, manifest),
+    content: digestContent(proposal, manifest),
     file: digest.slice(0, STAMP_DIGITS),
     basis,
     at,
     after: open?.closedPull ?? 0,
     declined: [...declined].slice(0, 2 * MAX_DECLINED_PROPOSALS).join(),
     ...(isPartial && { partial: 'yes' }),
+    ...(manual && { manual }),
   });
   // Keys are compared within one repository, so they need not contain its name, which may change.
   const { name, key } = nameNextIssue({ subject: 'proposals', topic: manifest.name }, newest);

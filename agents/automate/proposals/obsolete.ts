@@ -18,7 +18,7 @@ export async function markObsolete(issue: EarlierProposal, summary: string, step
   if (brief?.textHash === textHash && !brief.isObsolete)
     await recordBrief({ ...brief, isObsolete: true }, { number, text, at: 0 }, step);
   const reason = renderBlocks(summary.replaceAll(/\s+/g, ' '), step.parts.redact);
-  const body = `This proposal no longer applies and can be closed, according to the general's model: ${reason}`;
+  const body = `This proposal no longer applies, so you can close it. The automation found: ${reason}`;
   await commentOnce({ name: nameComment(issue), number, body }, step);
 }
 

@@ -10,7 +10,7 @@ import { OPEN_LABEL } from './inputs.ts';
 import { planIssue, type WrittenIssue, writeIssue } from './issue.ts';
 import { markObsolete } from './obsolete.ts';
 import { type EarlierProposal, listDeclined, type Survey, surveyRepository, toIssueSubject } from './survey.ts';
-import { digestContent } from './text.ts';
+import { digestContent, getManualShare } from './text.ts';
 
 interface Unchanged {
   readonly outcome: 'kept' | 'declined';
@@ -42,7 +42,9 @@ export function findSettled(survey: Survey, { task, manifest }: StepContext): Un
   const { open, frozen, wasObsolete, digest, basis } = survey;
   if (frozen[0] !== undefined) return { outcome: 'kept', issue: frozen[0] };
   if (wasObsolete) return undefined;
-  if (open?.fate === 'active' && digest.startsWith(open.stamp.file) && !open.stamp.partial)
+  // Work for a person has no approval to lose, and any new commit may have done it.
+  const mayBeDone = open?.stamp.manual === 'all' && open.stamp.basis !== basis;
+  if (open?.fate === 'active' && digest.startsWith(open.stamp.file) && !open.stamp.partial && !mayBeDone)
     return { outcome: 'kept', issue: open };
   return findDeclined(basis, survey);
 }
@@ -61,19 +63,19 @@ function findUnchanged(
   const { open, frozen } = survey;
   const issue = open ?? frozen[0];
   if (proposed === undefined) return issue && { outcome: issue.fate === 'declined' ? 'declined' : 'kept', issue };
-  const content = digestContent(proposed.text, step.manifest);
+  const content = digestContent(proposed, step.manifest);
   // A complete task writes the same text again to remove its warning.
   const isCurrent = open?.fate === 'active' && !survey.wasObsolete && (isPartial || !open.stamp.partial);
   const same = [...frozen, ...(isCurrent ? [open] : [])].find(({ stamp }) => stamp.content === content);
   return same ? { outcome: 'kept', issue: same } : findDeclined(content, survey);
 }
 
-/** Whether the open brief was approved while the model worked. A resumed task may find its own `text` there. */
-async function hasFrozen({ open }: Survey, text: string, step: StepContext): Promise<boolean> {
+/** Whether the open brief was approved while the model worked. A resumed task may find its own text there. */
+async function hasFrozen({ open }: Survey, proposed: ProposalText, step: StepContext): Promise<boolean> {
   if (open === undefined || step.manifest.output !== 'pull-request') return false;
   const { frozen } = await surveyRepository(step);
   return frozen.some(
-    ({ number, stamp }) => number === open.number && stamp.content !== digestContent(text, step.manifest),
+    ({ number, stamp }) => number === open.number && stamp.content !== digestContent(proposed, step.manifest),
   );
 }
 
@@ -88,24 +90,32 @@ export async function publishProposal(
   const withNote = (
     outcome: ProposalNote['outcome'],
     { number, url, textHash }: WrittenIssue,
-    more?: Pick<ProposalNote, 'isObsolete' | 'isPartial'>,
+    more?: Pick<ProposalNote, 'isObsolete' | 'isPartial' | 'manual'>,
   ): Analysis => ({
     ...analysis,
-    proposal: { output, outcome, subject: toIssueSubject(number, step), url, textHash, ...more },
+    proposal: {
+      output: more?.manual === 'all' ? 'issue' : output,
+      outcome,
+      subject: toIssueSubject(number, step),
+      url,
+      textHash,
+      ...more,
+    },
   });
   const { open } = survey;
   // Only a text makes an obsolete proposal current again.
   const staysObsolete = survey.wasObsolete && proposed === undefined && analysis.engine === 'model';
   if (open?.fate === 'active' && (staysObsolete || (withdraws && analysis.incomplete === undefined))) {
     if (!task.isTrial) await markObsolete(open, analysis.answer.summary, step);
-    return withNote('kept', open, { isObsolete: true });
+    return withNote('kept', open, { isObsolete: true, manual: open.stamp.manual });
   }
   const isPartial = analysis.incomplete !== undefined;
   const unchanged = findSettled(survey, step) ?? findUnchanged(proposed, isPartial, survey, step);
   if (unchanged !== undefined) {
     if (output === 'pull-request' && !survey.wasObsolete) await recoverBrief(survey, step);
     const { outcome, issue } = unchanged;
-    return withNote(outcome, issue, outcome === 'kept' && issue.stamp.partial ? { isPartial: true } : {});
+    const { partial, manual } = issue.stamp;
+    return withNote(outcome, issue, { manual, ...(outcome === 'kept' && partial && { isPartial: true }) });
   }
   if (proposed === undefined) return analysis;
   if (open?.isEdited) {
@@ -127,20 +137,20 @@ export async function publishProposal(
     await performPlan([effect], step);
     return analysis;
   }
-  if (await hasFrozen(survey, proposed.text, step)) return undefined;
+  if (await hasFrozen(survey, proposed, step)) return undefined;
   const issue = await writeIssue(effect, step);
   if (issue === undefined) return undefined;
-  const result = withNote(open === undefined ? 'opened' : 'updated', issue, isPartial ? { isPartial } : {});
+  const manual = getManualShare(proposed);
+  const result = withNote(open === undefined ? 'opened' : 'updated', issue, {
+    manual,
+    ...(isPartial && { isPartial }),
+  });
   if (survey.wasObsolete) {
     const body = 'This proposal was updated, and applies again.';
     await commentOnce({ name: `current ${issue.textHash}`, number: issue.number, body }, step);
   }
   if (output === 'issue') return result;
   const [text, at] = [`${effect.body.title}\n\n${effect.body.text}`, Math.max(timestamp(parts.runtime), survey.at + 1)];
-  const instruction = await announceBrief(
-    { ...issue, text, at, untrusted, isPartial, origin: task.event },
-    survey,
-    step,
-  );
-  return { ...result, notes: instruction === undefined ? undefined : [instruction] };
+  await announceBrief({ ...issue, text, at, untrusted, isPartial, manual }, survey, step);
+  return result;
 }

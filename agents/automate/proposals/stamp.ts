@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { computeDigest } from '../../../protocols/ids.ts';
-import { PROPOSAL_MARKER } from '../../../protocols/work/proposal.ts';
+import { ManualShareSchema, PROPOSAL_MARKER } from '../../../protocols/work/proposal.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { OwnIssue } from '../../../roles/ports/forge/forge.ts';
 
@@ -21,7 +21,7 @@ export const StampSchema = z.object({
   content: z.string(),
   /** Start of the digest of the general's file. */
   file: z.string(),
-  /** Digest of that file and the commit of the default branch. */
+  /** Digest of that file and the commit of the base branch. */
   basis: z.string(),
   /** Wall-clock milliseconds, before the text was written. */
   at: z.coerce.number().int().nonnegative(),
@@ -31,6 +31,7 @@ export const StampSchema = z.object({
   declined: z.string(),
   /** The task that wrote the text could not check everything. */
   partial: z.literal('yes').optional(),
+  manual: ManualShareSchema.optional(),
 });
 export type Stamp = z.infer<typeof StampSchema>;
 

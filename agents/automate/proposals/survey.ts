@@ -12,6 +12,7 @@ import { getConversation } from '../../../roles/replica/queries/conversation.ts'
 import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { cleanMarkdown, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
+import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { loadBriefState } from '../../develop/tables/brief-state.ts';
 import { truncateAtLine } from '../../repository/briefing/document.ts';
@@ -42,7 +43,10 @@ export type EarlierProposal = z.infer<typeof EarlierSchema>;
 /** The repository and the general's proposals in it, before the model is asked. */
 export const SurveySchema = z.object({
   at: z.number(),
+  /** The default branch. */
   base: z.string(),
+  /** Where drafts start, if the repository names a branch for that. */
+  branch: z.string().optional(),
   digest: z.string(),
   basis: z.string(),
   /** Number of the general's newest issue. */
@@ -72,11 +76,24 @@ export async function readDefaultBranch(step: StepContext): Promise<{ base: stri
   throw new MeshError('not-found', { what: 'default branch', id: `in ${repository}` }, { fix });
 }
 
+/** Returns the `baseBranch` of the repository, if the general proposes drafts. @throws MeshError if it does not exist */
+async function readBaseBranch(step: StepContext): Promise<{ branch?: string; commit?: string }> {
+  if (step.manifest.output !== 'pull-request') return {};
+  const { repository, signal } = step.toolContext;
+  const { baseBranch: branch } = await loadRepositorySettings(step.toolContext);
+  if (!branch) return {};
+  const commit = await requireForge(step).tip({ repository, branch }, signal);
+  if (commit !== undefined) return { branch, commit };
+  const fix = 'Correct `baseBranch` in its .mindmesh.yaml.';
+  throw new MeshError('not-found', { what: 'branch', id: `${branch} in ${repository}` }, { fix });
+}
+
 /** Asks the forge, which knows the proposals under any name of the repository, and beyond the retention. */
 export async function surveyRepository(step: StepContext): Promise<Survey> {
   const { manifest, parts } = step;
   const { repository, signal } = step.toolContext;
-  const { base, commit } = await readDefaultBranch(step);
+  const { base, commit: tip } = await readDefaultBranch(step);
+  const { branch, commit = tip } = await readBaseBranch(step);
   const own = (await requireForge(step).ownIssues?.({ repository }, signal)) ?? [];
   const series = digestGeneral(manifest.name);
   const proposals = own.filter((each) => !each.isPullRequest && parseStamp(each)?.stamp.proposal === series);
@@ -93,7 +110,8 @@ export async function surveyRepository(step: StepContext): Promise<Survey> {
   const closed = all.findLast((each) => each !== open && each.fate !== 'frozen' && each.fate !== 'active');
   const digest = parts.customisations.get(manifest.name)?.digest ?? '';
   const basis = computeDigest([digest, commit], STAMP_DIGITS);
-  return { at: timestamp(parts.runtime), base, digest, basis, newest: proposals.at(-1)?.number, open, frozen, closed };
+  const newest = proposals.at(-1)?.number;
+  return { at: timestamp(parts.runtime), base, branch, digest, basis, newest, open, frozen, closed };
 }
 
 function listDrafts({ number }: OwnIssue, own: readonly OwnIssue[]): OwnIssue[] {

@@ -1,37 +1,95 @@
 import { truncate } from '../../../lib/truncate.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
-import type { ProposalText } from '../../../protocols/work/proposal.ts';
+import type { ManualShare, ProposalText } from '../../../protocols/work/proposal.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { renderBlocks } from '../../context/markdown/outgoing.ts';
-import { stripClosingKeywords, stripDirectives } from '../../develop/developer/names.ts';
+import { linkReferences, renderBlocks } from '../../context/markdown/outgoing.ts';
+import { joinBlocks } from '../../context/markdown/result-comment.ts';
+import { stripDirectives } from '../../develop/developer/names.ts';
 import { STAMP_DIGITS } from './stamp.ts';
 
 export const PROPOSAL_LIMITS = { title: 120, text: 12_000 } as const;
 
+// compat: 0.3.0 finds the footer by these words.
 const FOOTER_START = '\n\n---\n\nProposed by ';
+const MANUAL_HEADING = '### To do by hand\n\nmindmesh cannot make these changes, so a person has to.';
+
+/** What an issue says below the model's text. */
+interface Footer {
+  readonly general: string;
+  /** The event that the text answers. */
+  readonly origin?: MeshEvent;
+  /** Absent if there is nothing to build. */
+  readonly build?: {
+    readonly code: string;
+    readonly branch: string;
+    /** The issues whose drafts come first. */
+    readonly after: readonly number[];
+  };
+  readonly isPartial?: boolean;
+}
 
 /** Makes a model's proposal safe to publish (T7). Invisible characters go first, because they can split a secret. */
-export function sanitizeProposal({ title, text }: ProposalText, redact: Redact): ProposalText {
+export function sanitizeProposal({ title, text, manual }: ProposalText, redact: Redact): ProposalText {
   const line = redact(stripDirectives(cleanPlain(title).value))
     .replaceAll(/\s+/g, ' ')
     .trim();
-  const blocks = renderBlocks(stripClosingKeywords(cleanPlain(text).value), redact);
+  const render = (markdown: string) =>
+    linkReferences(renderBlocks(cleanPlain(markdown).value, redact))
+      .replaceAll(/^([ \t]*)(?=\/mindmesh)/gim, '$1\u200b')
+      .toWellFormed();
   return {
     title: truncate(line, PROPOSAL_LIMITS.title).toWellFormed() || 'Proposal',
-    text: blocks.replaceAll(/^([ \t]*)(?=\/mindmesh)/gim, '$1\u200b').toWellFormed(),
+    text: render(text),
+    // A model that repeats its open proposal may copy the heading.
+    manual: render(manual?.replace(MANUAL_HEADING, '') ?? '') || undefined,
   };
 }
 
-/** @param partialEvent the event whose task could not check everything */
-export function withFooter(text: string, { name, output }: Manifest, partialEvent?: string): string {
-  const purpose = output === 'pull-request' ? ' as a brief for the developer agent' : '';
-  const warning = partialEvent
-    ? `\n\n**It may be incomplete**, because ${formatCause({ cause: 'unchecked' })}. Run \`mindmesh explain ${partialEvent}\` for details.`
-    : '';
-  return `${text}${FOOTER_START}the general \`${name}\`${purpose}, and written by a model. The general updates this issue unless you edit it. Close it to decline the proposal.${warning}`;
+export function getManualShare({ text, manual }: ProposalText): ManualShare | undefined {
+  if (!manual) return undefined;
+  return text === '' ? 'all' : 'some';
+}
+
+/** Returns all that is proposed, for the developer and for a person. */
+export function formatContent({ text, manual }: ProposalText): string {
+  return manual ? joinBlocks([text, MANUAL_HEADING, manual]) : text;
+}
+
+export function formatIssueBody(proposal: ProposalText, { general, origin, build, isPartial }: Footer): string {
+  const author = `the mindmesh automation \`${general}\`${origin ? formatOrigin(origin) : ''} and written by AI.`;
+  return joinBlocks([
+    `${formatContent(proposal)}${FOOTER_START}${author} Later runs may update this issue, unless you edit it.`,
+    isPartial ? '**It may be incomplete**, because the automation could not check everything.' : '',
+    formatChoices(proposal, build),
+  ]);
+}
+
+function formatOrigin({ actor, data }: MeshEvent): string {
+  const url = (data.comment ?? data.review ?? data.pullRequest ?? data.issue ?? data.release ?? data.push)?.url;
+  return url ? ` in response to ${url}${actor && ` (by \`${actor}\`)`}` : '';
+}
+
+function formatChoices({ manual }: ProposalText, build: Footer['build']): string {
+  const decline = '- **To decline**, close this issue. The same text is not proposed again.';
+  if (build === undefined)
+    return manual
+      ? `- **To accept**, make the changes above yourself, then close this issue.\n${decline}`
+      : 'Close this issue when you no longer need it.';
+  const accept = [
+    `- **To accept**, comment \`/mindmesh ok ${build.code}\` (requires write permission).`,
+    `mindmesh then makes the change, runs the tests, and opens a draft pull request into \`${build.branch}\` for you to review.`,
+    ...build.after.map((number) => `The pull request for #${number} must be merged or closed first.`),
+    ...(manual ? ['It omits the part "To do by hand": close this issue when that is done too.'] : []),
+  ];
+  return `${accept.join(' ')}\n${decline}`;
+}
+
+/** Returns the approval code that the footer of an issue shows. */
+export function parseApprovalCode(body: string): string | undefined {
+  return /`\/mindmesh ok ([0-9a-f]+)`/.exec(body.slice(withoutFooter(body).length))?.[1];
 }
 
 export function withoutFooter(body: string): string {
@@ -40,6 +98,7 @@ export function withoutFooter(body: string): string {
 }
 
 /** Ignores the title and the line breaks, which a model changes when it repeats a text. */
-export function digestContent(text: string, { output }: Manifest): string {
+export function digestContent(proposal: ProposalText, { output }: Manifest): string {
+  const text = formatContent(proposal);
   return computeDigest([output, text.replaceAll('\u200b', '').replaceAll(/\s+/g, ' ').trim()], STAMP_DIGITS);
 }

@@ -84,7 +84,7 @@ async function runLoop(
   if (run === undefined || survey === undefined) return { to: 'survey', state };
   const event = { ...task.event, data: { ...task.event.data, defaultBranch: survey.base } };
   const documents = [...toDocuments(survey, step), ...(task.documents ?? [])];
-  const result = await run(loop, { ...task, event, documents });
+  const result = await run(loop, { ...task, event, documents, baseBranch: survey.branch });
   const { actions } = result;
   if ('to' in result) {
     const untrusted = state.untrusted ?? findUntrustedCall(listPendingCalls(result.state));
@@ -128,10 +128,10 @@ async function reply(state: State, step: StepContext): Promise<StepResult<State>
   if (!isCommand || number === undefined || isTrial) return { end: analysis };
   const { proposal, incomplete, answer } = analysis;
   const detail = incomplete
-    ? `The task is incomplete, because ${formatCause(incomplete)}. Run \`mindmesh explain ${event.id}\` for the fix.`
+    ? `The result is incomplete, because ${formatCause(incomplete)}. Whoever runs mindmesh finds the fix with \`mindmesh explain ${event.id}\`.`
     : renderBlocks(answer.summary, redact);
   const isNewBrief = proposal?.output === 'pull-request' && ['opened', 'updated'].includes(proposal.outcome);
-  const next = isNewBrief ? '\n\nNothing is built until that brief is approved.' : '';
+  const next = isNewBrief ? '\n\nNothing is changed until the proposal is approved in that issue.' : '';
   const body = `\`${step.manifest.name}\`: ${proposal ? formatOutcome(proposal) : 'No proposal.'}\n\n${detail}${next}`;
   const thread = findThreadTarget(event);
   const intent = { kind: thread ? 'reply' : 'comment', target: thread ?? { repository, number, since }, body } as const;

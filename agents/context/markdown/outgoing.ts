@@ -69,6 +69,16 @@ export function renderSuggestion(lines: readonly string[], redact: Redact): stri
   return isIntact && findMasks(code).length === 0 && redact(block) === block ? block : undefined;
 }
 
+/**
+ * Lets `#7` in one of these results be a link, for a text about the repository where it is posted. `owner/name#7` stays
+ * text, and a keyword before the link closes or reopens nothing.
+ */
+export function linkReferences(markdown: string): string {
+  return markdown
+    .replaceAll(/\b(?:clos|fix|resolv|reopen)[a-z]{0,3}(?=[\W_]{1,80}#\u200b\d)/gi, `$&${ZERO_WIDTH_SPACE}`)
+    .replaceAll(/(?<=(?:^|[\s([|])\*{0,3})#\u200b(?=\d+\b)/g, '#');
+}
+
 /** Escapes a result of `renderInline` or `renderCode` for a table, where a pipe ends the cell even within code. */
 export function escapeCell(markdown: string): string {
   return markdown.replaceAll(/(?<!\\)\|/g, '\\|');

@@ -34,7 +34,10 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: parts.self.cluster };
   const pull = context.failedRun?.pull;
-  const place = { ...locateEvent(event), ...(pull !== undefined && { number: pull, isPullRequest: true }) };
+  const place = {
+    ...locateEvent(event, context.baseBranch),
+    ...(pull !== undefined && { number: pull, isPullRequest: true }),
+  };
   // compat: 0.2.0 lets its generals read the default branch for a release.
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
   const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };

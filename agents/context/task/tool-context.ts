@@ -79,6 +79,7 @@ const CLOCK_SKEW_MS = DAY_MS;
 /** Derives the repository, issue and commits that an event refers to. */
 export function locateEvent(
   event: MeshEvent,
+  baseBranch?: string,
 ): Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'ref' | 'tag' | 'branch' | 'sha' | 'base' | 'since'> {
   const { pullRequest, issue, push, check, deployment, defaultBranch } = event.data;
   const number = isCommentable(event) ? (pullRequest?.number ?? issue?.number) : undefined;
@@ -93,7 +94,7 @@ export function locateEvent(
     repository: event.repository,
     number,
     isPullRequest: pullRequest !== undefined || issue?.isPullRequest === true,
-    ref: commit || defaultBranch || 'HEAD',
+    ref: commit || baseBranch || defaultBranch || 'HEAD',
     ...(tag && { tag }),
     ...(defaultBranch && { branch: defaultBranch }),
     ...(sha && { sha }),

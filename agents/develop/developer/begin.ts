@@ -3,7 +3,7 @@ import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
+import { getBrief, isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { findGrant } from '../tables/grant.ts';
@@ -67,9 +67,15 @@ export async function beginDevelopment(
         `Skipped: the branch \`${baseBranch}\` does not exist. Correct \`baseBranch\` in \`.mindmesh.yaml\`, then approve the issue again with \`/mindmesh ok\`.`,
       ),
     };
+  const hasManualWork = getBrief(event.subject, parts.tables)?.manual && true;
   const state =
     pull === undefined
-      ? { ...createDeveloperState(approved, baseBranch || defaultBranch || 'main'), earlier, branchPrefix }
+      ? {
+          ...createDeveloperState(approved, baseBranch || defaultBranch || 'main'),
+          earlier,
+          branchPrefix,
+          hasManualWork,
+        }
       : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
   const refusal = await refuseSecondDraft(state, { ...context, assignment }, parts);
   return refusal ?? { to: 'plan', state, skipCheckpoint: true };

@@ -65,12 +65,19 @@ export async function authoriseProposal(
   const first = getRow(tables, 'developments', developmentKey(subject, textHash));
   // Any other event follows an approval, which may not have been replicated yet.
   if (!isWaiverEvent(isAboutIssue(event) ? event.id : first?.eventId)) return { wait: 'approval' };
-  const how = formatHowToApprove({ subject, textHash: conversation?.textHash ?? textHash });
-  return stopWork(state, `\`approvals.waive\` on the node ${self.name} does not cover this brief. ${how}`, work, parts);
+  const how = formatHowToApprove({ subject, textHash: conversation?.textHash ?? textHash }, parts);
+  return stopWork(
+    state,
+    `\`approvals.waive\` on the node ${self.name} does not cover this proposal. ${how}`,
+    work,
+    parts,
+  );
 }
 
-function formatHowToApprove({ subject, textHash }: IssueText): string {
-  return `To approve the brief, comment \`/mindmesh ok ${textHash.slice(0, CODE_DIGITS)}\` on issue ${parseIssueSubject(subject)?.number}.`;
+function formatHowToApprove({ subject, textHash }: IssueText, { tables }: ReviewParts): string {
+  const brief = getBrief(subject, tables);
+  const code = brief?.textHash === textHash ? brief.code : undefined;
+  return `To accept the proposal, comment \`/mindmesh ok ${code ?? textHash.slice(0, CODE_DIGITS)}\` on issue ${parseIssueSubject(subject)?.number}.`;
 }
 
 /** A general has one open draft in a repository, even if a person closed the brief of that draft. */
@@ -90,9 +97,9 @@ export async function refuseSecondDraft(
     const { open } = await findPriorWork({ ...work, event: { ...event, subject } }, parts);
     if (open === undefined && is !== 'building') continue;
     const why = open
-      ? `pull request ${open.number} of the same general is still open. Merge or close it first.`
-      : `issue ${row.issue_number} of the same general is being built. Merge or close its draft first.`;
-    const how = formatHowToApprove({ subject: event.subject, textHash: state.issue.textHash });
+      ? `pull request ${open.number} of the same automation is still open. Merge or close it first.`
+      : `issue ${row.issue_number} of the same automation is being built. Merge or close its draft first.`;
+    const how = formatHowToApprove({ subject: event.subject, textHash: state.issue.textHash }, parts);
     return stopWork(state, `${why} ${how}`, work, parts);
   }
   return undefined;

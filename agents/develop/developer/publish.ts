@@ -129,11 +129,12 @@ const DRAFT_NOTE =
 
 /** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
 export function formatPullDescription(state: DeveloperState, redact: Redact): string {
-  const { issue, tests, lacking, added, model, refused } = state;
+  const { issue, tests, lacking, added, model, refused, hasManualWork } = state;
   return joinBlocks([
     formatNotes(state, redact),
-    // The issue stays open until a person has changed the protected files.
-    `${refused?.length ? 'Part of' : 'Closes'} #${issue.number}`,
+    // The issue stays open until a person has done the rest.
+    `${refused?.length || hasManualWork ? 'Part of' : 'Closes'} #${issue.number}`,
+    hasManualWork ? 'That issue also lists changes that a person must make, so merging leaves it open.' : '',
     formatRefusedFiles(refused, redact),
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
@@ -146,7 +147,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
 /** Empty unless the work depends on a waiver. */
 export function formatWaiver({ waivedBy }: DeveloperState, redact: Redact): string {
   if (waivedBy === undefined) return '';
-  return `No person approved this brief: \`approvals.waive\` on the node ${renderCode(waivedBy, redact)} covers it.`;
+  return `No person approved this proposal: \`approvals.waive\` on the node ${renderCode(waivedBy, redact)} covers it.`;
 }
 
 function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {

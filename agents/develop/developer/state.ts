@@ -44,6 +44,8 @@ export const StateSchema = z.object({
   base: z.string(),
   /** The setting at the start of the work, so that a repeated step cannot create a second branch. */
   branchPrefix: z.string().optional(),
+  /** The issue leaves part of the change to a person. */
+  hasManualWork: z.boolean().optional(),
   /** Commit to start from, once known; every node that continues uses the same one. */
   baseSha: z.string().optional(),
   /** What is being answered; absent while there is no pull request yet. */

@@ -21,7 +21,8 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
   const { event, assignment, signal } = context;
   const { tables, forge, journal } = parts;
   const known = getConversation(event.subject, tables);
-  if (known === undefined || parseBrief(known) === undefined || forge === undefined || assignment === undefined)
+  const brief = parseBrief(known);
+  if (!known || !brief || brief.manual === 'all' || forge === undefined || assignment === undefined)
     return { end: createNoteAnalysis('Skipped: a general proposed this issue.') };
   const number = known.issue_number;
   const issue = await forge.issue({ repository: event.repository, number }, signal).catch((error: unknown) => {
@@ -33,7 +34,8 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
   const status = isOpen ? 'ready_for_dev' : hasDraft ? 'in_development' : 'completed';
   const textHash = isOpen ? issueTextHash(issue) : known.textHash;
   const closedPull = parseRelayFacts(event)?.closedPull;
-  const command = `\`/mindmesh ok ${textHash.slice(0, CODE_DIGITS)}\``;
+  const code = textHash === brief.textHash ? brief.code : undefined;
+  const command = `\`/mindmesh ok ${code ?? textHash.slice(0, CODE_DIGITS)}\``;
   if (status !== known.status || textHash !== known.textHash) {
     await journal.append({
       v: WIRE_VERSION,
@@ -48,21 +50,25 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
       status,
       analysis: known.analysis ?? undefined,
       textHash,
+      code,
       text: isOpen ? formatIssueText(issue) : undefined,
       createdAt: known.created_at,
     });
   }
   const comment =
     closedPull === undefined
-      ? { name: `ready ${textHash}`, text: `The brief was edited. To approve this version, comment ${command}.` }
+      ? {
+          name: `ready ${textHash}`,
+          text: `This proposal was edited, so earlier codes no longer work. To accept it as it is now, comment ${command}.`,
+        }
       : {
           name: `closed ${closedPull}`,
-          text: `#${closedPull} was closed without being merged. To implement the brief again, comment ${command}.`,
+          text: `#${closedPull} was closed without being merged. To get a new pull request, comment ${command}.`,
         };
-  const isNews = closedPull !== undefined || textHash !== parseBrief(known)?.textHash;
+  const isNews = closedPull !== undefined || textHash !== brief.textHash;
   const refused =
     isOpen && isNews && !issue.locked ? await upsertComment(comment, { context, reading: issue }, parts) : [];
   return isWait(refused)
     ? refused
-    : { end: createNoteAnalysis(`The brief is ${isOpen ? 'open' : 'closed'}.`), actions: refused };
+    : { end: createNoteAnalysis(`The proposal is ${isOpen ? 'open' : 'closed'}.`), actions: refused };
 }

@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { parseBrief } from '../../../protocols/work/proposal.ts';
 
 /** Enough for `/mindmesh ok`, and short enough to be typed. */
 export const CODE_DIGITS = 12;
@@ -32,6 +33,7 @@ export interface IssueAnnouncement {
   readonly status: string;
   readonly textHash: string;
   readonly code?: string;
+  readonly analysis?: unknown;
 }
 
 /** Whether the typed code matches the current text of an issue: its full hash, or a prefix of the announced code. */
@@ -42,7 +44,8 @@ export function matchesApprovalCode(
 ): boolean {
   if (typed === textHash) return true;
   if (announcement?.textHash !== textHash) return false;
-  if (announcement.code !== undefined) return announcement.code.startsWith(typed);
-  // compat: 0.1.0 announces the hash itself.
+  if (announcement.code?.startsWith(typed)) return true;
+  if (announcement.code !== undefined && parseBrief(announcement) === undefined) return false;
+  // compat: 0.3.0 announces the hash itself for a general's brief, and 0.1.0 for any issue.
   return announcement.status === 'ready_for_dev' && textHash.startsWith(typed);
 }

@@ -53,7 +53,9 @@ function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Mess
   const wanted = describeWantedApproval(conversation);
   if (findDecision({ subject: event.subject, textHash }, wanted, tables) !== undefined) return [];
   const notice = buildApprovalNotice(event, `development of issue #${number}`);
-  return [toMessage(event, ['development', textHash, code, String(wanted.round ?? 0)], notice, scope)];
+  // A brief is one request with or without its code, which `listBriefRequests` does not know.
+  const version = parseBrief(conversation) ? '' : code;
+  return [toMessage(event, ['development', textHash, version, String(wanted.round ?? 0)], notice, scope)];
 }
 
 /** A brief is an issue other than the event's subject, and requires approval unless a node waives it. */
@@ -69,7 +71,7 @@ async function listBriefRequests(
     if (live && (await isWaivedBy(presence.card, proposal, scope.tables))) return [];
   const { subject, textHash, url } = proposal;
   const issue = { ...event, subject };
-  const notice = { ...buildApprovalNotice(issue, `development of the brief of ${general}`), url };
+  const notice = { ...buildApprovalNotice(issue, `a change that the automation ${general} proposes`), url };
   return [toMessage(issue, ['development', textHash, '', '0'], notice, scope)];
 }
 

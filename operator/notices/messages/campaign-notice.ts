@@ -28,7 +28,10 @@ export function buildCampaignNotice(eventId: string, campaign: CampaignView): No
   const rows = campaign.rows.toSorted((a, b) => Number(b.isNew) - Number(a.isNew));
   const limit = Math.max(MIN_DETAIL_CHARACTERS, DETAIL_CHARACTERS / rows.filter(({ isNew }) => isNew).length);
   const head = [formatCampaignTotals(campaign)];
-  if (approvalCode !== undefined) head.push(`Review and approve the briefs: \`mindmesh explain ${eventId}\``);
+  if (approvalCode !== undefined)
+    head.push(
+      `Each linked issue says how to accept or decline it. To accept them all, see \`mindmesh explain ${eventId}\``,
+    );
   const lines = rows.slice(0, MAX_NOTICE_ROWS).map((row) => formatRow(row, Math.min(DETAIL_CHARACTERS, limit)));
   const render = () => {
     const omitted = rows.slice(lines.length);

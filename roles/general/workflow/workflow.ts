@@ -33,6 +33,8 @@ export interface TaskContext {
   readonly team?: ReviewTeam;
   /** Set if the task explains a failed CI run. */
   readonly failedRun?: FailedRun;
+  /** The branch that tools read in place of the default branch. */
+  readonly baseBranch?: string;
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
   /** Set for the investigation of an alert, if some repository is listed for it (T11). */

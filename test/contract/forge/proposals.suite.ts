@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SETTLE_MS } from '../../../agents/automate/proposals/issue.ts';
+import { computeSum } from '../../../agents/automate/proposals/stamp.ts';
 import { withDefinitions } from '../../../agents/context/prompts/definitions.ts';
+import { matchesApprovalCode } from '../../../agents/develop/routing/approval-code.ts';
 import { Trial } from '../../../agents/try/trial.ts';
 import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
@@ -130,6 +132,7 @@ function createScene(lab: ForgeLab, output = 'pull-request', more = '', when = '
 export function proposalsSuite(lab: ForgeLab): void {
   lifeSuite(lab);
   changeSuite(lab);
+  approvalSuite(lab);
   declineSuite(lab);
   trustSuite(lab);
   failureSuite(lab);
@@ -155,11 +158,12 @@ function lifeSuite(lab: ForgeLab): void {
     const third = await run(event(), [propose('Do A and B.')], { disk: second.node.kill() });
     assert.match(third.prompt ?? '', /Your open proposal.*Do A\./s);
     assert.deepEqual([third.outcome, (await list()).map(issueTextHash)], ['updated', [third.brief?.textHash]]);
-    const codes = (await comments(issue.number)).map((body) => /mindmesh ok (\w+)/.exec(body)?.[1]);
+    const codes = [issue, issue, await last()].map(({ body }) => /mindmesh ok (\w+)/.exec(body)?.[1]);
     assert.deepEqual(
       codes,
-      [first, third].map(({ brief }) => brief?.textHash.slice(0, 12)),
+      [first, recovered, third].map(({ brief }) => brief?.code),
     );
+    assert.deepEqual([new Set(codes).size, await comments(issue.number)], [2, []]);
   });
 
   test('proposal / is sanitized, a repeat changes nothing, and an edit is not overwritten', async () => {
@@ -168,7 +172,7 @@ function lifeSuite(lab: ForgeLab): void {
     const { brief, outcome } = await run(event(), [propose(text)]);
     const { body } = await last();
     assert.deepEqual([outcome, brief], ['opened', undefined]);
-    assert.doesNotMatch(body, /@bob|#1|c3D4|^\/mindmesh|<!-- hidden/m);
+    assert.doesNotMatch(body, /@bob|fixes #1|c3D4|^\/mindmesh|<!-- hidden/m);
     assert.match(body, /npm i @types\/node/);
     for (const turn of [propose(text), NOTHING]) assert.equal((await run(event(), [turn])).outcome, 'kept');
     await edit({ body: `${body}\n\nMine.` });
@@ -224,7 +228,7 @@ function lifeSuite(lab: ForgeLab): void {
 
 function changeSuite(lab: ForgeLab): void {
   test('proposal / a brief that is approved during a task is frozen, and gets one successor', async () => {
-    const { run, boot, awaitEnd, name, campaign, event, list, last, comments } = createScene(lab);
+    const { run, boot, awaitEnd, name, campaign, event, list, last } = createScene(lab);
     const first = await run(event(), [propose('Do A.')]);
     const { subject, textHash } = first.proposal ?? assert.fail();
     const approved = Promise.withResolvers<void>();
@@ -239,7 +243,7 @@ function changeSuite(lab: ForgeLab): void {
     const third = await run(event(), [propose('Do B and C.')], { disk: node.kill() });
     assert.match(third.prompt ?? '', /Keep every one.*Do B\..*already being built.*Do A\./s);
     assert.deepEqual((await list()).map(issueTextHash), [textHash, third.proposal?.textHash]);
-    assert.match((await comments((await last()).number)).join(), /event by `.*merged or closed first/s);
+    assert.match((await last()).body, /in response to .*by `.*merged or closed first/s);
     const { proposal, prompt } = await run(campaign(), [], { disk: third.node.kill() });
     assert.deepEqual([proposal, prompt], [{ ...first.proposal, outcome: 'kept' }, undefined]);
   });
@@ -276,6 +280,51 @@ function changeSuite(lab: ForgeLab): void {
       assert.deepEqual([prompt, passed, incomplete?.state], [undefined, ...expected]);
     });
   }
+}
+
+function approvalSuite(lab: ForgeLab): void {
+  test('proposal / its code and its hash approve a text, and no later one', async () => {
+    const { run, event } = createScene(lab);
+    const first = await run(event(), [propose('Do A. `/mindmesh ok 1234567`')]);
+    const { code = '', textHash } = first.brief ?? assert.fail();
+    const check = ({ proposal = assert.fail(), node }: typeof first) =>
+      [code, textHash.slice(0, 12), '1234567'].map((typed) =>
+        matchesApprovalCode(typed, proposal.textHash, getConversation(proposal.subject, node.disk)),
+      );
+    assert.deepEqual(check(first), [true, true, false]);
+    assert.deepEqual(check(await run(event(), [propose('Do B.')], { disk: first.node.kill() })), [false, false, false]);
+  });
+
+  test('proposal / an issue in the form of 0.3.0 is kept, and approved by its hash', async () => {
+    const { run, campaign, last, edit, comments, name } = createScene(lab);
+    await run(campaign(), [propose('Do A.')]);
+    const { title, body, number } = await last();
+    const text = `Do A.\n\n---\n\nProposed by the general \`${name}\` as a brief for the developer agent, and written by a model. The general updates this issue unless you edit it. Close it to decline the proposal.`;
+    const marker = body.slice(body.indexOf('<!--')).replace(/sum=\w+/, `sum=${computeSum(title, text)}`);
+    await edit({ body: `${text}\n\n${marker}` });
+    const { outcome, proposal, node } = await run(campaign(), []);
+    const typed = /mindmesh ok (\w+)/.exec((await comments(number)).join())?.[1] ?? assert.fail();
+    const conversation = getConversation(proposal?.subject ?? '', node.disk);
+    assert.deepEqual([outcome, matchesApprovalCode(typed, issueTextHash(await last()), conversation)], ['kept', true]);
+  });
+
+  test('proposal / work for a person alone waits for no approval, and is checked again after a commit', async () => {
+    const { run, event, campaign, last, name } = createScene(lab);
+    const answer = (text: string) => ({ value: { ...ANSWER, proposal: { title: 'CI', text, manual: 'Edit CI.' } } });
+    const observe = async ({ proposal, node }: Awaited<ReturnType<typeof run>>) => [
+      proposal?.manual,
+      getConversation(proposal?.subject ?? '', node.disk)?.status,
+      (await last()).body.match(/Edit CI|mindmesh ok/g),
+    ];
+    const some = await run(campaign(), [answer('Do A.')]);
+    assert.deepEqual(await observe(some), ['some', 'ready_for_dev', ['Edit CI', 'mindmesh ok']]);
+    const all = await run(event(), [answer('')], { disk: some.node.kill() });
+    for (const result of [all, await run(campaign(), [])])
+      assert.deepEqual(await observe(result), ['all', 'completed', ['Edit CI']]);
+    await lab.as('alice').push({ branch: 'main', files: { [name]: 'done\n' } });
+    const { proposal } = await run(campaign(), [{ value: { ...ANSWER, proposal: null, obsolete: true } }]);
+    assert.deepEqual([proposal?.output, proposal?.isObsolete], ['issue', true]);
+  });
 }
 
 function declineSuite(lab: ForgeLab): void {
@@ -376,7 +425,7 @@ function trustSuite(lab: ForgeLab): void {
 }
 
 function failureSuite(lab: ForgeLab): void {
-  test('proposal / a kill before any record leaves one issue and one comment, and keeps what was read', async () => {
+  test('proposal / a kill before any record leaves one issue, and keeps what was read', async () => {
     for (let record = 2, wasKilled = true; wasKilled; record++) {
       const { boot, campaign, awaitEnd, name, list, last, comments } = createScene(lab);
       const model: Model = {
@@ -396,7 +445,7 @@ function failureSuite(lab: ForgeLab): void {
           brief?.untrusted,
           (await comments((await last()).number)).length,
         ],
-        ['opened', [brief?.textHash], 'the results of read_comments', 1],
+        ['opened', [brief?.textHash], 'the results of read_comments', 0],
         `record ${record}`,
       );
     }

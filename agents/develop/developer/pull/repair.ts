@@ -80,7 +80,7 @@ export async function planRepair(
   const isWaived =
     getBrief(developed.subject, parts.tables) !== undefined && getVerdict(developed, parts.tables) === undefined;
   if (isWaived && failed.length + findings.length > 0) {
-    const text = `Not repaired automatically, because no person has approved the brief. Unresolved: ${named}. Submit a review with instructions, or make the change manually.`;
+    const text = `Not repaired automatically, because no person has approved the proposal. Unresolved: ${named}. Submit a review with instructions, or make the change manually.`;
     const key = sharedKey(event.subject, `repair-waived ${head}`);
     const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
     return wait ?? 'a waiver does not cover repairs of findings and failed checks';

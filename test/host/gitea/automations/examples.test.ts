@@ -45,8 +45,8 @@ async function awaitDraft(brief: number, line: string): Promise<Item> {
 
 /** Checks that only a member's approval of a brief leads to a draft with this line. */
 async function approve(title: string, line: string): Promise<Item> {
-  const { number } = await awaitOwn('issues?type=issues', title);
-  const [body] = /\/mindmesh ok \w+/.exec((await awaitOwn(`issues/${number}/comments`, '/mindmesh ok')).body) ?? [];
+  const { number, body: text } = await awaitOwn('issues?type=issues', title);
+  const [body] = /\/mindmesh ok \w+/.exec(text) ?? [];
   await post(`issues/${number}/comments`, { body }, stranger);
   await awaitEvents();
   assert.doesNotMatch(JSON.stringify(await alice.request(`GET ${API}/branches`)), new RegExp(`feature/${number}-`));

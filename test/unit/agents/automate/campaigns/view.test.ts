@@ -5,6 +5,7 @@ import { formatCampaignState } from '../../../../../protocols/display/campaign-t
 import type { Result } from '../../../../../protocols/work/result.ts';
 import { approvalRecord, sessionOrderRecord, usageRecord } from '../../../../fakes/agent-records.ts';
 import { deadRecord, failedRecord, startedRecord } from '../../../../fakes/records.ts';
+import { ANSWER } from '../../../../fakes/scripted-model.ts';
 import { proposalOf, startCampaignScene } from '../../../../support/campaign-scene.ts';
 
 const BRIEF = proposalOf('acme/a');
@@ -37,9 +38,16 @@ const RESULTS: readonly (readonly [string, Partial<Result>, RegExp])[] = [
   [
     'the partial issue of an earlier task',
     { proposal: { ...BRIEF, output: 'issue', outcome: 'kept', isPartial: true } },
-    /^incomplete . issue . Incomplete, because the task that wrote it/,
+    /^incomplete . issue . Incomplete, because the run that wrote it/,
   ],
   ['an unchecked issue', { proposal: { ...BRIEF, outcome: 'kept' }, incomplete: PARTIAL }, /^incomplete . failed/],
+  ['manual work', { proposal: { ...BRIEF, output: 'issue', manual: 'all' } }, /^incomplete . waiting for a person/],
+  ['manual work that is done', { proposal: { ...BRIEF, output: 'issue', manual: 'all', isObsolete: true } }, /^done/],
+  [
+    'a finding without a proposal',
+    { answer: { ...ANSWER, findings: [{ severity: 'medium', title: 'No timeout', detail: 'In ci.yml.' }] } },
+    /^incomplete . waiting for a person . .*No timeout/,
+  ],
   ['a declined proposal', { proposal: { ...BRIEF, outcome: 'declined' } }, /^done . closed/],
 ];
 for (const [name, result, expected] of RESULTS) {
@@ -52,7 +60,7 @@ for (const [name, result, expected] of RESULTS) {
 
 for (const [rule, expected] of [
   ['repository-paused', /^done . paused/],
-  ['campaign-overlap', /^done . skipped . an earlier campaign/],
+  ['campaign-overlap', /^done . skipped . an earlier run/],
   ['campaign-withdrawn', /^incomplete . cancelled/],
   ['campaign-expired', /^incomplete . failed/],
 ] as const) {
@@ -140,7 +148,7 @@ for (const [note, steps, expected, hasCode] of [
   [{}, ['built', 'closed'], /^done . draft/, false],
   [{}, ['built', 'edited'], /^waiting-for-approval . draft . A person edited/, false],
   [{}, ['edited'], /^waiting-for-approval . waiting for approval . A person edited/, false],
-  [{}, ['untrusted'], /no waiver applies, because the general read issues/, true],
+  [{}, ['untrusted'], /waiting for approval . Uses Node 18/, true],
   [{ outcome: 'kept' }, [], /unchanged: Uses Node 18/, true],
   [{ outcome: 'kept', isObsolete: true }, [], /^done . issue .*can be closed. Uses/, false],
   [{ outcome: 'declined' }, ['denied'], /^done . denied/, false],
