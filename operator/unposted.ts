@@ -1,4 +1,5 @@
 import type { Issue } from '../protocols/api/definitions.ts';
+import { hasReplyLabels } from '../protocols/definitions/build-general.ts';
 import type { GeneralDefinition } from '../protocols/definitions/definitions.ts';
 import { DEVELOPER, hasTrait } from '../protocols/generals.ts';
 import type { OutputKind } from '../protocols/manifest.ts';
@@ -31,9 +32,10 @@ export function listDemands(routes: readonly FileRule[], defined: readonly Gener
     const anyKind = match.type || match.alertLabels ? [] : ['pr_created', 'issue_opened'];
     const kinds = match.ci ? ['ci_failed'] : [match.kind ?? anyKind].flat();
     return [...generals, ...variants.flatMap((each) => each.generals ?? [])].flatMap((general) => {
-      const own = defined.find(({ manifest }) => manifest.name === general)?.manifest.output;
+      const own = defined.find(({ manifest }) => manifest.name === general)?.manifest;
       const builtIn = hasTrait(general, 'sorts-issues') && kinds.includes('issue_opened') ? 'label' : 'comment';
-      const needs = kinds.flatMap((kind) => listNeeds(own ?? builtIn, kind));
+      const needs = kinds.flatMap((kind) => listNeeds(own?.output ?? builtIn, kind));
+      if (own && hasReplyLabels(own)) needs.push(...kinds.flatMap((kind) => listNeeds('label', kind)));
       return needs.map((effects) => ({ general, effects, isWanted: own !== undefined || effects === FINDINGS }));
     });
   });

@@ -64,6 +64,8 @@ const FEATURE_LEVELS = {
   narrowedReviews: 14,
   /** Knows campaigns, commands of generals, and proposals. compat: 0.2.0 cannot parse their files. */
   automations: 15,
+  /** Sets labels beside a reply. compat: 0.3.0 cannot parse such a file. */
+  replyLabels: 16,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
 

@@ -106,6 +106,15 @@ export function chooseOutput(events: readonly EventName[]): OutputKind {
   return events.every((event) => event === 'alert') ? 'chat' : 'comment';
 }
 
+/** Whether a Markdown general's comment comes with labels. One that has the tool `label` sets them only by calling it. */
+export function hasReplyLabels({
+  output,
+  labels = [],
+  tools = [],
+}: Partial<Pick<Manifest, 'output' | 'labels' | 'tools'>>): boolean {
+  return output === 'comment' && labels.length > 0 && !tools.includes('label');
+}
+
 /** Undefined unless `where` names clusters. */
 export function listClusters({ where = [ANY_CLUSTER] }: FrontMatter): string[] | undefined {
   return where.includes(ANY_CLUSTER) || where.includes(EACH_CLUSTER) ? undefined : where;

@@ -201,6 +201,7 @@ function checkOutput({ when, output, labels, tools = [] }: FrontMatter): Mistake
   const hasNoPlace = isScheduled
     ? output !== undefined && output !== 'chat' && output !== 'report'
     : needsRepository && events.length > 0 && events.every(isAboutCluster);
+  const replies = (output ?? chooseOutput(events)) === 'comment' && !events.every(isAboutCluster);
   return [
     ...mistakeIf(
       hasNoPlace,
@@ -208,7 +209,7 @@ function checkOutput({ when, output, labels, tools = [] }: FrontMatter): Mistake
       'needs a pull request, an issue or a commit, which this general never gets: use chat',
     ),
     ...mistakeIf(
-      labels !== undefined && output !== 'label' && !tools.includes('label'),
+      labels !== undefined && output !== 'label' && !replies && !tools.includes('label'),
       ['labels'],
       'lists the labels that the general may set: add `output: label`, or move it to when.labels to select events by label',
     ),

@@ -1,5 +1,5 @@
 import type { FileRule } from '../work/route.ts';
-import { isCampaign } from './build-general.ts';
+import { chooseOutput, hasReplyLabels, isCampaign, listEvents } from './build-general.ts';
 import { type Definitions, type NeededFeature, ROUTES_FILE } from './definitions.ts';
 import type { FrontMatter } from './general-schema.ts';
 
@@ -16,9 +16,11 @@ const AUTOMATION_SETTINGS: ReadonlySet<string> = new Set([
 
 /** Returns the newest feature that a general needs. Defaults do not count, because each node fills in its own. */
 export function findNeededFeature(
-  { when, output, tools = [] }: FrontMatter,
+  { when, output, labels, tools = [] }: FrontMatter,
   routes: readonly FileRule[],
 ): NeededFeature | undefined {
+  if (hasReplyLabels({ output: output ?? chooseOutput(listEvents(when)), labels, tools }))
+    return { feature: 'replyLabels', setting: '`labels` beside a reply' };
   const written = [
     ...Object.keys(when).map((key) => `when.${key}`),
     ...(when.events ?? []).map((event) => `the event ${event}`),

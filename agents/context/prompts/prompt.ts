@@ -17,7 +17,7 @@ import { type Redact, redactJson } from '../../../roles/text/secrets/redact.ts';
 import { applyCustomisations, withInstructions } from './customised.ts';
 import { isMarkdownGeneral } from './definitions.ts';
 import { isProposing } from './proposing.ts';
-import { findUsedCommand, isForChat, isReplying, isReviewTask } from './reply.ts';
+import { findUsedCommand, isForChat, isLabelling, isReplying, isReviewTask } from './reply.ts';
 import { classifyTopic, isAboutOpenPull, toTopicFlags } from './subject.ts';
 
 export interface Prompts {
@@ -180,7 +180,7 @@ export function buildPromptContext(
     oneReviewer: team !== undefined,
     specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',
     lent: event.data.lentTo !== undefined,
-    labels: manifest?.output === 'label' ? manifest.labels.join(', ') : '',
+    labels: manifest !== undefined && isLabelling(manifest, options) ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event, hasDiff),
     data: manifest?.data === undefined ? '' : JSON.stringify(manifest.data),
     payload,

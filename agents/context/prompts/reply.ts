@@ -1,3 +1,4 @@
+import { hasReplyLabels } from '../../../protocols/definitions/build-general.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import { parseCronRoute } from '../../../protocols/work/cron.ts';
@@ -31,6 +32,11 @@ export function isReviewTask(manifest: Manifest, event: MeshEvent, sources: Sour
 export function isReplying(manifest: Manifest, event: MeshEvent, sources: Sources): boolean {
   const hasThread = ['issue', 'change'].includes(classifyTopic(event)) && !isReviewTask(manifest, event, sources);
   return manifest.output === 'comment' && hasThread && isMarkdownGeneral(manifest.name, sources);
+}
+
+/** Whether the answer has labels. compat: 0.3.0 accepts unused `labels` in a `manifest.json`, so they stay unused. */
+export function isLabelling(manifest: Manifest, sources: Sources): boolean {
+  return manifest.output === 'label' || (hasReplyLabels(manifest) && isMarkdownGeneral(manifest.name, sources));
 }
 
 /** Whether the answer goes to chat channels. The answer to a question or to a partner goes only there. */

@@ -67,6 +67,7 @@ interface FormOptions {
   /** Whether the answer says if a change explains an alert. */
   readonly namesChange?: boolean;
   readonly proposes?: boolean;
+  readonly setsLabels?: boolean;
 }
 
 /**
@@ -75,23 +76,30 @@ interface FormOptions {
  */
 export function getAnswerForm(
   manifest: Manifest,
-  { settles = false, hasLines = true, hasTeam = false, namesChange = false, proposes = false }: FormOptions = {},
+  {
+    settles = false,
+    hasLines = true,
+    hasTeam = false,
+    namesChange = false,
+    proposes = false,
+    setsLabels = manifest.output === 'label',
+  }: FormOptions = {},
 ): OutputFormat<ModelAnswer> {
   const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<ModelAnswer>>();
-  const key = `${settles} ${hasLines} ${hasTeam} ${namesChange} ${proposes}`;
+  const key = `${settles} ${hasLines} ${hasTeam} ${namesChange} ${proposes} ${setsLabels}`;
   const form = forms.get(key) ?? {
     name: 'answer',
-    schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange, proposes }),
+    schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange, proposes, setsLabels }),
   };
   FORMS.set(manifest, forms.set(key, form));
   return form;
 }
 
 function buildSchema(
-  { output, labels, data }: Manifest,
-  { settles, hasLines, hasTeam, namesChange, proposes }: FormOptions,
+  { labels, data }: Manifest,
+  { settles, hasLines, hasTeam, namesChange, proposes, setsLabels }: FormOptions,
 ): z.ZodType<ModelAnswer> {
-  const hasLabels = output === 'label' && labels.length > 0;
+  const hasLabels = setsLabels && labels.length > 0;
   const own = hasLines ? ReviewAnswerSchema : BaseAnswerSchema.extend({ findings: z.array(LinelessFindingSchema) });
   const shared = hasTeam ? own.extend({ specialists: SpecialistsSchema }) : own;
   const base = settles ? shared.extend({ settled: SettledSchema }) : shared;

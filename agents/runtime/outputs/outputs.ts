@@ -3,6 +3,7 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import type { OutputKind } from '../../../protocols/manifest.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import { formatComment } from '../../context/markdown/result-comment.ts';
+import { isLabelling } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toEffectTarget } from '../../context/task/tool-context.ts';
 import type { Intent } from '../tools/tool.ts';
@@ -41,7 +42,7 @@ export const OUTPUT_BUILDERS: Readonly<Record<OutputKind, OutputBuilder>> = {
 export const PULL_OUTPUT_BUILDERS: Readonly<
   Record<OutputKind, (fullAnalysis: CumulativeAnalysis, step: StepContext) => readonly Output[]>
 > = {
-  comment: () => [],
+  comment: buildReplyLabels,
   report: () => [],
   'release-note': () => [],
   review: () => [],
@@ -57,7 +58,7 @@ export const PULL_OUTPUT_BUILDERS: Readonly<
   'pull-request': () => [],
 };
 
-export function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {
+function buildCommentOutputs(analysis: Analysis, step: StepContext): Output[] {
   const intent = buildCommentIntent(analysis, step);
   return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent }];
 }
@@ -81,6 +82,10 @@ function buildCheckRunOutputs(analysis: Analysis, step: StepContext, fullAnalysi
   const fallback = hasFindingAtLeast(analysis, 'low') ? buildCommentIntent(analysis, step) : undefined;
   const intent = buildCheckIntent(fullAnalysis, step) ?? fallback;
   return intent === undefined ? [] : [{ name: RESULT_EFFECT, intent, fallback }];
+}
+
+export function buildReplyLabels(analysis: Analysis, step: StepContext): Output[] {
+  return analysis.engine === 'model' && isLabelling(step.manifest, step.parts) ? buildLabelOutputs(analysis, step) : [];
 }
 
 /** Adds nothing if one of the manifest's labels is already set. */

@@ -138,6 +138,7 @@ export function proposalsSuite(lab: ForgeLab): void {
   failureSuite(lab);
   gapSuite(lab);
   silenceSuite(lab);
+  labelSuite(lab);
 }
 
 function lifeSuite(lab: ForgeLab): void {
@@ -525,6 +526,23 @@ function gapSuite(lab: ForgeLab): void {
       );
       assert.match(incomplete ? `${incomplete.cause} ${incomplete.problem}` : '', gap);
       assert.deepEqual([proposal, await list()], [undefined, []]);
+    });
+  }
+}
+
+function labelSuite(lab: ForgeLab): void {
+  for (const [id, tools, summary, expected] of [
+    ['a reply', 'read_issue', 'Which version?', [['bug'], 1]],
+    ['silence', 'read_issue', 'NO_REPLY', [['bug'], 0]],
+    ['a general that has the tool, and does not call it', 'label', 'Which version?', [[], 1]],
+  ] as const) {
+    test(`reply / the labels of ${id}`, async () => {
+      const { run, toEvent, comments } = createScene(lab, 'comment', `labels: [bug]\ntools: [${tools}]\n`);
+      const number = await lab.as('alice').openIssue({ title: 'It crashes' });
+      const answer = { ...ANSWER, summary, findings: [], labels: ['bug'] };
+      await run(toEvent(issueEvent({ number, labels: [] })), [{ value: answer }]);
+      const { labels } = await lab.forge.issue({ repository: lab.repository, number }, SIGNAL);
+      assert.deepEqual([labels, (await comments(number)).length], expected);
     });
   }
 }

@@ -54,9 +54,9 @@ async function approve(title: string, line: string): Promise<Item> {
   return awaitDraft(number, line);
 }
 
-test('automations / six short files are applied', async () => {
+test('automations / seven short files are applied', async () => {
   const files = readdirSync(join(import.meta.dirname, '../../../../examples/automations'));
-  assert.equal(files.length, 6);
+  assert.equal(files.length, 7);
   for (const file of files) {
     const text = readExample(file.replace('.md', ''));
     assert.ok(text.split('\n').length <= 25, file);

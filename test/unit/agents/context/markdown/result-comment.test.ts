@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { linkReferences, renderBlocks } from '../../../../../agents/context/markdown/outgoing.ts';
 import { formatComment } from '../../../../../agents/context/markdown/result-comment.ts';
 import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts';
 import { createRedactor, maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
@@ -64,6 +65,19 @@ const READ_AS_WRITTEN = [
 for (const summary of READ_AS_WRITTEN) {
   test(`general / comment / ${JSON.stringify(summary)} reads as it was written`, () => {
     assert.ok(answering({ summary }).replaceAll('\u200b', '').includes(summary));
+  });
+}
+
+// A dot above stands for the invisible space.
+for (const expected of [
+  '#1, (#2) and **#3**',
+  'acme/other#˙1, GH-˙2, @˙bob, &#˙64; and #˙12ab',
+  'Fixes˙ #1, **closed˙**: #2, reopens˙ #3',
+  '`fixes #1`',
+]) {
+  test(`general / comment / only references within the repository are links: ${expected}`, () => {
+    const text = linkReferences(renderBlocks(expected.replaceAll('˙', ''), maskSecrets));
+    assert.equal(text.replaceAll('\u200b', '˙'), expected);
   });
 }
 
