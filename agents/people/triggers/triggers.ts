@@ -1,6 +1,6 @@
 import { hasTrait } from '../../../protocols/generals.ts';
 import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import { isProposalOutput } from '../../../protocols/work/proposal.ts';
+import { isProposalOutput, isProposalText } from '../../../protocols/work/proposal.ts';
 import type { DefinedCommand, Withheld } from '../../../protocols/work/triggers.ts';
 import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
 import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
@@ -21,7 +21,7 @@ import { isAboutOpenPull } from '../../context/prompts/subject.ts';
 import { findShare, HourlyStarts } from './hourly-starts.ts';
 import { isMeshWork } from './mesh-work.ts';
 
-/** Decides whether an event may start the Markdown generals that answer comments or make proposals (T13). */
+/** Decides whether an event may start the Markdown generals that it is routed to (T13). */
 export class Triggers implements Adviser {
   readonly #approvers: ApproverOptions;
   readonly #tables: Tables;
@@ -50,8 +50,9 @@ export class Triggers implements Adviser {
     // An operator, a schedule or a question chose the generals, and those have their own limits.
     if (table.generals.size === 0 || event.data.asked?.generals?.length) return undefined;
     const commands = isCommandComment(event) && this.#isByWriter(draft) ? listCommands(draft) : [];
-    const limited = routing.demands.map(({ general }) => general).filter((general) => isLimited(general, draft));
-    const withheld = limited.flatMap((general) => this.#findObstacle(general, draft) ?? []);
+    const routed = routing.demands.map(({ general }) => general);
+    const limited = routed.filter((general) => isLimited(general, draft));
+    const withheld = routed.flatMap((general) => this.#findObstacle(general, draft) ?? []);
     const isStarted = (name: string) => !withheld.some(({ general }) => general === name);
     const generals = limited.filter(isStarted);
     const { share, cause } = findShare(event, standing.trust);
@@ -65,6 +66,8 @@ export class Triggers implements Adviser {
   }
 
   #findObstacle(general: string, draft: DecisionDraft): Withheld | undefined {
+    if (skipsOwnIssue(general, draft)) return { general, reason: 'loop' };
+    if (!isLimited(general, draft)) return undefined;
     const { event, standing, table } = draft;
     const { manifest, command } = table.generals.get(general) ?? {};
     const acts = command !== undefined || isProposalOutput(manifest?.output);
@@ -84,6 +87,13 @@ export class Triggers implements Adviser {
   #isByWriter({ event }: DecisionDraft): boolean {
     return isByWriter(event, this.#approvers, getPermissionLookup(event.id, this.#tables)?.permission);
   }
+}
+
+/** The text of the mesh's own issue needs no answer. People's comments and labels on it still count. */
+function skipsOwnIssue(general: string, { event: { kind, hops, data }, table }: DecisionDraft): boolean {
+  if (hops === 0 || (kind !== 'issue_opened' && kind !== 'issue_updated')) return false;
+  // Built-in triage still labels the issues of alerts, and the parts of a split issue.
+  return table.generals.has(general) || (hasTrait(general, 'sorts-issues') && isProposalText(data.issue?.body ?? ''));
 }
 
 function isLimited(general: string, { event, table }: DecisionDraft): boolean {
