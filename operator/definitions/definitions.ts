@@ -36,6 +36,7 @@ import {
   checkRoutes,
   type LocalRoute,
 } from './checks.ts';
+import { addForgeHost, listOnlyHosts } from './forge-host.ts';
 import { checkRepositories, selectUnmatched } from './repository-checks.ts';
 import {
   describeRollout,
@@ -73,9 +74,15 @@ export function createDefinitionsApi(parts: DefinitionsParts): Handlers<typeof D
   return {
     definitions: () => loadView(parts),
     exportDefinitions: async ({ set }) => exportSet(set, parts),
-    planDefinitions: (request) => plan(request, parts),
-    applyDefinitions: (request) => apply(request, parts),
+    planDefinitions: async (request) => plan(await completeHosts(request, parts), parts),
+    applyDefinitions: async (request) => apply(await completeHosts(request, parts), parts),
   };
+}
+
+async function completeHosts<T extends PlanRequest>(request: T, parts: DefinitionsParts): Promise<T> {
+  const cards = (await parts.loadNodes()).map(({ card }) => card);
+  const hosts = listOnlyHosts(cards, await parts.loadRepositories());
+  return { ...request, files: request.files.map((file) => addForgeHost(file, hosts)) };
 }
 
 async function loadView(parts: DefinitionsParts): Promise<DefinitionsView> {

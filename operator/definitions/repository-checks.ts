@@ -1,13 +1,11 @@
 import { type Definitions, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
 import { readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
 import { findNearest } from '../../protocols/settings/nearest.ts';
 import type { FileRule } from '../../protocols/work/route.ts';
 import { matchesRepository } from '../../roles/text/patterns/glob.ts';
 import type { PlanIssue } from './checks.ts';
-
-type ForgeCard = Pick<NodeCard, 'asksGitHub' | 'forges'>;
+import { type ForgeCard, listOnlyHosts } from './forge-host.ts';
 
 /**
  * Finds the repository patterns of a set that would have no effect.
@@ -69,8 +67,7 @@ function listMeantHosts(pattern: string, known: readonly string[], cards: readon
   if (!/^[^/:]+\/[^/]+$/.test(pattern) || pattern.startsWith('**')) return [];
   const namesakes = known.filter((name) => matchesRepository(pattern, withoutHost(name)));
   if (namesakes.length > 0) return [...new Set(namesakes.flatMap((name) => parseForgeHost(name) ?? []))];
-  const hasGitHub = cards.some(({ asksGitHub }) => asksGitHub) || known.some((name) => !parseForgeHost(name));
   // Where repositories are known, a misspelling is better served by the nearest name.
   const isMisspelled = findNearest(pattern, known.map(withoutHost)) !== undefined;
-  return hasGitHub || isMisspelled ? [] : [...new Set(cards.flatMap(({ forges = [] }) => forges))];
+  return isMisspelled ? [] : listOnlyHosts(cards, known);
 }

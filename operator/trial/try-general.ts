@@ -19,6 +19,8 @@ import {
 } from '../../protocols/wire/trial-frames.ts';
 import { reachesChat } from '../../roles/policy/definitions/chat.ts';
 import type { Mesh } from '../../roles/ports/mesh/links.ts';
+import { listConnections } from '../../roles/replica/tables/connections.ts';
+import { addForgeHost, listOnlyHosts } from '../definitions/forge-host.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
 import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';
 
@@ -42,7 +44,8 @@ const parseReply = createParser(TrialReplySchema);
  * @throws MeshError `definitions-invalid`, `usage`, `not-found`, `trial-refused`
  */
 export async function tryGeneral(request: TrialRequest, control: TrialControl, parts: TryParts): Promise<TrialMessage> {
-  const { file, cluster, by = 'operator' } = request;
+  const { cluster, by = 'operator' } = request;
+  const file = await completeHost(request.file, parts);
   const general = parseGeneral(file);
   const [route] = general.definition?.routes ?? [];
   const repository = await chooseRepository(general, request.event, parts);
@@ -78,6 +81,12 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   }
   const reasons = refusals.slice(0, MAX_NAMED_NODES).join('; ') || 'no node has the role general';
   throw new MeshError('trial-refused', { file: file.name, reasons });
+}
+
+async function completeHost(file: DefinitionFile, { self, roster, tables }: TryParts): Promise<DefinitionFile> {
+  const cards = roster.members().flatMap(({ presence: { card } }) => (card.org === self.org ? card : []));
+  const known = (await listConnections(tables)).flatMap(([, { names }]) => names);
+  return addForgeHost(file, listOnlyHosts(cards, known));
 }
 
 async function chooseRepository(

@@ -78,7 +78,7 @@ test('journey / campaign / two nodes run the developer', async () => {
 
 test('journey / campaign / a trial of the file in the README shows its brief, and opens nothing', async () => {
   for (const page of [GUIDE, 'README.md']) assert.deepEqual(blocksOf(readPage(page), 'md'), [readExample('upgrade')]);
-  home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { 'acme/*': '127.0.0.1/acme/*' }));
+  home.write('generals/upgrade.md', readExample('upgrade'));
   assert.match(await home.type(TRY), /Move to Node 24.*v20\.9\.0/s);
   assert.deepEqual(await listAll('issues'), []);
 });

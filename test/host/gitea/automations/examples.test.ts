@@ -60,7 +60,7 @@ test('automations / seven short files are applied', async () => {
   for (const file of files) {
     const text = readExample(file.replace('.md', ''));
     assert.ok(text.split('\n').length <= 25, file);
-    home.write(`generals/${file}`, file === 'upgrade.md' ? fillIn(text, ON_GITEA) : text);
+    home.write(`generals/${file}`, text);
   }
   node = await home.run();
   await home.type('mindmesh apply generals');
@@ -113,7 +113,7 @@ test('automations / release-notes opens an issue from the commits', async () => 
 test('automations / upgrade starts on its schedule, and a waiver replaces the approval', SLOW, async () => {
   // The minute may end before the file is applied. After the restart, the schedule catches up.
   const cron = `${new Date(Date.now() + 80_000).getUTCMinutes()} * * * *`;
-  home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { ...ON_GITEA, '0 6 * * MON': cron }));
+  home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { '0 6 * * MON': cron }));
   const printed = await home.type('mindmesh apply generals');
   const digest = /upgrade.*\b([0-9a-f]{40})\b/.exec(printed)?.[1] ?? assert.fail(printed);
   await node.kill('SIGINT');

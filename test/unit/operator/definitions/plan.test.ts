@@ -264,10 +264,10 @@ const CASES: readonly Case[] = [
     error: /paused in routes\.yaml has acme\/shop, .*Write git\.acme\.test\/acme\/shop\./,
   },
   {
-    id: 'a mesh with only Gitea needs the host also for a repository without events',
-    nodes: [worker('x', { forges: ['git.acme.test'] })],
+    id: 'a mesh with two Giteas needs the host also for a repository without events',
+    nodes: [worker('x', { forges: ['git.acme.test', 'git.globex.test'] })],
     files: [{ ...BILLING, text: BILLING.text.replace('when:', 'when:\n  repositories: [globex/*]') }],
-    error: /when\.repositories in billing\.md .*Write git\.acme\.test\/globex\/\*\./,
+    error: /when\.repositories in billing\.md .*Write git\.acme\.test\/globex\/\* or git\.globex/,
   },
   {
     id: 'a misspelled repository gets the nearest one',
