@@ -1,4 +1,5 @@
 import { formatChangeVerdict } from '../../protocols/display/change-text.ts';
+import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
 import { formatCause } from '../../protocols/work/incomplete.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { readAlertLabels } from '../../roles/policy/alerts.ts';
@@ -34,7 +35,7 @@ export function formatIssue(
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatDiagnosis(analysis, repository, redact);
   const runbook = toSafeUrl(redact(data.alert?.labels.runbook ?? ''));
-  const source = `Written by a model in cluster ${renderCode(parts.self.cluster, redact)}. Run ${renderCode(`mindmesh explain ${id}`, redact)} for details.`;
+  const source = `Written by a model in cluster ${renderCode(parts.self.cluster, redact)}. ${redact(formatDetailsHint(id))}`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

@@ -1,3 +1,4 @@
+import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
 import { formatWithheldReason } from '../../protocols/display/explain-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { formatCause } from '../../protocols/work/incomplete.ts';
@@ -29,7 +30,7 @@ export function explainUnstarted({ name, general }: DefinedCommand, { event, dis
   if (waiting.some(isOwn)) return describeNoAgent(name, event, true);
   const obstacle = withheld.find(isOwn);
   return obstacle === undefined
-    ? `\`/mindmesh ${name}\` is not available here: its general is for other repositories, labels or kinds of comment.`
+    ? `\`/mindmesh ${name}\` is not available here: its automation is for other repositories, labels or kinds of comment.`
     : `\`/mindmesh ${name}\` was not started, because ${formatWithheldReason(obstacle)}. Comment again later.`;
 }
 
@@ -40,7 +41,7 @@ export function describeOutcome(
   { id, data }: MeshEvent,
 ): string | undefined {
   const command = `\`/mindmesh ${name}\``;
-  const hint = `An operator can see why with \`mindmesh explain ${id}\`.`;
+  const hint = formatDetailsHint(id);
   if (state === 'dead') return `${command} failed or was cancelled. ${hint}`;
   const here = effects.filter(({ target }) => target.number === (data.issue ?? data.pullRequest)?.number);
   if (done === undefined || here.some(({ kind }) => ['comment', 'reply', 'review'].includes(kind))) return undefined;

@@ -1,3 +1,4 @@
+import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
@@ -92,7 +93,7 @@ function explainProof({ event, distribution: { slots, waiting } }: DecidedCommen
 }
 
 export function describeNoAgent(command: string, { id }: MeshEvent, isQueued = false): string {
-  const text = `No agent is available for \`/mindmesh ${command}\` here. An operator can see why with \`mindmesh explain ${id}\`.`;
+  const text = `No agent is available for \`/mindmesh ${command}\` here. ${formatDetailsHint(id)}`;
   return isQueued ? `${text} The request is queued until an agent is available.` : text;
 }
 

@@ -15,7 +15,7 @@ import { listOverrideRefusals } from './override-lookups.ts';
 
 /** compat: 0.2.0 routes the comment without executing the command. */
 const NOT_EXECUTED =
-  'Nothing was overridden: the orchestrator of this pull request has an older version. An operator must upgrade all nodes.';
+  'Nothing was overridden: part of mindmesh runs an older version. Whoever runs mindmesh must upgrade all nodes.';
 
 /**
  * Returns what the `/mindmesh override` commands of a comment did, for a person who may approve; undefined if it has
@@ -31,7 +31,7 @@ export function describeOverrides(event: MeshEvent, tables: Pick<Tables, 'get'>)
   return lines.length === 0 ? NOT_EXECUTED : [...new Set(lines)].join('\n\n');
 }
 
-function describeOverride(override: HeadOverride | FindingOverride): string {
+export function describeOverride(override: HeadOverride | FindingOverride): string {
   if ('remark' in override) {
     const id = formatFindingId(override.remark);
     return `Dismissed the finding \`${id}\` in your name. It no longer counts for the check \`${REVIEW_CHECK}\`.`;
@@ -40,7 +40,7 @@ function describeOverride(override: HeadOverride | FindingOverride): string {
   return `Overrode the check \`${REVIEW_CHECK}\` for commit ${commit} in your name. A new commit or another base branch is not covered.`;
 }
 
-function describeRefusal(refusal: OverrideRefusal, event: MeshEvent): string {
+export function describeRefusal(refusal: OverrideRefusal, event: MeshEvent): string {
   return `Nothing was overridden: ${explainRefusal(refusal, event)}`;
 }
 
@@ -51,7 +51,7 @@ function explainRefusal({ code, head = '', remark }: OverrideRefusal, { id }: Me
     case 'not-allowed':
       return 'you do not have the permission to approve here.';
     case 'unconfirmed':
-      return `the forge did not confirm your permission or the state of this pull request. Comment again. If that fails too, an operator can find the event \`${id}\` in the logs of the nodes.`;
+      return `your permission or the state of this pull request could not be confirmed. Comment again. If that fails too, whoever runs mindmesh finds details in its logs, under \`${id}\`.`;
     case 'no-reason':
       return `a reason is required on the same line. Comment ${finding === undefined ? line : formatLine(finding)}, and replace ${REASON_PLACEHOLDER} with your reason.`;
     case 'unknown-finding':

@@ -9,15 +9,15 @@ const CAUSES = {
   model: 'the model was not available',
   answer: 'the model gave no usable answer',
   budget: 'the daily or monthly model budget is used up',
-  'budget-size': 'the daily or monthly model budget is too small for this task',
-  size: 'the change is too large for the model or for the limits of this general',
+  'budget-size': 'the daily or monthly model budget is too small for this work',
+  size: 'the change is too large for the model or for the configured limits',
   diff: 'the diff could not be read',
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
   'no-model': 'no model is configured',
-  failures: 'the task failed too many times',
+  failures: 'too many attempts failed',
   'shared-size': 'the change exceeds the size limit for sharing with a partner org',
   quota: 'the quota between the two organisations is used up for today',
-  'quota-size': 'the quota between the two organisations is too small for this task',
+  'quota-size': 'the quota between the two organisations is too small for this work',
 } as const;
 /** Why the developer implemented nothing, or only a part. Reviews never have these causes. */
 const DEVELOPER_CAUSES = {
@@ -28,24 +28,24 @@ const DEVELOPER_CAUSES = {
 } as const;
 /** Why a question has no answer. */
 const QUESTION_CAUSES = {
-  limits: 'the general reached a limit of its manifest (budget.tokens or budget.turns)',
-  declined: 'the general’s manifest does not allow questions at this trust level',
+  limits: 'the agent reached one of its limits (budget.tokens or budget.turns)',
+  declined: 'the agent is configured to take no questions at this trust level',
 } as const;
 /** What the investigation of an alert could not see. */
 const ALERT_CAUSES = {
-  elsewhere: 'no general was available in the cluster where the alert fired, so a general in another cluster answered',
-  uncovered: 'the alert also fired in a cluster where no general was available',
-  'no-tools': 'the node has no tools to inspect its cluster or metrics',
+  elsewhere: 'no agent was available in the cluster where the alert fired, so an agent in another cluster answered',
+  uncovered: 'the alert also fired in a cluster where no agent was available',
+  'no-tools': 'mindmesh has no tools to inspect the cluster or metrics',
   'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
 } as const;
 /** Why a general's issue may not be up to date. */
 const PROPOSAL_CAUSES = {
   proposal: 'the proposal could not be published',
-  edited: 'a person edited the open issue, which the general does not overwrite',
-  unchecked: 'the general could not check everything that its instructions require',
+  edited: 'a person edited the open issue, which the automation does not overwrite',
+  unchecked: 'the automation could not check everything that its instructions require',
 } as const;
 /** Derived from people's orders, and never recorded. */
-const ORDER_CAUSES = { cancelled: 'a person cancelled the task' } as const;
+const ORDER_CAUSES = { cancelled: 'a person cancelled the work' } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
 /** Causes that only occur in work across orgs. */

@@ -28,7 +28,7 @@ export const OverrideLookupSchema = PermissionLookupSchema.extend({ facts: Overr
 export type OverrideLookup = z.infer<typeof OverrideLookupSchema>;
 
 /** Why a command overrode nothing. */
-const OverrideRefusalSchema = z.object({
+export const OverrideRefusalSchema = z.object({
   code: z.enum([
     'not-allowed',
     'unconfirmed',

@@ -103,9 +103,9 @@ export function formatReviewReason({
   by,
 }: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): string {
   if (by !== undefined) return `${cause === REVIEW_CAUSES.paused ? 'paused' : 'cancelled'} by ${by}`;
-  if (cause === REVIEW_CAUSES.rules) return 'only fixed rules checked this commit, although a node has a model';
-  if (cause === REVIEW_CAUSES.unequipped) return 'no reviewing node has both a model and a credential for this forge';
-  if (cause === REVIEW_CAUSES.offline) return 'waiting for a node that is offline';
+  if (cause === REVIEW_CAUSES.rules) return 'only fixed rules checked this commit, although a model is configured';
+  if (cause === REVIEW_CAUSES.unequipped) return 'no reviewer has both a model and a credential for this forge';
+  if (cause === REVIEW_CAUSES.offline) return 'waiting for a reviewer that is offline';
   if (cause === REVIEW_CAUSES.requested) return 'the requested review has not started';
   if (cause === REVIEW_CAUSES.specialist) return 'the requested specialist has not started';
   switch (reason) {
@@ -123,19 +123,19 @@ export function formatReviewReason({
     case 'incomplete':
       return formatCause({ cause });
     case 'no-node':
-      return 'no node that runs the reviewer is available';
+      return 'the reviewer is not available';
     case 'lost':
-      return 'no task has reviewed this commit';
+      return 'this commit was never reviewed';
     case 'dead':
-      return 'the task failed too many times, or for too long';
+      return 'the attempts failed too many times, or for too long';
     case 'excluded':
-      if (cause === UNTRUSTED) return 'the reviewer’s manifest excludes the author’s trust level';
+      if (cause === UNTRUSTED) return 'the reviewer is configured to skip authors with this trust level';
       if (cause === REPOSITORY_PAUSED) return 'mindmesh is paused';
       return cause === 'closed'
         ? 'the pull request was closed'
         : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;
     case 'no-route':
-      return 'no route sends this pull request to a reviewer';
+      return 'no reviewer is configured for this pull request';
     case 'not-requested':
       return 'no review of this commit was requested';
   }

@@ -129,7 +129,7 @@ export const COMMANDS = {
   },
   deny: {
     forms: [
-      { args: '[CODE] [REASON]', effect: 'Denies a request, or withdraws an approval and stops the build of its text' },
+      { args: '[CODE] [REASON]', effect: 'Denies a request, or withdraws an approval and stops the development' },
     ],
     parse: parseDeny,
     who: 'approvers',

@@ -115,7 +115,7 @@ describe('a review with fixes, a wish and a mistake', () => {
   });
 
   it('e2e / checked review / neither the rejected finding nor the wish blocks, and the check turns green', async () => {
-    assert.match(summary, /^### 8 remarks\n.*<summary>1 suggested test<\/summary>\n\n- Test: Nothing tests it/s);
+    assert.match(summary, /^### 8 findings\n.*<summary>1 suggested test<\/summary>\n\n- Test: Nothing tests it/s);
     assert.doesNotMatch(summary, /A mistake/);
     assert.deepEqual(
       lab.reviews.reviews.map(({ state }) => state),

@@ -213,7 +213,7 @@ describe('conversations on pull requests', () => {
     });
     assert.deepEqual([lesson?.text, lesson?.paths, lesson?.by], [FACT, ['/src'], 'alice']);
     assert.ok(lesson?.url.endsWith(`#discussion_r${comment}`));
-    for (const part of ['This remark is withdrawn', `> ${FACT}`, `/mindmesh forget ${lesson?.id}`])
+    for (const part of ['This finding is withdrawn', `> ${FACT}`, `/mindmesh forget ${lesson?.id}`])
       assert.ok(answer.includes(part), part);
     await waitFor(
       'a resolved thread',

@@ -205,7 +205,7 @@ export class IssueStory {
         // Released builds, whose data directories come from this story, say "settled".
         return (
           !(await this.#pullNow()).draft &&
-          (await this.#comments(this.#pull)).some((body) => /1 earlier remark is (?:addressed|settled)\./.test(body))
+          (await this.#comments(this.#pull)).some((body) => /1 earlier finding is (?:addressed|settled)\./.test(body))
         );
       case 'merged':
         return (await this.#pullNow()).merged === true;

@@ -124,7 +124,7 @@ describe('three generals and one review', () => {
     const number = await alice.openPull({ head: 'login', title: 'Add a login' });
     assert.equal(await child?.exited, 'SIGKILL');
     mesh.start(AGENTS);
-    const isFirst = async () => (await summaries(number)).some((text) => text.includes('4 remarks, 1 serious'));
+    const isFirst = async () => (await summaries(number)).some((text) => text.includes('4 findings, 1 serious'));
     await waitFor('the summary', isFirst, WAIT_MS);
     assert.deepEqual(
       remarks(number)
@@ -138,7 +138,7 @@ describe('three generals and one review', () => {
     );
 
     const isSecond = async () =>
-      (await summaries(number)).some((text) => text.includes('1 earlier remark is addressed'));
+      (await summaries(number)).some((text) => text.includes('1 earlier finding is addressed'));
     await alice.push({ branch: 'login', files: { [PATH]: SECOND } });
     await waitFor('the new summary', isSecond, WAIT_MS);
     assert.equal((await summaries(number)).length, 1);

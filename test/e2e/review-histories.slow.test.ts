@@ -132,7 +132,7 @@ describe('histories of a pull request', () => {
       await summarised(number, /^### 1 serious/);
       assert.ok(isBlocked(number));
       await undo(branch);
-      await summarised(number, /^### All remarks are addressed/);
+      await summarised(number, /^### All findings are addressed/);
       await checked(branch, 'success');
       assert.deepEqual([unresolved(number), isBlocked(number)], [[], false]);
     });

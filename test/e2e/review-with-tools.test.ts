@@ -103,7 +103,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     );
     assert.match(
       String(summary.body),
-      /^### 2 remarks, 1 serious\n\n\*\*Verdict:\*\* The login compares .*\n\n- \*\*high\*\* .*<sub>`F-\w{6}`, Code review<\/sub>/,
+      /^### 2 findings, 1 serious\n\n\*\*Verdict:\*\* The login compares .*\n\n- \*\*high\*\* .*<sub>`F-\w{6}`, Code review<\/sub>/,
     );
     assert.match(String(summary.body), /No test: Nothing tests it\. \(`src\/other\.ts:7`\)/);
 

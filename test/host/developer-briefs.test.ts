@@ -160,7 +160,7 @@ test('host / briefs / a waiver does not follow a repository to a name that it do
     const node = await world.boot(new MemoryDisk(), 'work', undefined, undefined, WAIVING);
     await finished(node, await startWaived(world, node));
     assert.deepEqual([world.model.asked, world.pulls], [[], []]);
-    assert.match(world.issues.ofAgents.at(-1)?.body ?? '', /does not cover this proposal/);
+    assert.match(world.issues.ofAgents.at(-1)?.body ?? '', /must accept this proposal first/);
   });
 });
 

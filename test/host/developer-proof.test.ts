@@ -85,7 +85,7 @@ test('host / proof / a finding is reproduced once per commit, and its fix is com
   assert.deepEqual([await results(), model.requests.length], [['reproduced'], 1]);
   assert.match(
     replies()[0] ?? '',
-    /^Reproduced at `\w{7}`: The fee is negative\. The base confirms .*If that is intended.*\n\nThe test is in the remark\. A maintainer can comment `\/mindmesh fix` .* it\.$/,
+    /^Reproduced at `\w{7}`: The fee is negative\. The base confirms .*If that is intended.*\n\nThe test is shown with its finding\. A maintainer can comment `\/mindmesh fix` .* it\.$/,
   );
   assert.match(replies()[1] ?? '', /already has a result at this commit: reproduced/);
   assert.deepEqual(

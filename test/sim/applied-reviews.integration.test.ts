@@ -70,7 +70,10 @@ test('applied reviews / an exclusion names its set, and ends with the rollback',
   const { mesh, apply, open, check, title, why } = await openOffice();
   await apply(NO_BUILT_IN);
   const number = await open();
-  assert.match(title(number), /^Skipped: no route .*; changed by definitions version 1, applied by alice$/);
+  assert.match(
+    title(number),
+    /^Skipped: no reviewer is configured .*; changed by definitions version 1, applied by alice$/,
+  );
   assert.match(await why(number), /version 1, applied by alice: this pull request is not routed to .*Code review/);
   await apply({ ...NO_BUILT_IN, 'security.md': 'Check the logins.\n' });
   assert.equal(check(number), 'success');
@@ -105,8 +108,11 @@ test('applied reviews / a reviewer that no node runs holds the check until it is
   await apply(billing('where: [nowhere]\n'));
   const number = await open();
   await mesh.pass(RECONCILED_MS);
-  assert.deepEqual([check(number), title(number)], ['pending', 'Review pending: no node runs the reviewer billing']);
-  assert.match(await why(number), /must run it on a node, or remove its file/);
+  assert.deepEqual(
+    [check(number), title(number)],
+    ['pending', 'Review pending: the reviewer billing is not available'],
+  );
+  assert.match(await why(number), /must run billing on a node, or remove its file/);
   await apply({});
   await mesh.pass(RECONCILED_MS);
   assert.equal(title(number), 'Reviewed: no open findings; changed by definitions version 2, applied by alice');
@@ -134,7 +140,7 @@ test('applied reviews / the check waits for a reviewer that an orchestrator with
   const number = await open();
   await mesh.pass(RECONCILED_MS);
   assert.deepEqual([check(number), title(number)], ['pending', 'Review pending: not sent to billing']);
-  assert.match(await why(number), /did not follow definitions version 1, applied by alice/);
+  assert.match(await why(number), /chosen without definitions version 1, applied by alice/);
   assert.equal(check(await open({ 'src/cart.ts': filler('cart', 1) })), 'success');
   await apply(billing('title: Money\n'));
   await mesh.pass(RECONCILED_MS);

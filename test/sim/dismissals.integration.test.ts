@@ -18,7 +18,7 @@ import { BOT, REPOSITORY } from './month/payloads.ts';
 import { LOST, openReviewDesk } from './reconciliation/desk.ts';
 
 const STEP_MS = 20_000;
-const WITHDRAWN = '**This remark is withdrawn.**';
+const WITHDRAWN = '**This finding is withdrawn.**';
 
 /** Agrees with every comment, and claims to have acted on it. */
 const MODEL: Model = {
@@ -79,11 +79,11 @@ test('dismissals / the only finding of a fork is withdrawn after an objection, b
   assert.equal(await comment(OUTSIDER, '/mindmesh ask The finding is wrong.'), '');
   const answer = await comment('ada', '/mindmesh ask Is it safe?');
   assert.deepEqual(
-    [answer.includes(WITHDRAWN), /No remark was withdrawn/.test(answer), check()],
+    [answer.includes(WITHDRAWN), /No finding was withdrawn/.test(answer), check()],
     [false, true, 'failure'],
   );
   assert.ok((await comment('ada', '/mindmesh ask The finding is wrong.')).includes(WITHDRAWN));
-  assert.match(summary(), /^### No open remarks · 1 serious finding dismissed by ada\n/);
+  assert.match(summary(), /^### No open findings · 1 serious finding dismissed by ada\n/);
   assert.deepEqual([check(), await audit()], ['success', ['remarks_judged ada']]);
 });
 
@@ -91,10 +91,10 @@ test('dismissals / of several findings, only the one whose id an objection conta
   const { summary, comment } = await openPull(OUTSIDER, ['index', 'total']);
   const [id, other] = new Set(summary().match(/F-[0-9a-f]{6}/g));
   for (const words of ['That', `${id} and ${other}`, 'F-000000'])
-    assert.match(await comment('ada', `/mindmesh ask ${words}: wrong.`), /No remark was withdrawn/);
+    assert.match(await comment('ada', `/mindmesh ask ${words}: wrong.`), /No finding was withdrawn/);
   assert.ok((await comment('ada', `/mindmesh ask ${id}: wrong.`)).includes(`${WITHDRAWN} (\`${id}\`)`));
-  assert.match(summary(), /^### 1 serious remark · 1 serious finding dismissed by ada\n/);
-  assert.match(await comment('ada', `/mindmesh ask ${id}: wrong.`), /No remark was withdrawn/);
+  assert.match(summary(), /^### 1 serious finding · 1 serious finding dismissed by ada\n/);
+  assert.match(await comment('ada', `/mindmesh ask ${id}: wrong.`), /No finding was withdrawn/);
 });
 
 test('dismissals / what people let through is in the audit and in the list of repositories after the merge', async () => {
@@ -104,7 +104,7 @@ test('dismissals / what people let through is in the audit and in the list of re
   const { head } = github.stateOf(number);
   await comment('bob', `/mindmesh override F-${overridden.remark} it is checked`);
   await comment('bob', formatOverrideCommand(head).replace('REASON', 'hotfix'));
-  assert.match(summary(), /^### 1 serious remark · 1 serious finding dismissed by bob\n.*bob overrode the check/s);
+  assert.match(summary(), /^### 1 serious finding · 1 serious finding dismissed by bob\n.*bob overrode the check/s);
   assert.deepEqual(listMergedDecisions(await repository()), []);
   const { weather } = mesh;
   mesh.weather = LOST;

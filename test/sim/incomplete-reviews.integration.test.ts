@@ -22,7 +22,7 @@ test('incomplete reviews / a refused key: the pull request says so, and is revie
   state.habit = () => undefined;
   await mesh.pass(2 * MINUTE);
   assert.equal(check(number), 'failure: high: Flaw index');
-  assert.match(summary(number), /^### 1 serious remark\n\n\*\*/);
+  assert.match(summary(number), /^### 1 serious finding\n\n\*\*/);
   assert.equal(github.reviews.flatMap(({ said }) => said.comments ?? []).length, 1);
   assert.match(await why(number), /Code review: reviewed this commit/);
   assert.equal(retries(), 3, 'architecture and deployment passed without a model');
@@ -45,7 +45,7 @@ test('incomplete reviews / after three retries it is given up, and a comment ask
   github.comment(number, 'ada', '/mindmesh review');
   await mesh.pass(10_000);
   assert.equal(check(number), 'success: No findings');
-  assert.match(summary(number), /^### No open remarks/);
+  assert.match(summary(number), /^### No open findings/);
 });
 
 test('incomplete reviews / a retry repeats the review that a comment asked for, and none of its commands', async () => {
@@ -107,7 +107,7 @@ test('incomplete reviews / a task that waits for the model is in progress, and e
   assert.deepEqual([check(number), summary(number)], ['pending: Not reviewed yet: the model was not available', '']);
   state.habit = () => tooSlowError('m', 'it sent nothing', 'Wait.');
   await mesh.pass(30 * MINUTE);
-  assert.equal(check(number), 'given-up: Not reviewed: the task failed too many times');
+  assert.equal(check(number), 'given-up: Not reviewed: too many attempts failed');
   assert.match(summary(number), /^### Partly reviewed/);
 });
 
@@ -154,7 +154,7 @@ test('incomplete reviews / a batch that fails leaves the findings of the others,
   assert.equal(check(number), 'failure: high: Flaw first');
   assert.match(
     summary(number),
-    /^### 1 serious remark · partly reviewed\n.*Not fully read: 1 of 2 files: `docs\/rest.md`/s,
+    /^### 1 serious finding · partly reviewed\n.*Not fully read: 1 of 2 files: `docs\/rest.md`/s,
   );
 });
 

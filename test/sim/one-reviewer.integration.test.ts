@@ -192,17 +192,14 @@ test('one reviewer / a requested specialist that no node offers is named, and do
   const number = open({ ...RISKY, 'src/cart.ts': 'export const a = 1; // NIT a\n' });
   await mesh.pass(MINUTE_MS);
   assert.equal(check(number), 'neutral');
-  assert.match(
-    checkAt(github.stateOf(number).head)?.summary ?? '',
-    /Security: requested .* no node runs this reviewer/,
-  );
-  assert.match(lastComment(), /> Security: Requested .* no node runs this reviewer/);
+  assert.match(checkAt(github.stateOf(number).head)?.summary ?? '', /Security: requested .* but not available/);
+  assert.match(lastComment(), /> Security: Requested .* but not available/);
   const clean = open(RISKY);
   await mesh.pass(MINUTE_MS);
-  const title = 'Reviewed: no open findings; requested, but run by no node: Security';
+  const title = 'Reviewed: no open findings; requested, but not available: Security';
   assert.deepEqual([check(clean), checkAt(github.stateOf(clean).head)?.title], ['success', title]);
   await command(clean, 'why');
-  assert.match(lastComment(), /^- Security: requested .* no node runs this reviewer/m);
+  assert.match(lastComment(), /^- Security: requested .* but not available/m);
 });
 
 test('one reviewer / without a code reviewer, specialists wait for no signal', async () => {

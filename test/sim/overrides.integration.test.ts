@@ -205,7 +205,10 @@ test('override / waits out a long outage of the forge and a restart of every nod
 test('override / is never accepted on the association: the reply says that the forge did not confirm it', async () => {
   const trouble = { error: new MeshError('forge-unconfigured', { repository: 'acme/shop' }) };
   const { github, number, line, overrides, repliesTo } = await openPull({ forge: withTrouble(trouble) });
-  assert.match(await repliesTo(() => github.comment(number, 'bob', line())), /did not confirm your permission/);
+  assert.match(
+    await repliesTo(() => github.comment(number, 'bob', line())),
+    /your permission .* could not be confirmed/,
+  );
   assert.equal(await repliesTo(() => github.comment(number, OUTSIDER, line())), '');
   assert.deepEqual(overrides(), []);
 });

@@ -90,11 +90,11 @@ test('waiting reviews / the only node with a model is killed: all views say so a
   await mesh.pass(50_000);
 
   for (const text of [JSON.stringify(listChecks().at(-1)), await askWhy(number)]) {
-    assert.match(text, /Review pending: waiting for a node that is offline/);
+    assert.match(text, /Review pending: waiting for a reviewer that is offline/);
     assert.doesNotMatch(text, /thinker/);
   }
   const { card, parts, display, explained } = await explain(number);
-  assert.match(explained, /security-general pending: waiting for a node that is offline/);
+  assert.match(explained, /security-general pending: waiting for a reviewer that is offline/);
   assert.match(explained, /thinker is offline: the task moves to another node as soon as one can take it/);
   const view = await mesh.during(loadRepositoriesView({ self: card, polls: [], members: [] }, parts));
   assert.match(repositoriesRendering.table(view, display), /: 1 review waits for an offline node/);

@@ -16,3 +16,10 @@ export function assertGolden(name: string, value: unknown): void {
     `UPDATE=1 renews ${file}`,
   );
 }
+
+/** Like `assertGolden`, for the text of `test/golden/<path>`. */
+export function assertGoldenText(path: string, text: string): void {
+  const file = join(import.meta.dirname, '../golden', path);
+  if (process.env.UPDATE === '1') writeFileSync(file, text);
+  assert.equal(text, readFileSync(file, 'utf8'), `UPDATE=1 renews ${file}`);
+}

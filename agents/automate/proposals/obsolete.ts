@@ -7,6 +7,8 @@ import type { StepContext } from '../../context/task/step-context.ts';
 import { commentOnce, recordBrief } from './brief.ts';
 import { type EarlierProposal, requireForge, type Survey, toIssueSubject } from './survey.ts';
 
+export const OBSOLETE_NOTE = 'This proposal no longer applies, so you can close it. The automation found:';
+
 /** Both records and comments it, because records expire, and comments may be disabled. */
 export async function markObsolete(issue: EarlierProposal, summary: string, step: StepContext): Promise<void> {
   const { number, textHash } = issue;
@@ -18,7 +20,7 @@ export async function markObsolete(issue: EarlierProposal, summary: string, step
   if (brief?.textHash === textHash && !brief.isObsolete)
     await recordBrief({ ...brief, isObsolete: true }, { number, text, at: 0 }, step);
   const reason = renderBlocks(summary.replaceAll(/\s+/g, ' '), step.parts.redact);
-  const body = `This proposal no longer applies, so you can close it. The automation found: ${reason}`;
+  const body = `${OBSOLETE_NOTE} ${reason}`;
   await commentOnce({ name: nameComment(issue), number, body }, step);
 }
 

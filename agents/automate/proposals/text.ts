@@ -81,8 +81,8 @@ function formatChoices({ manual }: ProposalText, build: Footer['build']): string
   const accept = [
     `- **To accept**, comment \`/mindmesh ok ${build.code}\` (requires write permission).`,
     `mindmesh then makes the change, runs the tests, and opens a draft pull request into \`${build.branch}\` for you to review.`,
-    ...build.after.map((number) => `The pull request for #${number} must be merged or closed first.`),
     ...(manual ? ['It omits the part "To do by hand": close this issue when that is done too.'] : []),
+    ...build.after.map((number) => `The pull request for #${number} must be merged or closed first.`),
   ];
   return `${accept.join(' ')}\n${decline}`;
 }

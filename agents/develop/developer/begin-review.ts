@@ -24,6 +24,7 @@ import { toAskedPlaces } from './pull/places.ts';
 import { planRepair } from './pull/repair.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from './pull/rounds.ts';
 import { createDeveloperState, type DeveloperState, type ReviewFeedback } from './state.ts';
+import { STOPS } from './texts.ts';
 
 /**
  * Starts from an approver's review or comment on the developer's pull request, fetched again from the forge. Responds
@@ -46,13 +47,13 @@ export async function beginReview(work: AssignedTask, parts: ReviewParts): Promi
   if (conversation.remarks.length === 0) return skip('the developer agent was not asked for anything');
   const [by, places] = [RULES_ATTRIBUTION, toAskedPlaces(conversation)];
   if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS) {
-    const text = `I have reached the limit of ${MAX_ROUNDS} comments and reviews per pull request and will not respond here again. Make further changes manually, or open another issue.`;
+    const text = STOPS.rounds;
     const wait = await postReply({ text, number, by, key: sharedKey(event.subject, 'round-limit') }, work, parts);
     return wait ?? skip(`the limit of ${MAX_ROUNDS} comments and reviews is reached`);
   }
   const issue = await loadApprovedIssue(developed, work, parts);
   if (issue === undefined) {
-    const lead = `No changes were made: ${developed.subject}, which this pull request implements, was edited or closed, or is no longer approved.`;
+    const lead = STOPS.unapproved(developed.subject);
     const wait = await postAnswer({ lead, number, by }, places, work, parts);
     return wait ?? skip(`${developed.subject} was edited or closed, or is no longer approved`);
   }

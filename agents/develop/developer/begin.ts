@@ -15,6 +15,7 @@ import { refuseSecondDraft } from './proposals.ts';
 import type { ReviewParts } from './publish.ts';
 import { loadEarlierRequests } from './pull/requests.ts';
 import { createDeveloperState, type DeveloperState } from './state.ts';
+import { STOPS } from './texts.ts';
 
 /**
  * Starts from an approved issue, or from a review of its pull request.
@@ -48,12 +49,7 @@ export async function beginDevelopment(
   } = await parts.forge.issue({ repository: event.repository, number: issue.number }, signal);
   if (issueState === 'closed') return { end: createNoteAnalysis('Skipped: the issue is closed.') };
   const textHash = issueTextHash({ title, body });
-  if (textHash !== grant.textHash)
-    return {
-      end: createNoteAnalysis(
-        'Skipped: the issue was edited after it was approved. Approve it again with `/mindmesh ok`.',
-      ),
-    };
+  if (textHash !== grant.textHash) return { end: createNoteAnalysis(STOPS.edited) };
   const said = await loadApprovedComments({ subject: event.subject, textHash }, context, parts);
   const approved = { number, title, body, textHash, said };
   const { open: pull, count: earlier } = await findPriorWork({ ...context, assignment }, parts);
@@ -62,11 +58,7 @@ export async function beginDevelopment(
   const source = { repository, branch: defaultBranch || undefined, forge: parts.forge, signal };
   const { baseBranch, branchPrefix } = await loadRepositorySettings(source);
   if (!pull && baseBranch && (await parts.forge.tip({ repository, branch: baseBranch }, signal)) === undefined)
-    return {
-      end: createNoteAnalysis(
-        `Skipped: the branch \`${baseBranch}\` does not exist. Correct \`baseBranch\` in \`.mindmesh.yaml\`, then approve the issue again with \`/mindmesh ok\`.`,
-      ),
-    };
+    return { end: createNoteAnalysis(STOPS.noBranch(baseBranch)) };
   const hasManualWork = getBrief(event.subject, parts.tables)?.manual && true;
   const state =
     pull === undefined

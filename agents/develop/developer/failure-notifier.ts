@@ -23,6 +23,7 @@ import { hasFixCommand } from '../routing/fix-request.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { isDevelopment } from './handler.ts';
 import { asProgress, hasProgressComment, isAboutIssue, PROGRESS_EFFECT } from './progress.ts';
+import { STOPS } from './texts.ts';
 
 export interface FailureNotifierOptions {
   readonly self: PeerId;
@@ -46,7 +47,6 @@ const TURN_MS = 60_000;
 const MAX_REPORT_AGE_MS = HOUR_MS;
 /** Every credential allows records in it. The comment's key is the same in either slot, so it is posted once. */
 const SHARED_SLOT = buildSlotId('commands');
-const CANCELLED = 'The work on this issue was cancelled.';
 /** The failures that people hear of, by error code. */
 const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
   'model-nonsense': 'answer',
@@ -135,7 +135,7 @@ export class DevelopmentFailureNotifier {
     const once = name !== undefined && { key: sharedKey(event.subject, name) };
     const target = { repository, number, ...(!once && { since }) };
     const heading = formatHeading({ general: DEVELOPER, cluster: this.#options.cluster, redact: this.#parts.redact });
-    const body = joinBlocks([heading, isFinal ? this.#formatNotice(event, task) : CANCELLED]);
+    const body = joinBlocks([heading, isFinal ? formatFailure(event, findLastFailure(task)?.code) : STOPS.cancelled]);
     const progress = isIssue && asProgress({ eventId, slot }, body);
     await this.#parts.service.perform({ ...effect, ...once, ...progress, target, body }, signal);
   }
@@ -152,19 +152,19 @@ export class DevelopmentFailureNotifier {
       (hasFixCommand(event) || asksForProofs(event) || isDevelopment(context, this.#parts))
     );
   }
+}
 
-  /** Omits the error message, which is for operators. They see it in `mindmesh dlq ls`. */
-  #formatNotice(event: MeshEvent, task: Task): string {
-    const { data } = event;
-    const failure = isRepairEvent(event)
-      ? 'This pull request could not be checked or repaired automatically'
-      : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
-    const cause = PUBLIC_CAUSES[findLastFailure(task)?.code ?? ''];
-    const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
-    const unproved = `The findings could not be proved${because}. A maintainer can comment \`/mindmesh prove\` to try again.`;
-    const undone = isAboutIssue(event)
-      ? `This issue could not be implemented automatically${because}. Implement it manually, or ask a mindmesh operator to retry.`
-      : `${failure}${because}. Make the changes manually, or ask a mindmesh operator to retry.`;
-    return asksForProofs(event) ? unproved : undone;
-  }
+/** Omits the error message, which is for operators. They see it in `mindmesh dlq ls`. */
+export function formatFailure(event: MeshEvent, code = ''): string {
+  const { data } = event;
+  const failure = isRepairEvent(event)
+    ? 'This pull request could not be checked or repaired automatically'
+    : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
+  const cause = PUBLIC_CAUSES[code];
+  const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
+  const unproved = `The findings could not be proved${because}. A maintainer can comment \`/mindmesh prove\` to try again.`;
+  const undone = isAboutIssue(event)
+    ? `This issue could not be implemented automatically${because}. Implement it manually, or ask whoever runs mindmesh to retry.`
+    : `${failure}${because}. Make the changes manually, or ask whoever runs mindmesh to retry.`;
+  return asksForProofs(event) ? unproved : undone;
 }

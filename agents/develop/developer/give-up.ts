@@ -11,6 +11,7 @@ import { endProgress } from './progress.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
 import { type AssignedTask, buildGeneration, type PublishParts } from './publish.ts';
 import type { DeveloperState } from './state.ts';
+import { STOPS } from './texts.ts';
 
 export interface Obstacle {
   /** Posted to the forge; follows a colon. */
@@ -74,27 +75,34 @@ export function describeStop({ reason, error }: StopReason): Obstacle {
   return { ...TOO_LARGE, why: `${reason}. Split the issue, or raise ${limit}.` };
 }
 
+export function formatGiveUp({ what, way }: Obstacle, place: 'issue' | 'review'): string {
+  if (place === 'review')
+    return `${what} ${way === undefined ? 'Make' : `${way.review}, or make`} the change manually.`;
+  return `No pull request was opened: ${what} ${way === undefined ? 'Implement' : `${way.issue}, or implement`} it manually.`;
+}
+
 /** Posts what the approver or reviewer can do next. `mindmesh explain` shows the full reason. */
 export async function giveUp(
   state: DeveloperState,
-  { what, way, why: reason, cause = 'failures', words = '' }: Obstacle,
+  obstacle: Obstacle,
   work: AssignedTask,
   parts: PublishParts,
 ): Promise<StepResult<DeveloperState | null>> {
+  const { why: reason, cause = 'failures', words = '' } = obstacle;
   const refused = formatRefusedFiles(state.refused, parts.redact);
   const why = `${reason} ${refused}`.trim();
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
   const said = [refused, sanitizeDescription(words)].map((block) => block && `\n\n${block}`).join('');
   if (state.review !== undefined) {
-    const feedback = `${what} ${way === undefined ? 'Make' : `${way.review}, or make`} the change manually.${said}`;
+    const feedback = `${formatGiveUp(obstacle, 'review')}${said}`;
     return { to: 'publish', state: { ...ended, changes: [], feedback } };
   }
-  const text = `No pull request was opened: ${what} ${way === undefined ? 'Implement' : `${way.issue}, or implement`} it manually.${said}`;
+  const text = `${formatGiveUp(obstacle, 'issue')}${said}`;
   const by = { engine: 'model', model: state.model } as const;
   const wait = await postReply({ text, number: state.issue.number, by, isQuestion: true }, work, parts);
   if (wait !== undefined) return wait;
   // The reason has its own comment, because forges notify nobody of an edit.
-  await endProgress('Stopped. The reason is below.', work, parts);
+  await endProgress(STOPS.below, work, parts);
   await recordGeneration(buildGeneration(state, work, 'failed', parts), work.assignment, parts);
   return { end: toDeveloperAnalysis(ended, `No pull request: ${why}`, 0.2) };
 }

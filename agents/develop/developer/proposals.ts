@@ -18,6 +18,7 @@ import { findPriorWork } from './prior-work.ts';
 import { endProgress, isAboutIssue } from './progress.ts';
 import type { AssignedTask, ReviewParts } from './publish.ts';
 import type { DeveloperState } from './state.ts';
+import { STOPS } from './texts.ts';
 
 type Stop = StepResult<never>;
 
@@ -68,7 +69,7 @@ export async function authoriseProposal(
   const how = formatHowToApprove({ subject, textHash: conversation?.textHash ?? textHash }, parts);
   return stopWork(
     state,
-    `\`approvals.waive\` on the node ${self.name} does not cover this proposal. ${how}`,
+    `a person must accept this proposal first (\`approvals.waive\` on ${self.name} does not cover it). ${how}`,
     work,
     parts,
   );
@@ -113,7 +114,7 @@ async function stopWork(
 ): Promise<Stop> {
   const text = `No changes were made: ${why}`;
   const wait = await postReply({ text, number: (review ?? issue).number, by: RULES_ATTRIBUTION }, work, parts);
-  await endProgress('Stopped. The reason is below.', work, parts);
+  await endProgress(STOPS.below, work, parts);
   return wait ?? { end: createNoteAnalysis(text) };
 }
 

@@ -147,7 +147,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
 /** Empty unless the work depends on a waiver. */
 export function formatWaiver({ waivedBy }: DeveloperState, redact: Redact): string {
   if (waivedBy === undefined) return '';
-  return `No person approved this proposal: \`approvals.waive\` on the node ${renderCode(waivedBy, redact)} covers it.`;
+  return `No person approved this proposal: mindmesh is configured to implement it without approval (\`approvals.waive\` on ${renderCode(waivedBy, redact)}).`;
 }
 
 function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {

@@ -71,7 +71,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
 function formatNextStep({ textHash, isApprovalWanted, proposal }: ReadyIssue, shortCode: string): string {
   if (textHash === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
   if (proposal?.plan !== undefined)
-    return `Each part becomes a sub-issue when someone with write access approves this plan: \`/mindmesh ok ${shortCode}\`. To get a different split or a single pull request, ask in a comment.`;
+    return `Each part becomes a sub-issue when someone with write access approves this plan by commenting \`/mindmesh ok ${shortCode}\`. To get a different split or a single pull request, ask in a comment.`;
   if (!isApprovalWanted) return `Development begins with the current version of this issue: \`${shortCode}\`.`;
-  return `Development begins when someone with write access approves the current version of this issue and its comments: \`/mindmesh ok ${shortCode}\`. Editing the issue requires a new approval.`;
+  return `Development begins when someone with write access comments \`/mindmesh ok ${shortCode}\`. That approves the current version of this issue and its comments, so an edit requires a new approval.`;
 }

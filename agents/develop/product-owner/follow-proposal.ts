@@ -35,7 +35,6 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
   const textHash = isOpen ? issueTextHash(issue) : known.textHash;
   const closedPull = parseRelayFacts(event)?.closedPull;
   const code = textHash === brief.textHash ? brief.code : undefined;
-  const command = `\`/mindmesh ok ${code ?? textHash.slice(0, CODE_DIGITS)}\``;
   if (status !== known.status || textHash !== known.textHash) {
     await journal.append({
       v: WIRE_VERSION,
@@ -55,20 +54,19 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
       createdAt: known.created_at,
     });
   }
-  const comment =
-    closedPull === undefined
-      ? {
-          name: `ready ${textHash}`,
-          text: `This proposal was edited, so earlier codes no longer work. To accept it as it is now, comment ${command}.`,
-        }
-      : {
-          name: `closed ${closedPull}`,
-          text: `#${closedPull} was closed without being merged. To get a new pull request, comment ${command}.`,
-        };
+  const name = closedPull === undefined ? `ready ${textHash}` : `closed ${closedPull}`;
+  const comment = { name, text: formatFollowUp(code ?? textHash.slice(0, CODE_DIGITS), closedPull) };
   const isNews = closedPull !== undefined || textHash !== brief.textHash;
   const refused =
     isOpen && isNews && !issue.locked ? await upsertComment(comment, { context, reading: issue }, parts) : [];
   return isWait(refused)
     ? refused
     : { end: createNoteAnalysis(`The proposal is ${isOpen ? 'open' : 'closed'}.`), actions: refused };
+}
+
+export function formatFollowUp(code: string, closedPull?: number): string {
+  const command = `\`/mindmesh ok ${code}\``;
+  return closedPull === undefined
+    ? `This proposal was edited, so earlier codes no longer work. To accept it as it is now, comment ${command}.`
+    : `#${closedPull} was closed without being merged. To get a new pull request, comment ${command}.`;
 }

@@ -19,7 +19,7 @@ export interface ProofReport {
 
 const MAX_SUMMARY_CHARS = 2_000;
 const IF_UNWANTED =
-  'If the observed behaviour is unwanted, a maintainer can comment `/mindmesh fix` in the thread of its remark.';
+  'If the observed behaviour is unwanted, a maintainer can comment `/mindmesh fix` in the thread of its finding.';
 
 /** An edit of a remark notifies nobody, so a person who asked also gets this reply. */
 export function formatReport(report: ProofReport, redact: Redact): string {
@@ -32,7 +32,9 @@ function formatNextStep({ proofs }: ProofReport): string {
   const tests = proofs.flatMap(({ result, test }) => (result === 'reproduced' && test ? [test] : []));
   if (tests.length === 0) return '';
   const [place, them] =
-    tests.length === 1 ? ['The test is in the remark.', 'it'] : ['The tests are in the remarks.', 'them'];
+    tests.length === 1
+      ? ['The test is shown with its finding.', 'it']
+      : ['The tests are shown with their findings.', 'them'];
   // An altered test cannot be applied again.
   if (tests.some(({ isAltered }) => isAltered)) return place;
   return `${place} A maintainer can comment \`/mindmesh fix\` to get a fix that includes ${them}.`;

@@ -37,7 +37,7 @@ type State = z.infer<typeof StateSchema>;
 type Commits = NonNullable<State['commits']>;
 
 const UNEQUIPPED =
-  'mindmesh is not configured to run tests (the developer general needs a model and a sandbox: `sandbox.jobs.enabled` in Kubernetes, or bubblewrap and `sandbox.enabled: always` on a server)';
+  'mindmesh is not configured to run tests (this needs a model and a sandbox: `sandbox.jobs.enabled` in Kubernetes, or bubblewrap and `sandbox.enabled: always` on a server)';
 
 /** Failures that a retry cannot fix, by error code. */
 const FINAL_REASONS: Readonly<Record<string, string>> = {

@@ -65,7 +65,7 @@ export async function findDuty(
   if (await isRequiredByRepository(scope, step))
     return `requested by reviews.specialists in ${REPOSITORY_SETTINGS_FILE}`;
   // Only a model can settle a remark.
-  if (hasOpenRemarks(transcript)) return 'it has open remarks';
+  if (hasOpenRemarks(transcript)) return 'it has open findings';
   return scope.isCut ? 'the list of changed files is truncated' : undefined;
 }
 

@@ -61,7 +61,10 @@ function toSource(call: ToolCall): string {
 
 /** Omits the fenced data of a result that failed in part. */
 function describeFailure(text: string): string {
-  return truncate(text.replace(/^<<<.*/ms, '').trim() || 'The tool reported an error.', MAX_ERROR_CHARS);
+  return truncate(
+    text.replace(/^(?:Refused|Failed): |^<<<.*/gms, '').trim() || 'The tool reported an error.',
+    MAX_ERROR_CHARS,
+  );
 }
 
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */
@@ -81,7 +84,7 @@ export function findUnchecked(turn: LastTurn, step: StepContext): string | undef
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {
   if (isContextFull) return 'The context window was full. Use a model with a larger one.';
   if (messages.some(({ text }) => text === TOOLS_ENDED))
-    return 'The budget of the task allowed no further tool call. Raise `budget` in the file of the general.';
+    return 'The budget allowed no further tool call. Raise `budget` in the automation’s file.';
   return Object.values(failedReads)[0];
 }
 

@@ -59,7 +59,7 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
   const issueRef = toIssueRef(toolContext);
   const { effects: service } = parts;
   if (forge === undefined || service === undefined || issueRef === undefined)
-    return 'Cannot explain the review: this node cannot read or write pull requests. Run `mindmesh explain` instead.';
+    return 'Cannot explain the review: mindmesh cannot read or write this pull request. Whoever runs mindmesh finds details with `mindmesh explain`.';
   const { base, head, draft: isDraft, state, merged } = await forge.pullRequest(issueRef, signal);
   const commit = renderCode(head.sha.slice(0, 7), redact);
   const afterMerge = merged ? await loadReviewState(event.subject, parts) : undefined;

@@ -77,8 +77,8 @@ function listReaderInfluences({ generals, commit }: InfluenceEvidence): Influenc
     const stamp = stampOf(each);
     if (stamp === undefined || (isOwn(each) && !isAlone)) return [];
     const text = isOwn(each)
-      ? `the result relies on the set’s own reviewer ${each.general}`
-      : `the set added instructions to the reviewer ${toTitle(each.general)}`;
+      ? `the result relies on the team’s own reviewer ${each.general}`
+      : `the team added instructions to the reviewer ${toTitle(each.general)}`;
     return { stamp, text };
   });
 }

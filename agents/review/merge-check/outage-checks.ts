@@ -29,10 +29,11 @@ const INTERVAL_MS = MINUTE_MS;
 const MAX_WRITES_PER_ROUND = 20;
 /** Differs from every digest, so a general that returns writes the check again. */
 const OUTAGE = 'outage';
-const VERDICT: Verdict = {
+export const OUTAGE_VERDICT: Verdict = {
   is: 'pending',
   title: 'Review pending: no reviewer is available',
-  advice: 'The review starts automatically when one returns. An operator can see the cause with `mindmesh status`.',
+  advice:
+    'The review starts automatically when one returns. Whoever runs mindmesh finds details with `mindmesh status`.',
   details: '',
 };
 
@@ -99,7 +100,7 @@ async function writeCheck(subject: string, parts: OutageCheckParts, signal: Abor
   await service.perform(
     {
       ...describeCheckEffect(event, pull.head, key),
-      body: { ...toCheckBody(VERDICT), pull: getSubjectNumber(subject) },
+      body: { ...toCheckBody(OUTAGE_VERDICT), pull: getSubjectNumber(subject) },
       says: encodeWrittenCheck({ ...written, is, at: Math.round(runtime.wall()) }),
     },
     signal,

@@ -22,17 +22,17 @@ export const ADVICE = {
   settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it. A pull request that repairs it needs an override.`,
   brokenSettings: `Push a fix. The check \`${SETTINGS_CHECK}\` names the mistakes.`,
   missed: (stamp: SetStamp) =>
-    `The orchestrator that routed this commit did not follow definitions ${renderTitle(formatSetStamp(stamp))}. An operator must upgrade or opt in the orchestrator that \`mindmesh routes\` names, if any. If the review does not start within minutes after that, a maintainer can comment \`/mindmesh review\`.`,
-  access: 'An operator must let mindmesh read the comments and reviews of this pull request.',
+    `The reviewers of this commit were chosen without definitions ${renderTitle(formatSetStamp(stamp))}. Whoever runs mindmesh must upgrade or opt in the orchestrator that \`mindmesh routes\` names, if any. If the review does not start within minutes after that, a maintainer can comment \`/mindmesh review\`.`,
+  access: 'Whoever runs mindmesh must allow it to read the comments and reviews of this pull request.',
   model:
-    'An operator must run the reviewers on a node with a model, or run `mindmesh peers forget` for each node that had one. A maintainer can then comment `/mindmesh review`.',
+    'Whoever runs mindmesh must run the reviewers on a node with a model, or run `mindmesh peers forget` for each node that had one. A maintainer can then comment `/mindmesh review`.',
   equip:
-    'An operator must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
+    'Whoever runs mindmesh must give one node that runs the reviewers both a model and a credential for this forge: see `mindmesh status`. The review then starts automatically.',
   offline:
-    'The review continues when that node returns, or another one can take it. An operator can see the node with `mindmesh tasks`.',
+    'The review continues when that reviewer returns, or another one can take over. Whoever runs mindmesh finds details with `mindmesh tasks`.',
   unoffered: (generals: readonly string[]) =>
-    `No node runs ${renderTitle(generals.join(', '))}. An operator must run it on a node, or remove its file: see \`mindmesh generals\`.`,
-  diff: 'An operator must route this pull request to a reviewer that can read its diff.',
+    `Whoever runs mindmesh must run ${renderTitle(generals.join(', '))} on a node, or remove its file: see \`mindmesh generals\`.`,
+  diff: 'Whoever runs mindmesh must route this pull request to a reviewer that can read its diff.',
   override: (head: string) =>
     `To pass the check for this commit anyway, a maintainer can comment:\n\n\`\`\`\n${formatOverrideCommand(head)}\n\`\`\``,
 } as const;
@@ -91,7 +91,7 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
 
 function describeReaders(readers: readonly GeneralProgress[]): string {
   const models = readers.filter(({ read }) => read === 'model');
-  if (models.length === 0) return 'No node has a model, so fixed rules checked the change.';
+  if (models.length === 0) return 'No model is configured, so fixed rules checked the change.';
   return models.every(({ isAssumed }) => isAssumed)
     ? 'An older version completed this review, and did not record whether a model read the change.'
     : 'A model read every line to review.';
@@ -99,7 +99,7 @@ function describeReaders(readers: readonly GeneralProgress[]): string {
 
 /** For the title, which is all that a commit status shows. */
 export function describeUnavailable(unavailable: readonly string[] = []): string {
-  return unavailable.length === 0 ? '' : `requested, but run by no node: ${unavailable.map(toTitle).join(', ')}`;
+  return unavailable.length === 0 ? '' : `requested, but not available: ${unavailable.map(toTitle).join(', ')}`;
 }
 
 export function toTitle(general: string): string {
@@ -119,8 +119,8 @@ export function listReviewers(
   const isOutdatedSkip = ({ general, passed }: GeneralProgress) => passed !== undefined && queued.includes(general);
   return [
     ...generals.filter((each) => !isOutdatedSkip(each)).map((each) => toLine(each.general, describeProgress(each))),
-    ...queued.map((general) => toLine(general, 'requested by a person, and queued until a node runs this reviewer')),
-    ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but no node runs this reviewer')),
+    ...queued.map((general) => toLine(general, 'requested by a person, and queued until this reviewer is available')),
+    ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but not available')),
   ].join('\n');
 }
 

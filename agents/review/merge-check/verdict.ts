@@ -135,7 +135,7 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
     return { is: 'serious', title: `This change breaks ${brokenSettings}`, advice: ADVICE.brokenSettings };
   const unoffered = evidence.generals.flatMap(({ general, defined, isAbsent }) => (defined && isAbsent ? general : []));
   if (state.reason === 'no-node' && unoffered.length > 0)
-    return pend(`no node runs the reviewer ${unoffered.join(', ')}`, ADVICE.unoffered(unoffered));
+    return pend(`the reviewer ${unoffered.join(', ')} is not available`, ADVICE.unoffered(unoffered));
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
   if (state.state === 'given-up')
     return fail(formatReviewReason(state), state.cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request);

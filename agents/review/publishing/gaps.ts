@@ -88,7 +88,7 @@ export function findReviewGaps(
     )
       return [];
     const isPending = own !== undefined;
-    const text = isPending ? 'Not reviewed yet.' : 'Requested by the code reviewer, but no node runs this reviewer.';
+    const text = isPending ? 'Not reviewed yet.' : 'Requested by the code reviewer, but not available.';
     return [{ title: titleOf(general), text, isPartial: false, isPending, needsNotice: false }];
   });
   return [...ended, ...awaited, ...requested];

@@ -24,9 +24,9 @@ export function chooseOpeningSentence(facts: OpeningFacts): string {
   const own = facts.gaps.length === 0 ? findReviewerSentence(facts, defects, serious) : undefined;
   if (own !== undefined) return own;
   if (serious.some(({ isBlocking }) => isBlocking)) return 'Changes are needed before merging.';
-  if (serious.length > 0) return 'Check the serious remarks before merging.';
+  if (serious.length > 0) return 'Check the serious findings before merging.';
   if (facts.gaps.length > 0) return 'The review is incomplete, so defects may have gone unnoticed.';
-  return defects.length > 0 ? 'No serious remarks are open.' : 'No defects are open.';
+  return defects.length > 0 ? 'No serious findings are open.' : 'No defects are open.';
 }
 
 /** The sentence is accurate if all of the reviewer's findings are open, and include every serious remark. */

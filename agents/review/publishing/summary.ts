@@ -103,9 +103,11 @@ function formatOpenCount(facts: SummaryFacts): string {
   const gapLabel = gaps.length === 0 ? undefined : isPartial ? 'Partly reviewed' : 'Not reviewed';
   if (open.length === 0 && facts.open.length > 0) return gapLabel ?? plural(facts.open.length, 'suggested test');
   if (open.length === 0)
-    return gapLabel ?? (settled.length === 0 || dismissed.length > 0 ? 'No open remarks' : 'All remarks are addressed');
+    return (
+      gapLabel ?? (settled.length === 0 || dismissed.length > 0 ? 'No open findings' : 'All findings are addressed')
+    );
   const serious = open.filter(({ severity }) => isAtLeast(severity, 'high')).length;
-  const all = plural(open.length, open.length === serious ? 'serious remark' : 'remark');
+  const all = plural(open.length, open.length === serious ? 'serious finding' : 'finding');
   const remarks = serious === 0 || open.length === serious ? all : `${all}, ${serious} serious`;
   return gapLabel === undefined ? remarks : `${remarks} · ${gapLabel.toLowerCase()}`;
 }
@@ -137,7 +139,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const cut = open.length - items.length - folded.length - suggestionItems.length;
   const invitation = isStandalone ? '' : ' A maintainer can comment `/mindmesh review` for another review.';
   const commit = facts.isUnreviewed
-    ? 'These remarks are from earlier reviews.'
+    ? 'These findings are from earlier reviews.'
     : `Commit ${renderCode(head.slice(0, 7), redact)}.`;
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
@@ -148,11 +150,11 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     joinItems(items),
     fold(`${folded.length} less severe`, folded),
     fold(plural(suggestionItems.length, 'suggested test'), suggestionItems),
-    cut > 0 ? `${cut} less severe remarks were omitted to fit the size limit.` : '',
+    cut > 0 ? `${cut} less severe findings were omitted to fit the size limit.` : '',
     omitted === 0 ? '' : `Less severe findings omitted: ${omitted}.`,
     omitsSettledCount
       ? ''
-      : `${plural(settled.length, 'earlier remark')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
+      : `${plural(settled.length, 'earlier finding')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
     override === undefined ? formatNextSteps(sorted, isStandalone, redact) : '',
     formatDismissedList(dismissed, redact),
     ...formatCaveats(facts.reviews ?? [], redact),

@@ -1,3 +1,4 @@
+import { formatDetailsHint } from '../../../protocols/display/details-hint.ts';
 import type { PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { RunTask } from '../../../protocols/work/run.ts';
@@ -33,7 +34,7 @@ export async function openPullRequest(
     stripDirectives(body).trim(),
     await verifyRun(outcome, context, parts),
     formatReferences(task, event),
-    `Written by a coding agent for \`${event.id}\`.`,
+    `Written by a coding agent. ${formatDetailsHint(event.id)}`,
   ];
   const form = await loadCommitConventions({ ...locateEvent(event), forge: parts.forge, signal });
   const subject = stripDirectives(title).replaceAll(/\s+/g, ' ').trim() || `Work on ${branch}`;

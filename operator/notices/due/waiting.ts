@@ -52,7 +52,7 @@ function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Mess
   if (status !== 'ready_for_dev' || !(needsApproval(repository) || parseBrief(conversation))) return [];
   const wanted = describeWantedApproval(conversation);
   if (findDecision({ subject: event.subject, textHash }, wanted, tables) !== undefined) return [];
-  const notice = buildApprovalNotice(event, `development of issue #${number}`);
+  const notice = buildApprovalNotice(event, `development of issue #${number}`, true);
   // A brief is one request with or without its code, which `listBriefRequests` does not know.
   const version = parseBrief(conversation) ? '' : code;
   return [toMessage(event, ['development', textHash, version, String(wanted.round ?? 0)], notice, scope)];
@@ -71,7 +71,7 @@ async function listBriefRequests(
     if (live && (await isWaivedBy(presence.card, proposal, scope.tables))) return [];
   const { subject, textHash, url } = proposal;
   const issue = { ...event, subject };
-  const notice = { ...buildApprovalNotice(issue, `a change that the automation ${general} proposes`), url };
+  const notice = { ...buildApprovalNotice(issue, `a change that the automation ${general} proposes`, true), url };
   return [toMessage(issue, ['development', textHash, '', '0'], notice, scope)];
 }
 

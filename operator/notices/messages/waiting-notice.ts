@@ -1,3 +1,4 @@
+import { formatDetailsHint } from '../../../protocols/display/details-hint.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
@@ -9,8 +10,9 @@ const MAX_LINE_CHARACTERS = 500;
 const MAX_QUESTIONS = 5;
 
 /** Omits the approval code: approvers should first read the text that the command shows. */
-export function buildApprovalNotice(event: MeshEvent, what: string): Notice {
-  const action = 'Review the request: `mindmesh approvals ls -o yaml`';
+export function buildApprovalNotice(event: MeshEvent, what: string, isIssue = false): Notice {
+  const command = 'Whoever runs mindmesh can read the request with `mindmesh approvals ls -o yaml`.';
+  const action = isIssue ? `The issue says how to approve it. ${command}` : command;
   return buildWaitingNotice(event, { title: 'Approval required', lines: [what], action, colour: COLOURS.yellow });
 }
 
@@ -22,9 +24,9 @@ export function buildQuestionsNotice(event: MeshEvent, questions: readonly strin
 }
 
 export function buildDeadLetterNotice(event: MeshEvent, slot: string, reason: string): Notice {
-  const action = `Retry: \`mindmesh dlq retry ${event.id}\``;
+  const action = `Whoever runs mindmesh can retry with \`mindmesh dlq retry ${event.id}\``;
   const lines = [`No result from ${slot}: ${reason}`];
-  return buildWaitingNotice(event, { title: 'Task failed', lines, action, colour: COLOURS.red });
+  return buildWaitingNotice(event, { title: 'Failed', lines, action, colour: COLOURS.red });
 }
 
 export function buildUnansweredNotice(event: MeshEvent, missing: readonly string[], minutes: number): Notice {
@@ -32,7 +34,7 @@ export function buildUnansweredNotice(event: MeshEvent, missing: readonly string
     title: `No answer yet: ${formatTopic(event)}`,
     text: [
       shorten(`No answer after ${minutes} minutes from ${missing.join(', ')}.`, MAX_LINE_CHARACTERS),
-      `Late answers are still posted. See why: \`mindmesh explain ${event.id}\``,
+      `Late answers are still posted. ${formatDetailsHint(event.id)}`,
     ].join('\n'),
     colour: COLOURS.yellow,
   };
@@ -49,7 +51,7 @@ interface WaitingText {
 function buildWaitingNotice(event: MeshEvent, { title, lines, action, colour }: WaitingText): Notice {
   const org = parseRequestingOrg(event.id);
   // Content from another org is never posted.
-  if (org !== undefined) return { title: `${title}: a task from ${org}`, text: action, colour };
+  if (org !== undefined) return { title: `${title}: a request from ${org}`, text: action, colour };
   const text = [getEventTitle(event), ...lines].map((line) => shorten(line, MAX_LINE_CHARACTERS));
   return {
     title: `${title}: ${formatTopic(event)}`,

@@ -44,7 +44,7 @@ function investigate(isAnswered: boolean) {
 function review(pull: Pull, prompt: string) {
   const open: { id: string }[] = JSON.parse(/<<<OPEN \w+\n(.*?)\nOPEN \w+>>>/s.exec(prompt)?.[1] ?? '[]');
   if (open.length > 0)
-    return say({ ...SILENT, summary: 'All remarks are addressed.', settled: open.map(({ id }) => id) });
+    return say({ ...SILENT, summary: 'All findings are addressed.', settled: open.map(({ id }) => id) });
   const findings = pull.defects.map((name, index) => {
     const { code: _, ...finding } = DEFECTS[name];
     return { ...finding, where: pathOf(pull), line: index + 2 };

@@ -5,6 +5,7 @@ import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../..
 import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { loadConversation } from '../pull/conversation.ts';
 import type { Remark, ReviewFeedback } from '../pull/feedback.ts';
+import { FIX_REFUSALS } from '../texts.ts';
 import { loadOpenRemarks } from './remarks.ts';
 
 export type FixRequest = Pick<ReviewFeedback, 'remarks' | 'talk' | 'omissions' | 'isInThreads' | 'checks'>;
@@ -28,13 +29,11 @@ export async function loadFixRequest(
   const checks = await describeFailedChecks(await listFailedChecks(pull, parts.forge, signal), pull, work, parts);
   const request = { ...conversation, checks };
   const { remarks: [asked] = [], talk = [], omissions = [] } = request;
-  if (asked === undefined)
-    return 'The comment was deleted or contains other commands. Post `/mindmesh fix` as a separate comment.';
+  if (asked === undefined) return FIX_REFUSALS.mixed;
   if (!isBare(asked.text)) return request;
   if (asked.thread !== undefined) {
     const said = talk.filter(({ thread }) => thread === asked.thread);
-    if (said.length === 0)
-      return 'This thread has no comment by an approver or by mindmesh, and other comments are ignored. Describe the change: `/mindmesh fix WHAT`.';
+    if (said.length === 0) return FIX_REFUSALS.untrusted;
     const remarks = [...said, { ...asked, text: 'Fix what this thread points out.' }];
     return { ...request, remarks, talk: talk.filter((each) => !said.includes(each)) };
   }
@@ -42,8 +41,7 @@ export async function loadFixRequest(
   const goals = [findings.length > 0 && 'Fix the findings that follow.', checks !== '' && FIX_CHECKS_PROMPT].filter(
     Boolean,
   );
-  if (goals.length === 0)
-    return 'There are no open findings or failed checks. Describe the change: `/mindmesh fix WHAT`.';
+  if (goals.length === 0) return FIX_REFUSALS.nothing;
   const left = findings.length - MAX_FINDINGS;
   return {
     ...request,

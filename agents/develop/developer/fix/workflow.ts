@@ -19,6 +19,7 @@ import type { AssignedTask, ReviewParts } from '../publish.ts';
 import { type AskedPlaces, type PullAnswer, toAskedPlaces } from '../pull/places.ts';
 import { countRounds, MAX_ROUNDS, toRoundAction } from '../pull/rounds.ts';
 import type { DeveloperState } from '../state.ts';
+import { FIX_REFUSALS } from '../texts.ts';
 import { type FixAgents, RunStateSchema } from './agents.ts';
 import { findPushObstacle } from './obstacles.ts';
 import { offerSuggestions } from './offer.ts';
@@ -79,12 +80,8 @@ async function begin(fix: Fix): Promise<StepResult<State>> {
   const { work, parts } = fix;
   const { event, signal } = work;
   const pull = await loadPull(fix);
-  if (pull.state !== 'open') return decline('This pull request is closed.', fix);
-  if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS)
-    return decline(
-      `The limit of ${MAX_ROUNDS} requests per pull request is reached. Make further changes manually.`,
-      fix,
-    );
+  if (pull.state !== 'open') return decline(FIX_REFUSALS.closed, fix);
+  if ((await countRounds(event, parts.tables)) >= MAX_ROUNDS) return decline(FIX_REFUSALS.rounds, fix);
   const request = await loadFixRequest(pull, work, parts);
   if (typeof request === 'string') return decline(request, fix);
   await recordAction(toRoundAction(event, toAskedPlaces(request)), work, parts);

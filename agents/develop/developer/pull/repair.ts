@@ -15,6 +15,7 @@ import { MAX_REPAIRS } from '../../routing/repair.ts';
 import { recordAction } from '../../tables/record-action.ts';
 import { postReply, RULES_ATTRIBUTION } from '../answer.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';
+import { STOPS } from '../texts.ts';
 import { findNeededMerge } from './base-lag.ts';
 import type { Remark, ReviewFeedback } from './feedback.ts';
 import { loadEarlierRequests } from './requests.ts';
@@ -80,13 +81,13 @@ export async function planRepair(
   const isWaived =
     getBrief(developed.subject, parts.tables) !== undefined && getVerdict(developed, parts.tables) === undefined;
   if (isWaived && failed.length + findings.length > 0) {
-    const text = `Not repaired automatically, because no person has approved the proposal. Unresolved: ${named}. Submit a review with instructions, or make the change manually.`;
+    const text = STOPS.unapprovedRepair(named);
     const key = sharedKey(event.subject, `repair-waived ${head}`);
     const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
     return wait ?? 'a waiver does not cover repairs of findings and failed checks';
   }
   if (used >= MAX_REPAIRS) {
-    const text = `Stopped after ${MAX_REPAIRS} automatic repairs without human input. Still unresolved: ${named}. Comment with instructions, or make the change manually.`;
+    const text = STOPS.repairs(named);
     const key = sharedKey(event.subject, `repair-limit ${act}`);
     const wait = await postReply({ text, number: pull.number, by: RULES_ATTRIBUTION, key }, work, parts);
     return wait ?? `the limit of ${MAX_REPAIRS} repairs without human input is reached`;

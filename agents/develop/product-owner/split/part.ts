@@ -11,7 +11,7 @@ import type { IssueScope } from '../machine.ts';
 import type { ProductOwnerParts } from '../parts.ts';
 import { upsertComment } from './upsert-comment.ts';
 
-const BUILD_AGAIN =
+export const BUILD_AGAIN =
   'Describe what should change in a comment, then comment `/mindmesh ok` to implement this part again.';
 
 /**
@@ -47,7 +47,7 @@ export async function followPart(
     : { end: createNoteAnalysis(`Sub-issue of ${parent}, with status ${status}.`), actions: refused };
 }
 
-function formatUnplanned(code: string): string {
+export function formatUnplanned(code: string): string {
   if (code === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
-  return `This version of the issue is not part of an approved plan. Development starts when someone with write access approves it, even if earlier parts are not done: \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`.`;
+  return `This version of the issue is not part of an approved plan. Development starts when someone with write access comments \`/mindmesh ok ${code.slice(0, CODE_DIGITS)}\`, even if earlier parts are not done.`;
 }

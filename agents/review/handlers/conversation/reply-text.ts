@@ -23,13 +23,13 @@ export interface Consequences {
 }
 
 const REMARK_NOTES = {
-  withdrawn: '**This remark is withdrawn.**',
-  kept: 'The remark stays open until a maintainer agrees in a reply or resolves the thread.',
+  withdrawn: '**This finding is withdrawn.**',
+  kept: 'The finding stays open until a maintainer agrees in a reply or resolves the thread.',
   unknown:
-    'No remark was withdrawn. A maintainer can object to one open remark by its id: `/mindmesh ask F-1a2b3c is wrong because …`.',
+    'No finding was withdrawn. A maintainer can object to one open finding by its id: `/mindmesh ask F-1a2b3c is wrong because …`.',
 } as const;
 /** The note that only a recorded withdrawal may cause. */
-const CLAIMED_WITHDRAWAL = /[*_]*This remark is withdrawn\.?[*_]*/gi;
+const CLAIMED_WITHDRAWAL = /[*_]*This (?:finding|remark) is withdrawn\.?[*_]*/gi;
 
 const LESSON_NOTES = {
   unquoted: `I did not save this as a lesson for future reviews. State it in your own words, in at most ${LESSON_LIMITS.textChars} characters.`,

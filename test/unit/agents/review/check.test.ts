@@ -80,7 +80,7 @@ test('review / check / one problem in other words is one remark, and two on one 
     title === twin.title ? { verdict: 'duplicate', duplicateOf: first?.id } : undefined,
   );
   const { read } = await publish(model, { findings: [FAULT, twin, { ...OTHER, line: undefined }] });
-  assert.match(read(), /^1 inline comment.*^### 2 remarks, 1 serious/ms);
+  assert.match(read(), /^1 inline comment.*^### 2 findings, 1 serious/ms);
 });
 
 test('review / check / only a minor finding is merged into a dismissed one', async () => {
@@ -94,7 +94,7 @@ test('review / check / only a minor finding is merged into a dismissed one', asy
   const findings = [OTHER, { ...FAULT, title: 'Accepts an empty password', detail: 'Reject it.', line: 1 }];
   await says(node, 2, 'code-review', { findings }, true);
   await clock.advance(GATHERED);
-  assert.match(read(), /^### 1 serious remark · 1 serious finding dismissed by bob\n.*Accepts an empty password/ms);
+  assert.match(read(), /^### 1 serious finding · 1 serious finding dismissed by bob\n.*Accepts an empty password/ms);
 });
 
 const INJECTION: Finding = { ...FAULT, title: 'SQL injection in the user name', detail: 'Bind the name.' };
@@ -140,7 +140,7 @@ test('review / check / a later finding that reads like a posted remark is compar
   }
   assert.equal(model.requests.length, 2);
   assert.match(model.prompt, /<<<FINDINGS.*is logged.*<<<EARLIER.*SQL injection/s);
-  assert.match(read(), /^### 2 remarks, 1 serious.*Mask it first/ms);
+  assert.match(read(), /^### 2 findings, 1 serious.*Mask it first/ms);
 });
 
 test('review / check / a later finding that reads like two remarks is checked, and replaces neither', async () => {
@@ -151,7 +151,7 @@ test('review / check / a later finding that reads like two remarks is checked, a
   await says(node, 2, 'code-review', { findings: [third], note: { repeats: { 0: 'cccccc' } } }, true);
   await clock.advance(GATHERED);
   assert.match(model.prompt, /<<<FINDINGS.*is empty.*<<<EARLIER/s);
-  assert.match(read(), /^### 2 remarks, 1 serious/m);
+  assert.match(read(), /^### 2 findings, 1 serious/m);
   assert.doesNotMatch(read(), /is empty|Invented/);
 });
 
@@ -266,7 +266,7 @@ const DOUBTS: Readonly<Record<string, Decide>> = {
 for (const [id, decide] of Object.entries(DOUBTS)) {
   test(`review / check / a finding stands if the answer ${id}`, async () => {
     const { read } = await publish(new CheckingModel(decide), { findings: [FAULT, { ...OTHER, kind: 'test' }] });
-    assert.match(read(), /^### 1 serious remark.*1 suggested test/ms);
+    assert.match(read(), /^### 1 serious finding.*1 suggested test/ms);
   });
 }
 

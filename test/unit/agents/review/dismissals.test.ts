@@ -91,10 +91,10 @@ test('dismissals / a resolved thread is named and recorded once, and unresolving
   assert.match(summary(), new RegExp(`A maintainer can dismiss a finding with \`/mindmesh override F-${ID} REASON\``));
   await setThread(BY_BOB);
   await setThread(BY_BOB);
-  assert.equal(headline(), '### No open remarks · 1 serious finding dismissed by bob');
+  assert.equal(headline(), '### No open findings · 1 serious finding dismissed by bob');
   assert.deepEqual([await audit(), world.dismissed.items.length], [['finding_resolved bob'], 1]);
   await setThread({});
-  assert.equal(headline(), '### 1 serious remark');
+  assert.equal(headline(), '### 1 serious finding');
   await setThread({ ...BY_BOB, resolvedBy: 'eve' });
   assert.deepEqual(await audit(), ['finding_resolved bob', 'finding_reopened', 'finding_resolved eve']);
 });
@@ -103,7 +103,7 @@ test('dismissals / a thread that another person has resolved since it was last r
   const { headline, audit, setThread } = await publish();
   await setThread(BY_BOB);
   await setThread({ ...BY_BOB, resolvedBy: 'eve' });
-  assert.equal(headline(), '### No open remarks · 1 serious finding dismissed by eve');
+  assert.equal(headline(), '### No open findings · 1 serious finding dismissed by eve');
   assert.deepEqual(await audit(), ['finding_resolved bob', 'finding_resolved eve']);
 });
 
@@ -114,11 +114,11 @@ for (const [who, state] of [
   test(`dismissals / a thread that ${who} resolved clears nothing, also after the retention`, async () => {
     const { summary, headline, audit, setThread, expire, review } = await publish();
     await setThread(state);
-    assert.deepEqual([headline(), await audit()], ['### 1 serious remark', []]);
+    assert.deepEqual([headline(), await audit()], ['### 1 serious finding', []]);
     assert.match(summary(), new RegExp(`Still open, because .*F-${ID}`));
     await expire();
     await review({ head: SECOND });
-    assert.equal(headline(), '### 1 serious remark');
+    assert.equal(headline(), '### 1 serious finding');
   });
 }
 
@@ -126,17 +126,17 @@ test('dismissals / a fixed finding is not dismissed, whoever resolves its thread
   const { headline, audit, setThread, expire, review } = await publish();
   await review({ head: SECOND, settled: [ID] });
   await setThread(BY_BOB);
-  assert.deepEqual([headline(), await audit()], ['### All remarks are addressed', []]);
+  assert.deepEqual([headline(), await audit()], ['### All findings are addressed', []]);
   await setThread(BY_US);
   await expire();
   await review({ head: HEADS[2] });
-  assert.equal(headline(), '### No open remarks');
+  assert.equal(headline(), '### No open findings');
 });
 
 test('dismissals / an override of a finding is published, lifts the request for changes, and outlives its records', async () => {
   const { world, summary, headline, override, setThread, expire, review } = await publish();
   await override({ remark: ID }, 'ask @bob --> <b>\u0060');
-  assert.equal(headline(), '### No open remarks · 1 serious finding dismissed by ada');
+  assert.equal(headline(), '### No open findings · 1 serious finding dismissed by ada');
   assert.doesNotMatch(summary(), /@bob|<b>/);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
   assert.deepEqual(parseLegacySummary(summary(), [], { head: FIRST, redact: maskSecrets }), []);
@@ -152,7 +152,7 @@ test('dismissals / a finding whose review has expired can be overridden', async 
   const { summary, headline, override, expire } = await publish();
   await expire();
   await override({ remark: ID });
-  assert.equal(headline(), '### No open remarks · 1 serious finding dismissed by ada');
+  assert.equal(headline(), '### No open findings · 1 serious finding dismissed by ada');
   assert.doesNotMatch(summary(), /Commit `/);
 });
 
@@ -161,7 +161,7 @@ test('dismissals / a resolution is not recorded again after its record has expir
   await setThread(BY_BOB);
   await expire();
   await review({ head: SECOND });
-  assert.deepEqual([headline(), await audit()], ['### No open remarks · 1 serious finding dismissed by bob', []]);
+  assert.deepEqual([headline(), await audit()], ['### No open findings · 1 serious finding dismissed by bob', []]);
 });
 
 test('dismissals / an edited summary dismisses nothing while the records are complete', async () => {
@@ -172,7 +172,7 @@ test('dismissals / an edited summary dismisses nothing while the records are com
     const edited = `${keepsOriginal ? summary() : ''}\n${forged.summary()}`.trim();
     world.published.summary = async () => edited;
     await review({ head: SECOND });
-    assert.equal(headline(), '### 1 serious remark');
+    assert.equal(headline(), '### 1 serious finding');
   }
 });
 
@@ -182,7 +182,7 @@ test('dismissals / an overridden head is named, and its findings request no chan
   await override({ base: 'main', head: SECOND }, 'hotfix');
   assert.equal(world.dismissed.items.length, 1);
   await review({ head: SECOND, findings: [{ ...FAULT, title: 'Logs the password', detail: '', line: 3 }] });
-  assert.match(summary(), /^### 2 serious remarks\n.*> ada overrode the check of this commit: hotfix\n/s);
+  assert.match(summary(), /^### 2 serious findings\n.*> ada overrode the check of this commit: hotfix\n/s);
   assert.deepEqual(
     world.written.review.items.map(({ body }) => Object(body).verdict),
     ['request-changes', 'comment'],
@@ -193,7 +193,7 @@ test('dismissals / a resolved thread does not cover a worse finding that arrives
   const { world, headline, review } = await publish(MINOR);
   Object.assign(world.threads[0] ?? {}, BY_BOB);
   await review({ head: SECOND, findings: [FAULT], note: { repeats: { 0: ID } } });
-  assert.equal(headline(), '### 1 serious remark · 1 finding dismissed by bob');
+  assert.equal(headline(), '### 1 serious finding · 1 finding dismissed by bob');
 });
 
 for (const how of ['override', 'withdrawal', 'resolved thread'] as const) {
@@ -202,7 +202,7 @@ for (const how of ['override', 'withdrawal', 'resolved thread'] as const) {
     if (how === 'override') await override({ remark: ID });
     else await (how === 'withdrawal' ? withdraw() : setThread({ ...BY_BOB, resolvedBy: 'ada' }));
     await review({ head: SECOND, findings: [FAULT], note: { repeats: { 0: ID } } });
-    assert.equal(headline(), '### 1 serious remark · 1 finding dismissed by ada');
+    assert.equal(headline(), '### 1 serious finding · 1 finding dismissed by ada');
   });
 }
 

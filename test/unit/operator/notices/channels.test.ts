@@ -347,10 +347,10 @@ test('notices / a dead letter is posted for each round, but cancelled work is no
   await scene.write(records.deadRecord(1), records.retriedRecord(1), records.deadRecord(1, { round: 1 }));
   const task = { ...(await scene.receive({ id: records.eventId(2) })), slot: records.SLOT, round: 0 };
   await scene.write(...buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 0 }));
-  assert.deepEqual(scene.titles(), ['- Task failed: acme/app#7', '- Task failed: acme/app#7']);
+  assert.deepEqual(scene.titles(), ['- Failed: acme/app#7', '- Failed: acme/app#7']);
   assert.match(
     scene.notices()[0]?.text ?? '',
-    /the deadline passed\nRetry: `mindmesh dlq retry github:event-1`\nDetails: `mindmesh explain github:event-1`$/,
+    /the deadline passed\nWhoever runs mindmesh can retry with `mindmesh dlq retry github:event-1`\nDetails: `mindmesh explain github:event-1`$/,
   );
 });
 
@@ -369,7 +369,11 @@ test('notices / of the task of another org, a channel learns only that it waits'
   await scene.write(approvalAskedRecord(1, { ...task, what: 'their text' }), records.doneRecord(1, task));
   const shown = scene.notices().map(({ title, text, url }) => [title, text, url]);
   assert.deepEqual(shown, [
-    ['Approval required: a task from globex', 'Review the request: `mindmesh approvals ls -o yaml`', undefined],
+    [
+      'Approval required: a request from globex',
+      'Whoever runs mindmesh can read the request with `mindmesh approvals ls -o yaml`.',
+      undefined,
+    ],
   ]);
 });
 
@@ -549,7 +553,7 @@ test('notices / the priority of an alert is a reply once its investigation has f
   assert.equal(scene.titles().length, 1);
   await scene.write(records.deadRecord(1, { ...task, slot: buildSlotId(...TRIAGE) }));
   const replies = scene.titles().slice(1);
-  assert.deepEqual(replies.map((title) => title.split(' ')[1]).sort(), ['Task', 'priority-general']);
+  assert.deepEqual(replies.map((title) => title.split(' ')[1]).sort(), ['Failed:', 'priority-general']);
 });
 
 for (const dashboardUrl of ['https://x.test/mesh', 'https://x.test/mesh/', 'https://x.test/mesh/ui/']) {

@@ -132,7 +132,7 @@ test('general / specialists / one reads without a signal if nobody else can do i
       await judgeRelevance({ ...scope, isCut: true }, EMPTY_TRANSCRIPT, step),
       await judgeRelevance(scope, EMPTY_TRANSCRIPT, createStep('security', {}, { manifests: narrowed })),
     ],
-    [{ joined: 'it has open remarks' }, { joined: 'the list of changed files is truncated' }, {}],
+    [{ joined: 'it has open findings' }, { joined: 'the list of changed files is truncated' }, {}],
   );
 });
 

@@ -71,7 +71,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'no route',
     records: () => [opened, distributionRecord(1, [], { slots: [], review: { ...review, generals: [] } })],
-    says: /no route/,
+    says: /no reviewer is configured/,
   },
   {
     id: 'nobody offers it',
@@ -79,7 +79,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       const waiting = [{ general: SECURITY, reason: 'node-7 in prod is away' }];
       return [opened, distributionRecord(1, [], { review, slots: [], waiting })];
     },
-    says: /^\*\*`bbbbbbb`: Review pending: .*override bbbbbbbbbbbb REASON.*- Security: no node that runs the reviewer/s,
+    says: /^\*\*`bbbbbbb`: Review pending: .*override bbbbbbbbbbbb REASON.*- Security: the reviewer is not available/s,
   },
   {
     id: 'it is done',
@@ -94,7 +94,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       startedRecord(1),
       doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
     ],
-    says: /- Security: no task has reviewed this commit/,
+    says: /- Security: this commit was never reviewed/,
   },
   {
     id: 'it passed',
@@ -109,7 +109,7 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
   {
     id: 'it passed on an earlier commit',
     records: (self) => [opened, asked(self), doneRecord(1, { result: { ...irrelevant, review: noteOn(EARLIER) } })],
-    says: /- Security: no task has reviewed this commit/,
+    says: /- Security: this commit was never reviewed/,
   },
   {
     id: 'a setting skipped it, and has been removed',

@@ -181,7 +181,7 @@ test('verdict / a person’s queued request replaces an earlier skip in the list
   const skipped = { general, state: 'reviewed', passed: 'no signal', since: 0, attempts: 1, canRetry: false } as const;
   assert.equal(
     listReviewers([skipped], [], [general]),
-    '- Security: requested by a person, and queued until a node runs this reviewer',
+    '- Security: requested by a person, and queued until this reviewer is available',
   );
 });
 

@@ -24,7 +24,7 @@ const CASES: Readonly<Record<string, readonly [OpeningFacts, string]>> = {
   'not if it would ship what it blocks': [factsOf(saying('Ship: a small change.', FOUND)), BLOCKED],
   'not if it denies a lesser defect': [
     factsOf(saying('No issues found.', reviewOf('code-review', [NIT]))),
-    'No serious remarks are open.',
+    'No serious findings are open.',
   ],
   'not if it missed what blocks': [factsOf(reviewOf('code-review', [NIT]), reviewOf('security', [FAULT])), BLOCKED],
   'not if one of its findings is gone': [{ ...factsOf(FOUND), open: factsOf(FOUND).open.slice(0, 1) }, BLOCKED],

@@ -32,7 +32,7 @@ test('review / waits for the last reviewer, then writes one review and one summa
   const [review = '', ...reviews] = world.texts('review');
   assert.match(review, /^1 inline comment\.\n\n\*\*Compares with ==\*\*/);
   const [summary = '', ...summaries] = world.texts('comment');
-  assert.match(summary, /^### 2 remarks, 1 serious/);
+  assert.match(summary, /^### 2 findings, 1 serious/);
   assert.deepEqual([reviews, summaries], [[], []]);
 });
 
@@ -61,7 +61,7 @@ test('review / a later commit settles a remark: its thread is resolved, and the 
     [{ thread: 'PRRT_1' }],
   );
   assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
-  assert.match(world.texts('comment')[0] ?? '', /^### All remarks are addressed/);
+  assert.match(world.texts('comment')[0] ?? '', /^### All findings are addressed/);
 });
 
 test('review / a review that requested changes is dismissed once they are made', async () => {
@@ -92,8 +92,8 @@ test('review / a failed check stays in the summary until it passes, and a passed
   await clock.advance(GATHERED);
   assert.deepEqual(world.forge.asked, []);
   for (const [number, findings, headline] of [
-    [2, [UNIT], '### 1 remark'],
-    [3, [], '### All remarks are addressed'],
+    [2, [UNIT], '### 1 finding'],
+    [3, [], '### All findings are addressed'],
   ] as const) {
     await asks(node, number, ['deployment']);
     await says(node, number, 'deployment', { findings, ...fields }, true);
@@ -176,8 +176,8 @@ test('review / a resolved thread that waited for the result of a check suite is 
   assert.deepEqual(world.texts('comment'), before);
   await says(node, 2, 'deployment', PASSED, true);
   await clock.advance(GATHERED);
-  assert.match(before.join(), /^### 1 serious remark/);
-  assert.match(world.texts('comment').join(), /^### No open remarks/);
+  assert.match(before.join(), /^### 1 serious finding/);
+  assert.match(world.texts('comment').join(), /^### No open findings/);
 });
 
 const SILENT = [
@@ -285,12 +285,12 @@ test('review / killed after a summary that was planned before the last review: t
   await says(node, 1, 'code-review', { findings: [SMALL] }, true);
   answer.resolve();
   await clock.advance(1);
-  assert.match(world.texts('comment').join(), /^### 1 serious remark/);
+  assert.match(world.texts('comment').join(), /^### 1 serious finding/);
   await node.publisher.stop();
   const next = await reviewNode('a', { clock, world, kinds: ['comment'], disk: node.disk.crash() });
   next.publisher.start();
   await clock.advance(GATHERED);
-  assert.match(world.texts('comment').join(), /^### 2 remarks/);
+  assert.match(world.texts('comment').join(), /^### 2 findings/);
   assert.equal(world.texts('comment').length, 1);
 });
 

@@ -45,11 +45,11 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
   assert.equal(
     text.replace(/\n\n<!-- remarks=.*$/, ''),
     [
-      '### 2 remarks, 1 serious · partly reviewed',
-      '**Verdict:** Check the serious remarks before merging.',
+      '### 2 findings, 1 serious · partly reviewed',
+      '**Verdict:** Check the serious findings before merging.',
       '> Code review: Not reviewed yet.',
       `- **high** Compares with == ([\`src/login.ts:2\`](https://github.com/acme/app/blob/${HEADS[0]}/src/login.ts#L2)) <sub>\`F-aaaaaa\`, Security, Code review</sub> <!-- remark=aaaaaa -->\n- **medium** Two changes in one: Split it. <sub>\`F-aaaaaa\`, Code review</sub> <!-- remark=aaaaaa -->`,
-      '1 earlier remark is addressed.',
+      '1 earlier finding is addressed.',
       'Push a fix for each serious finding. If an inline comment is wrong, resolve its thread. A maintainer can dismiss a finding with `/mindmesh override F-aaaaaa REASON`.',
       '<sub>Commit `2222222`. A maintainer can comment `/mindmesh review` for another review.</sub>',
     ].join('\n\n'),
@@ -59,7 +59,7 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
 test('review / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
     formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
-    /^### All remarks are addressed\n\n.*\n\n<sub>/,
+    /^### All findings are addressed\n\n.*\n\n<sub>/,
   );
   const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
   assert.match(byRules, /, Security \(fixed rules, without a model\)<\/sub>/);
@@ -87,7 +87,7 @@ test('review / summary / one that is too long loses details before remarks, and 
   assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
   const many = formatReviewSummary({ ...FACTS, open: remarks(600) });
   assert.equal(many.match(/^- \S+ Number \d+/gm)?.length, 150);
-  assert.match(many, /^450 less severe remarks were omitted/m);
+  assert.match(many, /^450 less severe findings were omitted/m);
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 

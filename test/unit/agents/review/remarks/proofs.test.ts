@@ -63,7 +63,7 @@ test('review / proofs / the remark gets its proof once, and once more when that 
   await clock.advance(GATHERED);
   assert.match(
     world.texts('comment').join(),
-    /^### 1 serious remark.*-->\n {2}\*\*Reproduced\*\* at commit `1111111`\.\n\nPush a fix/s,
+    /^### 1 serious finding.*-->\n {2}\*\*Reproduced\*\* at commit `1111111`\.\n\nPush a fix/s,
   );
   for (const [i, head] of HEADS.slice(1).entries()) {
     world.pull.head = { ref: 'work', sha: head };
@@ -90,7 +90,7 @@ test('review / proofs / a remark that is proved before it is posted gets its pro
   await prove(node, { result: 'not-reproduced', reason: 'The test passes.', passedWith: undefined });
   await clock.advance(GATHERED);
   assert.match(world.notes.map(({ text }) => text).join(), /^\*\*Not reproduced\*\*.* The test passes\./);
-  assert.match(world.texts('comment').join(), /^### 1 serious remark/);
+  assert.match(world.texts('comment').join(), /^### 1 serious finding/);
 });
 
 test('review / proofs / the summary has the proof if the comment was deleted or cannot be edited', async () => {

@@ -50,14 +50,14 @@ async function afterRetention(second: (ids: readonly string[]) => Said) {
 
 test('review / restored / open remarks outlive their records word for word, with and without a line, folded or not', async () => {
   const { world, before, after } = await afterRetention(() => ({}));
-  assert.match(before, /^### 15 remarks, 2 serious/);
+  assert.match(before, /^### 15 findings, 2 serious/);
   assert.equal(after, before.replace('Commit `1111111`', 'Commit `2222222`'));
   assert.deepEqual([world.texts('review').length, world.dismissed.items], [1, []]);
 });
 
 test('review / restored / they can still be settled, which resolves their threads and lifts the block', async () => {
   const { world, after } = await afterRetention((settled) => ({ settled: [...settled] }));
-  assert.match(after, /^### 13 remarks\n.*2 earlier remarks are addressed/s);
+  assert.match(after, /^### 13 findings\n.*2 earlier findings are addressed/s);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
 });
 

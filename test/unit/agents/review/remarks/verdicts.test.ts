@@ -55,7 +55,7 @@ test('review / verdicts / a withdrawn remark leaves its thread, the summary, the
   assert.deepEqual(checks, ['success No findings']);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
   assert.match(Object(world.dismissed.items[0]?.body).message, /1 serious finding dismissed by alice/);
-  assert.match(world.texts('comment').join(), /^### No open remarks · 1 serious finding dismissed by alice\n/);
+  assert.match(world.texts('comment').join(), /^### No open findings · 1 serious finding dismissed by alice\n/);
   assert.doesNotMatch(world.texts('comment').join(), /\*\*high\*\*|The caller compares/);
 });
 

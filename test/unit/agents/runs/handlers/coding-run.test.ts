@@ -112,7 +112,7 @@ suite('general / coding run', () => {
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
     assert.deepEqual([done.result.engine, done.result.agent, done.result.model], ['model', 'claude', 'opus']);
-    const text = `Closes issue 5. Ask ada.\n\n${UNTESTED}\n\nWritten by a coding agent for \`${EVENT.id}\`.`;
+    const text = `Closes issue 5. Ask ada.\n\n${UNTESTED}\n\nWritten by a coding agent. Whoever runs mindmesh finds details with \`mindmesh explain ${EVENT.id}\`.`;
     assert.deepEqual(
       world.items.map(({ body }) => body),
       [{ title: 'Trade on Sundays', text, draft: true }],

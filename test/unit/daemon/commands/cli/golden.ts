@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { assertGoldenText } from '../../../../support/golden.ts';
 
 const FOLDER = resolve(import.meta.dirname, '../../../../golden/cli');
 
 /** Holds a text to its file; `UPDATE=1` renews the file, and the diff shows what changed. */
 export function assertGolden(name: string, text: string): void {
-  const file = join(FOLDER, name);
-  if (process.env.UPDATE === '1') writeFileSync(file, text);
-  assert.equal(text, readFileSync(file, 'utf8'), `${name} differs; UPDATE=1 renews it`);
+  assertGoldenText(`cli/${name}`, text);
 }
 
 /** Like `assertGolden`, but without a text the file must not exist. */
