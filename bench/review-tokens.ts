@@ -2,13 +2,15 @@ import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { sumBy } from '../lib/sum.ts';
 import { releasedDaemon } from '../scripts/build/released-daemon.ts';
 import { daemonOfRelease } from '../scripts/rigs/surface/daemon-of-release.ts';
 import { BareRepository } from '../test/support/github-lab/bare-repository.ts';
 import { median } from './median.ts';
 import { parseRelease } from './options.ts';
+import { changedLines, type FileChange } from './reviews/changed-lines.ts';
 import { checkOut } from './reviews/checkout.ts';
-import { CODE_REVIEWER, findGeneral } from './reviews/coverage.ts';
+import { CODE_REVIEWER, coverageOf, findGeneral } from './reviews/coverage.ts';
 import { buildReviewProgram } from './reviews/first-request.ts';
 import { type Program, runInTree } from './reviews/program.ts';
 import { countTokens } from './reviews/prompt-cache.ts';
@@ -31,20 +33,33 @@ const WORKFLOW = {
 };
 const FENCE = /<<<(([A-Z_]+) \w+)\n[\s\S]*?\n\1>>>/g;
 
-/** The number of calls, and input tokens: of all requests, of the code reviewer's first, and of the parts of that one. */
+/** The numbers of calls and lines, and input tokens: of all requests, of the code reviewer's first, and of the parts of that one. */
 type Tokens = Readonly<Record<string, number>>;
 
-async function measure(program: Program, tree: string, recorder: Recorder): Promise<Tokens> {
+async function measure(
+  program: Program,
+  tree: string,
+  recorder: Recorder,
+  changes: readonly FileChange[],
+): Promise<Tokens> {
   const { code, output } = await runInTree(program, tree);
   const calls = recorder.take();
-  const first = calls.find(({ prompt }) => findGeneral(prompt) === CODE_REVIEWER);
+  const ofReviewer = calls.filter(({ prompt }) => findGeneral(prompt) === CODE_REVIEWER);
+  const [first] = ofReviewer;
   if (code !== 0 || first === undefined) throw new Error(`The review failed, or called no model:\n${output}`);
   const { prompt, tokens } = first;
   const count = (text: string) => countTokens(Buffer.byteLength(text));
   const fenced: Record<string, number> = {};
   for (const [text, , label = ''] of prompt.matchAll(FENCE)) fenced[label] = (fenced[label] ?? 0) + count(text);
+  const { lines, missing } = coverageOf(
+    changes,
+    ofReviewer.map((call) => call.prompt),
+  );
+  if (missing.length > 0) console.error(`Missing: ${missing.slice(0, 10).join(' ')}`);
   return {
     calls: calls.length,
+    'changed lines of source': lines,
+    'missing lines of source': missing.length,
     'all requests': sumSpending(calls).inputTokens,
     'first request': tokens.promptTokens,
     tools: tokens.promptTokens - count(prompt),
@@ -68,18 +83,21 @@ async function compare(release: string, file: string, repos: readonly string[], 
     const staged = await stagePull(await locatePull(pull, repos), bare);
     if (addsWorkflow)
       await bare.commit({ branch: HEAD_BRANCH, files: WORKFLOW, message: staged.title, person: PERSON });
-    const tree = await checkOut({ ...staged, head: await bare.text(['rev-parse', HEAD_BRANCH]) }, dir);
+    const head = await bare.text(['rev-parse', HEAD_BRANCH]);
+    const changes = await changedLines(bare, staged.base, head);
+    const tree = await checkOut({ ...staged, head }, dir);
     const run = (daemon: (typeof daemons)[number]) =>
-      measure(buildReviewProgram(daemon, { dir, modelUrl: recorder.url }), tree, recorder);
+      measure(buildReviewProgram(daemon, { dir, modelUrl: recorder.url }), tree, recorder, changes);
     pairs.push([await run(daemons[0]), await run(daemons[1])]);
     console.error(pull.name, JSON.stringify(pairs.at(-1)));
   }
-  console.log(`| median | ${release} | now | median ratio |\n|---|---|---|---|`);
+  console.log(`| median | ${release} | now | median ratio | sum before | sum now |\n|---|---|---|---|---|---|`);
   for (const name of new Set(pairs.flat().flatMap(Object.keys))) {
     const values = pairs.map(([before, now]) => [before[name] ?? 0, now[name] ?? 0] as const);
     const ratio = median(values.map(([before, now]) => (before === now ? 1 : now / before)));
     const medians = [median(values.map(([before]) => before)), median(values.map(([, now]) => now))];
-    console.log(`| ${[name, ...medians, ratio.toFixed(2)].join(' | ')} |`);
+    const sums = [sumBy(values, ([before]) => before), sumBy(values, ([, now]) => now)];
+    console.log(`| ${[name, ...medians, ratio.toFixed(2), ...sums].join(' | ')} |`);
   }
 }
 

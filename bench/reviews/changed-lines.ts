@@ -1,4 +1,6 @@
 // Shares no code with the reviewers, so that their mistakes show.
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { BareRepository } from '../../test/support/github-lab/bare-repository.ts';
 
 export interface ChangedLine {
@@ -27,7 +29,23 @@ const NOT_SOURCE: Readonly<Record<string, RegExp>> = {
 /** Returns the added and removed lines of each file, as `git diff` has them. */
 export async function changedLines(bare: BareRepository, base: string, head: string): Promise<FileChange[]> {
   const diff = await bare.git(['-c', 'core.quotePath=false', 'diff', '--find-renames', base, head]);
-  return parseDiff(diff.toString());
+  const changes = parseDiff(diff.toString());
+  const generated = await listGenerated(bare, base, changes);
+  return changes.map((file) => (generated.has(file.path) ? { ...file, exclusion: 'marked as generated' } : file));
+}
+
+/** Asks git which files the base marks, by an attribute or by Go's header in the first line. */
+async function listGenerated(bare: BareRepository, base: string, changes: readonly FileChange[]): Promise<Set<string>> {
+  const existing = new Set((await bare.text(['ls-tree', '-r', '--name-only', '-z', base])).split('\0'));
+  await bare.git(['read-tree', base]);
+  const generated = new Set<string>();
+  for (const { path } of changes) {
+    const value = (await bare.text(['check-attr', '--cached', 'linguist-generated', '--', path])).split(': ').at(-1);
+    const text = value === 'unspecified' && existing.has(path) ? await bare.text(['show', `${base}:${path}`]) : '';
+    if (value === 'set' || value === 'true' || /^\/\/ .*Code generated .*DO NOT EDIT/.test(text)) generated.add(path);
+  }
+  await rm(join(bare.dir, 'index'));
+  return generated;
 }
 
 export function parseDiff(diff: string): FileChange[] {

@@ -89,6 +89,18 @@ test('one reviewer / a change without a signal costs one call and shows one chec
   assert.deepEqual(checkNames(), [REVIEW_CHECK]);
 });
 
+test('one reviewer / a file that the base marks as generated is in no prompt, and the summary lists it', async () => {
+  const { mesh, github, prompts, lastComment } = await openOffice();
+  const { history } = github;
+  const base = history.commit(history.resolve('main'), { '.gitattributes': 'api/** linguist-generated\n' }, 'mark');
+  history.branches.set('main', base);
+  const head = history.commit(base, { 'api/client.ts': filler('client', 2), 'src/cart.ts': flaw('cart') }, 'work');
+  github.openPull('ada', { branch: 'work', head });
+  await mesh.pass(SOON_MS);
+  assert.doesNotMatch(prompts['code-review'] ?? assert.fail(), /=== api\/client\.ts/);
+  assert.match(lastComment(), /Skipped generated, vendored or binary files: `api\/client\.ts`/);
+});
+
 test('one reviewer / without the key, every cluster reviews and quality assurance writes its own check', async () => {
   const { mesh, calls, open, checkNames } = await openOffice({ reviewers: undefined, nodes: [...NODES, REMOTE] });
   open(RISKY);

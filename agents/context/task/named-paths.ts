@@ -2,14 +2,18 @@ import { listDirectories } from '../../../lib/list-directories.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
 import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
 import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
-import { type Attribute, limitAttributes, parseAttributes } from '../../../roles/text/diff/attributes.ts';
+import {
+  ATTRIBUTES_FILE,
+  type Attribute,
+  limitAttributes,
+  parseAttributes,
+} from '../../../roles/text/diff/attributes.ts';
 import { compileNaming, type PatternLists } from '../../../roles/text/diff/naming.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-const ATTRIBUTES_FILE = '.gitattributes';
-const MAX_ATTRIBUTE_FILES = 10;
+export const MAX_ATTRIBUTE_FILES = 10;
 /** For more directories, listing the repository saves requests. */
 const MAX_PROBES = 3;
 
@@ -17,6 +21,12 @@ const MAX_PROBES = 3;
 export function listNamingPatterns({ reviews }: RepositorySettings, { name, appliesTo }: Manifest): PatternLists {
   const own = reviews.specialists.filter(({ general }) => general === name);
   return [reviews, ...reviews.instructions, ...own, appliesTo].map((each) => each?.paths ?? []);
+}
+
+/** Returns the patterns that can name a file that the base marks. Only those that a team wrote count. */
+export function listMarkExemptions(settings: RepositorySettings, manifest: Manifest, isOwn: boolean): PatternLists {
+  if (!isOwn) return listNamingPatterns(settings, { ...manifest, appliesTo: undefined });
+  return [...listNamingPatterns(settings, manifest), ...(manifest.signals ?? []).map(({ paths }) => paths)];
 }
 
 /** Selects the lock, generated and vendored files that are read, because the repository or the general names them. */

@@ -1,13 +1,15 @@
 import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { namesMarkedPath } from '../../../roles/text/diff/naming.ts';
 import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
 import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { selectMarkedPaths } from './marked-files.ts';
 import { replaceExcludedOrigins } from './moved-files.ts';
 import { selectNamedPaths } from './named-paths.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** Selects the changed files that the repository's settings include in reviews, and marks the named ones. */
+/** Selects the changed files that the repository's settings include in reviews, and flags the named and marked ones. */
 export async function filterReviewedFiles(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
@@ -17,8 +19,15 @@ export async function filterReviewedFiles(
   const ref = commits?.head ?? sha ?? toolContext.ref;
   const selected = files.filter(({ path }) => isPathSelected(paths, path));
   const named = await selectNamedPaths(selected, toolContext);
+  const marked = await selectMarkedPaths(files, toolContext);
+  const exemptions = (marked.size > 0 && (await toolContext.markExemptions?.())) || [];
+  const flag = (file: ChangedFile): ChangedFile => {
+    const isMarked = marked.has(file.path);
+    if (isMarked ? namesMarkedPath(exemptions, file.path) : named.has(file.path)) return { ...file, isNamed: true };
+    return isMarked ? { ...file, isMarked } : file;
+  };
   return replaceExcludedOrigins(
-    selected.map((file) => (named.has(file.path) ? { ...file, isNamed: true } : file)),
+    selected.map(flag),
     (path) => isPathReadable(paths, path),
     (path) => unlessRefused(forge?.file({ repository, path, ref }, signal), signal),
   );

@@ -1,4 +1,5 @@
 import type { Trust } from '../../../protocols/events/event.ts';
+import { findGeneralKind } from '../../../protocols/generals.ts';
 import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
 import { isProposalOutput } from '../../../protocols/work/proposal.ts';
 import type { ReviewNote } from '../../../protocols/work/result.ts';
@@ -9,10 +10,14 @@ import type { Forge, ForgePullRequest, IssueRef } from '../../../roles/ports/for
 import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
 import { isApprovedWork, resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
-import { loadSettingsWithProblems, requireReviewedPaths } from '../settings/repository-settings.ts';
+import {
+  loadRepositorySettings,
+  loadSettingsWithProblems,
+  requireReviewedPaths,
+} from '../settings/repository-settings.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
-import { listNamingPatterns } from './named-paths.ts';
+import { listMarkExemptions, listNamingPatterns } from './named-paths.ts';
 import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
@@ -42,8 +47,10 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
   const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
-  const namingPatterns = async () => listNamingPatterns((await loadSettingsWithProblems(location)).settings, manifest);
-  const paths = { reviewedPaths, namingPatterns };
+  const namingPatterns = async () => listNamingPatterns(await loadRepositorySettings(location), manifest);
+  const markExemptions = async () =>
+    listMarkExemptions(await loadRepositorySettings(location), manifest, hasOwnManifest({ manifest, parts }));
+  const paths = { reviewedPaths, namingPatterns, markExemptions };
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
@@ -58,6 +65,11 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
     allowed: tools.filter((tool) => isInScope(tool, toolContext) && isServed(tool, parts)),
     parts,
   };
+}
+
+/** Whether a team wrote the general's `appliesTo` and `signals`. A general with any custom file inherits neither. */
+export function hasOwnManifest({ manifest: { name }, parts }: Pick<StepContext, 'manifest' | 'parts'>): boolean {
+  return findGeneralKind(name) === undefined || parts.templates.hasOwnFiles?.(`generals/${name}`) === true;
 }
 
 /** Reads the pull request of the event once for all generals. Not for a check that guards a write. */

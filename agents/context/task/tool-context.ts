@@ -62,6 +62,8 @@ export interface ToolContext {
   readonly reviewedPaths?: () => Promise<readonly string[]>;
   /** Absent: no lock, generated or vendored file is read. */
   readonly namingPatterns?: () => Promise<PatternLists>;
+  /** Absent: files that the base marks as generated are read. */
+  readonly markExemptions?: () => Promise<PatternLists>;
   /** Absent: the task may not use the tools of the node (T10). */
   readonly node?: NodeAccess;
   /** Absent: the task may not use the code tools (T11). */

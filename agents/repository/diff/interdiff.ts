@@ -30,7 +30,8 @@ export async function interdiff(
     const isAlike =
       old !== undefined && !lacksPatch(file) && !hasUnknownMode(file) && describeEdit(old) === describeEdit(file);
     if (isAlike && (!hasPlaces(file) || isIdentical(toPlacement(old), toPlacement(file)))) return [];
-    return [{ file, old, isAlike, own: step && !lacksPatch(file) && isOwnStep(step, old, file) ? step : undefined }];
+    const isOwn = step !== undefined && !lacksPatch(file) && !file.isMarked && isOwnStep(step, old, file);
+    return [{ file, old, isAlike, own: isOwn ? step : undefined }];
   });
   // Comparing places costs requests, so it is done only where it decides what is read.
   const pairs = candidates.flatMap(({ file, old, isAlike, own }) =>

@@ -35,7 +35,13 @@ export async function loadReviewScope(toolContext: ToolContext, since?: CommitRa
   const before = await unlessRefused(fetchChangedFiles({ ...toolContext, commits: since }, forge), signal);
   if (before === undefined || before.cut) return fullScope;
   const pushed = await fetchPushedFiles(since.head, toolContext, forge);
-  const versions = { before: before.items, now: current.items, pushed };
+  // A file that has lost its mark was never read.
+  const marked = new Set(current.items.flatMap(({ path, isMarked }) => (isMarked ? path : [])));
+  const versions = {
+    before: before.items.filter(({ path, isMarked }) => !isMarked || marked.has(path)),
+    now: current.items,
+    pushed,
+  };
   const files = await interdiff(versions, createPlaceComparer(since.head, toolContext));
   return { ...fullScope, files, since: since.head };
 }
@@ -64,5 +70,6 @@ export async function fetchPushedFiles(
   const comparison = await unlessRefused(forge.compare({ repository, base, head, needsModes: true }, signal), signal);
   return comparison === undefined || comparison.hasDiverged === true
     ? []
-    : filterReviewedFiles(comparison.files.items, toolContext);
+    : // Only the whole change decides whether a mark holds.
+      filterReviewedFiles(comparison.files.items, { ...toolContext, markExemptions: undefined });
 }

@@ -1,11 +1,11 @@
 import { plural } from '../../../lib/plural.ts';
 import { sumBy } from '../../../lib/sum.ts';
-import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
-import type { StepContext } from '../../context/task/step-context.ts';
+import { hasOwnManifest, type StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
@@ -49,10 +49,8 @@ export function describeNarrowing({ files, otherFields }: NarrowedScope, title: 
 }
 
 /** An org's own instructions may be about any file. */
-function isShipped({ manifest: { name }, parts: { customisations, templates } }: StepContext): boolean {
-  return (
-    findGeneralKind(name) !== undefined && !customisations?.has(name) && !templates.hasOwnFiles?.(`generals/${name}`)
-  );
+function isShipped(step: StepContext): boolean {
+  return !hasOwnManifest(step) && !step.parts.customisations?.has(step.manifest.name);
 }
 
 /** compat: 0.2.0 takes every complete review for one of all files. A node that is down may return. */

@@ -2,9 +2,10 @@ import { truncate } from '../../../lib/truncate.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import type { ReviewSignal } from '../../../protocols/manifest.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { changesOnlyComments, isCommentLine } from '../../../roles/text/diff/comments.ts';
 import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
 import { isTrustedAuthor } from '../../context/task/author-trust.ts';
-import { readSharedPull, type StepContext } from '../../context/task/step-context.ts';
+import { hasOwnManifest, readSharedPull, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
@@ -40,8 +41,12 @@ async function* matchSignals(scope: ReviewScope, step: StepContext) {
   const files = scope.change.filter(({ path }) => unread.has(path));
   const lines = new NewLines(scope.change);
   for (const signal of step.manifest.signals ?? []) {
+    // A team's own signal may be about comments, and a secret in a comment is a finding.
+    const readsComments = hasOwnManifest(step) || signal.externalAuthor === true || signal.ruleFinding !== undefined;
     // The whole patch does not show a line that one push added and the next removed.
-    let found = (signal.changes ? scope.files : files).filter((file) => matchesSignal(signal, file, lines));
+    let found = (signal.changes ? scope.files : files).filter((file) =>
+      matchesSignal(signal, file, lines, readsComments),
+    );
     let { about } = signal;
     if (found.length > 0 && signal.ruleFinding !== undefined) {
       const { findings, hasGap } = await findRuleFindings(step);
@@ -64,21 +69,24 @@ export function touchesPaths(patterns: readonly string[], { path, previousPath =
   return [path, previousPath].some((each) => isPathSelected(patterns, each));
 }
 
-function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines): boolean {
+function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines, readsComments: boolean): boolean {
   const { paths, kind, adds, changes, deleted, externalAuthor } = signal;
   if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
   if (deleted && file.status !== 'removed') return false;
   // Nobody reads a lock file, but who changed it matters.
   if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
-  if (changes !== undefined && !changesText(file, changes)) return false;
-  return adds === undefined || lines.of(file).some(({ text }) => adds.some((each) => text.includes(each)));
+  if (!readsComments && file.status === 'modified' && changesOnlyComments(file.patch)) return false;
+  const contains = (texts: readonly string[], line: string) =>
+    texts.some((each) => line.includes(each)) && (readsComments || !isCommentLine(line));
+  if (changes !== undefined && !changesText(file, (line) => contains(changes, line))) return false;
+  return adds === undefined || lines.of(file).some(({ text }) => contains(adds, text));
 }
 
 const IMPORT = /^(?:import|from|use|using) /;
 
 /** A moved line counts, because a check may then guard other code. One that is only indented does not. */
-function changesText({ patch = '' }: ChangedFile, texts: readonly string[]): boolean {
-  const isMatch = (line: string) => texts.some((each) => line.includes(each)) && !IMPORT.test(line.slice(1));
+function changesText({ patch = '' }: ChangedFile, hasText: (line: string) => boolean): boolean {
+  const isMatch = (line: string) => hasText(line.slice(1)) && !IMPORT.test(line.slice(1));
   if (changesContinuation(patch, isMatch)) return true;
   return patch.split(/\n[ @].*/).some((block) => {
     const lines = block.split('\n').filter(isMatch);

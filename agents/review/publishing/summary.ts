@@ -15,6 +15,7 @@ import {
   truncateMarkdown,
 } from '../../context/markdown/outgoing.ts';
 import { hasCodeBlock, joinBlocks } from '../../context/markdown/result-comment.ts';
+import { formatSkippedFiles } from '../../runtime/outputs/check.ts';
 import { formatDismissedList, formatNextSteps, formatOverrideNote } from '../dismissals/summary-text.ts';
 import type { Override } from '../overrides/overrides.ts';
 import type { Advice } from '../remarks/advice.ts';
@@ -180,7 +181,12 @@ function formatAdvice({ title, head, text }: Advice, { head: current, redact }: 
 export function formatCaveats(reviews: readonly Review[], redact: Redact): string[] {
   const joins = reviews.flatMap(({ note, joined }) => (joined === undefined ? [] : formatJoined(note.title, joined)));
   const caveats = new Set([...joins, ...reviews.flatMap((review) => review.caveats ?? [])]);
-  return [...caveats].map((text) => `<sub>${truncateMarkdown(renderInline(text, redact), MAX_SENTENCE_CHARS)}</sub>`);
+  // A general may name a file that the others skip.
+  const lists = reviews.filter(({ read }) => read === 'model').map(({ skipped = [] }) => skipped);
+  const [fewest = []] = lists.sort((a, b) => a.length - b.length);
+  const skipped = fewest.length === 0 ? [] : [formatSkippedFiles(fewest, redact)];
+  const texts = [...caveats].map((text) => truncateMarkdown(renderInline(text, redact), MAX_SENTENCE_CHARS));
+  return [...texts, ...skipped].map((text) => `<sub>${text}</sub>`);
 }
 
 interface ListItem {

@@ -27,6 +27,8 @@ export interface Review {
   readonly incomplete?: Incomplete;
   /** What the model was not shown of the texts around the change. */
   readonly caveats?: Result['caveats'];
+  /** Generated, vendored and binary files. */
+  readonly skipped?: Result['skipped'];
   /** Set if rules answered. */
   readonly degraded?: string;
   /** Set if the general skipped the change because it was not needed. */

@@ -80,8 +80,10 @@ function formatCheckSummary(
       : (isPullRequest ? formatIncompleteNotice : formatIncompleteReason)(incomplete, redact),
     hasFindings ? formatAnswerBody(answer, redact) : '',
     hasFindings && degraded !== undefined ? RULES_FOOTER : '',
-    skipped.length === 0
-      ? ''
-      : `Skipped generated, vendored or binary files: ${skipped.map((path) => renderCode(path, redact)).join(', ')}`,
+    skipped.length === 0 ? '' : formatSkippedFiles(skipped, redact),
   ]);
+}
+
+export function formatSkippedFiles(paths: readonly string[], redact: CheckOptions['redact']): string {
+  return `Skipped generated, vendored or binary files: ${paths.map((path) => renderCode(path, redact)).join(', ')}`;
 }

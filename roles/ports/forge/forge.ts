@@ -204,6 +204,8 @@ export interface ChangedFile {
   readonly isFromGit?: true;
   /** It looks generated or vendored, but the repository or the general names it. Adapters never set this. */
   readonly isNamed?: true;
+  /** The base of the pull request marks it as generated. Adapters never set this. */
+  readonly isMarked?: true;
 }
 
 export interface ForgeIssue extends IssueRef {

@@ -1,17 +1,20 @@
 import { matchesPath } from '../patterns/path-pattern.ts';
 import { compileSearchGlob, hasTooManyAlternatives } from '../patterns/search-glob.ts';
 
+export const ATTRIBUTES_FILE = '.gitattributes';
 const NAMES = ['vendored', 'generated'] as const;
 
 /** `linguist-vendored` or `linguist-generated` in one line of a `.gitattributes`. */
 export interface Attribute {
   readonly name: (typeof NAMES)[number];
+  /** `!linguist-generated` is neither set nor unset. */
+  readonly isSet: boolean;
   readonly isUnset: boolean;
   readonly matches: (path: string) => boolean;
 }
 
 /** Each is compared with every skipped file of a change. */
-const MAX_ATTRIBUTES = 200;
+export const MAX_ATTRIBUTES = 200;
 /** Git ignores longer lines too. */
 const MAX_LINE_CHARS = 2_048;
 const LINE = /^(?:"((?:\\.|[^"\\])+)"|([^\s#!]\S*))\s(.*)/;
@@ -31,6 +34,8 @@ export function parseAttributes(text: string, directory: string): Attribute[] {
       const test = isUnset ? (path: string) => matchesPath(pattern, path) : compileSearchGlob(pattern);
       return {
         name,
+        // Git has no braces and no negation in these patterns.
+        isSet: sign === '' && (value ?? 'true') === 'true' && !/^!|\{/.test(pattern),
         isUnset,
         matches: (path: string) => path.startsWith(directory) && test(path.slice(directory.length)),
       };

@@ -31,3 +31,9 @@ export function compileNaming(lists: PatternLists, attributes: readonly Attribut
     return findGeneratedMarks(path).every(isSpelledOut);
   };
 }
+
+/** The path of a file that the base marks has no reason to spell out, so any pattern but `**` or `*` names it. */
+export function namesMarkedPath(lists: PatternLists, path: string): boolean {
+  const names = (pattern: string) => /^(?!!).*[^*./]/.test(pattern) && matchesPath(pattern, path);
+  return lists.some((list) => list.some(names) && isPathReadable(list, path));
+}

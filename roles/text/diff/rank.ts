@@ -6,6 +6,7 @@ export interface DiffFile {
   /** Unified diff without file headers; absent if the forge omits it. */
   readonly patch?: string;
   readonly isNamed?: true;
+  readonly isMarked?: true;
 }
 
 /** Why a file needs no review: a program generated it from others. */
@@ -64,9 +65,10 @@ export function classifyGenerated(path: string): GeneratedKind | undefined {
   return GENERATED_PATTERNS.find(([, form]) => form.test(path))?.[0];
 }
 
-/** Like `classifyGenerated`, but a file that the repository or the general names is source. */
-export function classifyUnnamed({ path, isNamed }: Pick<DiffFile, 'path' | 'isNamed'>): GeneratedKind | undefined {
-  return isNamed ? undefined : classifyGenerated(path);
+/** Like `classifyGenerated`, with the marks of the base. A file that the repository or the general names is source. */
+export function classifyUnnamed(file: Pick<DiffFile, 'path' | 'isNamed' | 'isMarked'>): GeneratedKind | undefined {
+  if (file.isNamed) return undefined;
+  return file.isMarked ? 'generated' : classifyGenerated(file.path);
 }
 
 /** A part of a path for which it counts as generated, such as `vendor`, `package-lock` or `.min`. */

@@ -1,3 +1,4 @@
+import { MAX_HEADER_READS, MIN_HEADER_READ_LINES } from '../../../agents/context/task/marked-files.ts';
 import { MAX_MOVED_FILES } from '../../../agents/context/task/moved-files.ts';
 import { MAX_SUITE_FILES } from '../../../agents/proof/judge.ts';
 import { MAX_ATTEMPTS, PROOF_BUDGET } from '../../../agents/proof/prove.ts';
@@ -40,6 +41,11 @@ export const REVIEW_LIMITS: Limits = {
       'Diff in one review',
       `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
       'The review is partial, and is not retried.',
+    ],
+    [
+      'Files checked for a generated header',
+      `${count(MAX_HEADER_READS)}, with at least ${count(MIN_HEADER_READ_LINES, 'changed lines')}`,
+      'The others are read.',
     ],
     ['Files moved out of excluded paths', count(MAX_MOVED_FILES), 'The review is partial.'],
     [

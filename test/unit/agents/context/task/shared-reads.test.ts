@@ -116,7 +116,7 @@ test('general / shared reads / the generals of an event read once, whatever happ
   await startReview(step());
   // The adapters cache diffs by their commits.
   const asked = world.forge.asked.filter((name) => name !== 'changedFiles');
-  assert.deepEqual(asked, ['pullRequest', `file ${FILE}`, 'file .mindmesh.yml', 'threads']);
+  assert.deepEqual(asked, ['pullRequest', `file ${FILE}`, 'file .mindmesh.yml', 'threads', 'paths']);
 });
 
 test('general / shared reads / the check before a write sees a push or a close that no event has reported', async () => {

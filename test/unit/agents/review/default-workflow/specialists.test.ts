@@ -97,14 +97,34 @@ test('general / specialists / a signal brings in the specialist of its field', a
     [edit('src/users.ts', "import bcrypt from 'bcrypt';"), 'security'],
     [edit(WORKFLOW, '  id-token: write'), 'security'],
     [UNSAFE, 'security'],
-    [edit('db/migrate/20260101_add_note.rb'), 'architecture'],
-    [edit('api/orders.proto'), 'architecture'],
-    [{ ...edit('src/orders.test.ts'), status: 'removed' }, 'quality-assurance'],
-    [edit('tests/test_orders.py', '@pytest.mark.skip(reason="flaky")'), 'quality-assurance'],
+    [edit('src/auth.ts', '// check(user);', 'check(user);'), 'security'],
+    [edit('src/auth.ts', '/*', '// Checks the user.'), 'security'],
+    [edit('src/auth.ts', '/* Admins. */ allow();', '/* Admins. */'), 'security'],
+    [edit('api/auth.go', '//go:build debug', '//go:build prod'), 'security'],
     [edit('deploy/app.yaml', 'replicas: 0', 'replicas: 3'), 'deployment'],
     [edit('web/Dockerfile.prod'), 'deployment'],
   ];
   for (const [file, name] of cases) assert.deepEqual(await listReaders(file), [name], file.path);
+});
+
+const COMMENTED = edit('api/ctrl_auth.go', '// Refresh renews a session.', '// Logout renews a session.');
+
+test('general / specialists / comments, a deleted test or a migration alone have no signal', async () => {
+  const files: readonly ChangedFile[] = [
+    COMMENTED,
+    edit('src/auth.ts', '/** Checks a user. */', ' * Checks.'),
+    edit('Dockerfile', '# Small.', '# Tiny.'),
+    { ...edit('src/users.ts'), patch: '@@ -1 +1,2 @@\n-a();\n+// Before bcrypt and requireAuth.\n+b();' },
+    { ...edit('src/auth.test.ts'), status: 'removed' },
+    edit('db/migrate/20260101_add_password.rb'),
+    edit('db/migrations/2.sql'),
+  ];
+  for (const file of files) assert.deepEqual(await listReaders(file), [], file.path);
+});
+
+test('general / specialists / a team’s own signal still sees comments', async () => {
+  const step = createStep('security', {}, { templates: { ...templates, hasOwnFiles: () => true } });
+  assert.match((await judgeRelevance(toScope([COMMENTED]), EMPTY_TRANSCRIPT, step)).joined ?? '', /authentication/);
 });
 
 test('general / specialists / security reads an external author’s dependencies, but not those of an installed bot', async () => {
@@ -275,7 +295,6 @@ async function listShown(files: readonly ChangedFile[], step: StepContext, earli
 test('general / specialists / one that a signal calls reads all files of its field, and no others', async () => {
   const fields = {
     deployment: [edit('Dockerfile'), edit('db/migrate/1.rb')],
-    architecture: [edit('orders.proto'), edit('package.json')],
     security: [UNSAFE, edit('shop/views.py', '', '@login_required'), edit('Dockerfile')],
   };
   for (const [name, field] of Object.entries(fields)) {
