@@ -64,6 +64,22 @@ for (const { id, dialect, settings } of SERVERS) {
   });
 }
 
+for (const { id, dialect, settings } of SERVERS.filter((each) => /^(Mistral|DeepSeek|Gemini 3)/.test(each.id))) {
+  test(`model servers / ${id} / a model that uses all its turns is asked for its answer`, async () => {
+    const insatiable: Mind = ({ tools }) =>
+      tools.length > 0 ? { calls: [{ name: 'read_file', arguments: '{"path":"src/a.ts"}' }] } : { value: ANSWER };
+    const server = await startModelServer(dialect, insatiable);
+    try {
+      const manifests = new Map([[MANIFEST.name, { ...MANIFEST, budget: { ...MANIFEST.budget, turns: 2 } }]]);
+      const { disk } = await reviewing(modelAt(server, settings, manualRuntime()), { manifests });
+      const { engine, degraded } = await resultIn(disk);
+      assert.deepEqual([engine, degraded], ['model', undefined]);
+    } finally {
+      await server.close();
+    }
+  });
+}
+
 /** What each server expects back, by the beginning of its id. */
 const REASONING = {
   'OpenAI,': /"encrypted_content":"sealed for/,

@@ -13,6 +13,7 @@ import { readOutput } from './model-output.ts';
 import type { Protocol, RequestTerms, ServerCompletion } from './protocol.ts';
 import { withSchemaInPrompt } from './schema-in-prompt.ts';
 import { toStrictSchema } from './strict-schema.ts';
+import { parseTextCalls } from './text-calls.ts';
 
 /**
  * The chat completions protocol, which nearly every server supports.
@@ -38,7 +39,7 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
     model,
     messages: needsCacheMarks(call, terms)
       ? toMarkedMessages(messages, cache, terms)
-      : joinSharedMessage(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
+      : alternateRoles(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
     ...buildCacheOptions(call, cache),
     ...(tools.length > 0 && {
       tools: tools.map(toToolParam),
@@ -66,12 +67,19 @@ function canCallTools({ toolChoice, messages }: ModelCall): boolean {
   return toolChoice === 'required' || (toolChoice !== 'none' && !hasTried);
 }
 
-/** The chat templates of Mistral and Gemma refuse two user messages in a row. */
-function joinSharedMessage(messages: readonly Message[]): readonly Message[] {
-  const at = messages.findIndex((message) => message.role === 'user' && message.isShared === true);
-  const [shared, next] = [messages[at], messages[at + 1]];
-  if (shared === undefined || next?.role !== 'user') return messages;
-  return messages.toSpliced(at, 2, { role: 'user', text: `${shared.text}\n\n${next.text}` });
+/**
+ * The chat templates of Mistral and Gemma refuse a user message after another one, or after a tool result. It is not
+ * appended to the result, because the model must not learn to obey text there.
+ */
+function alternateRoles(messages: readonly Message[]): readonly Message[] {
+  const ordered: Message[] = [];
+  for (const message of messages) {
+    const last = message.role === 'user' ? ordered.at(-1) : undefined;
+    if (last?.role === 'tool') ordered.push({ role: 'assistant', text: 'I have read the results.' });
+    if (last?.role === 'user') ordered.splice(-1, 1, { role: 'user', text: `${last.text}\n\n${message.text}` });
+    else ordered.push(message);
+  }
+  return ordered;
 }
 
 function toToolParam({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {
@@ -91,7 +99,7 @@ const CompletionSchema = z.object({
   choices: z.array(z.object({ finish_reason: z.string().nullish(), message: z.looseObject({}) })).min(1),
 });
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
+function readCompletion<T>(response: unknown, call?: ModelCall<T>): ServerCompletion<T> {
   const { usage, choices } = asObject(response);
   // Gemini's refusal has no message.
   const common = { tokens: parseTokenUsage(usage), refusal: findChatRefusal(asObject(asList(choices)[0])) };
@@ -102,5 +110,6 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCom
   }
   const { finish_reason: reason, message } = choice;
   const output = { ...readChatMessage(message), isCut: reason === 'length' || reason === 'model_length' };
-  return { ...common, reading: readOutput(output, form), model: parsed.data.model };
+  const calls = output.calls.length === 0 && call !== undefined ? parseTextCalls(output.text, call) : output.calls;
+  return { ...common, reading: readOutput({ ...output, calls }, call?.form), model: parsed.data.model };
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { asObject, parseJson } from '../../../lib/json.ts';
-import type { Message, OutputFormat, ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
 import { CACHE_MARK, planCache } from './caching/cache-plan.ts';
@@ -130,7 +130,7 @@ const TRUNCATION_REASONS: ReadonlySet<string> = new Set(['max_tokens', 'model_co
 /** Anthropic asks to discard such a response, and not to run its calls. */
 const DISCARDED = { ok: false, problem: 'the server could not enforce the output schema' } as const;
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
+function readCompletion<T>(response: unknown, call?: ModelCall<T>): ServerCompletion<T> {
   const parsed = ResponseSchema.safeParse(response);
   const blocks = z.array(BlockSchema).safeParse(parsed.data?.content);
   if (!parsed.success || !blocks.success)
@@ -148,7 +148,7 @@ function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCom
     isCut: TRUNCATION_REASONS.has(reason ?? ''),
   };
   return {
-    reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(output, form),
+    reading: reason === 'schema_enforcement_failed' ? DISCARDED : readOutput(output, call?.form),
     model,
     tokens: parseTokenUsage(asObject(response).usage),
     refusal: findMessagesRefusal(asObject(response)),

@@ -16,6 +16,9 @@ export interface ModelOutput {
 
 export function readOutput<T>(output: ModelOutput, form: OutputFormat<T> | undefined): ParsedReply<T> {
   const { text, calls, reasoning, isCut } = output;
+  // A higher limit would only buy more of the same.
+  if (isCut && isLooping(text))
+    return { ok: false, problem: 'it repeats itself without end', text: truncateProblem(text) };
   // The model would have continued, so the arguments of the last call are incomplete.
   if (calls.length > 0) return isCut ? { ...TRUNCATED_READING, text } : { ok: true, text, calls, reasoning };
   const reading = readText(text, form);
@@ -29,6 +32,13 @@ const TRUNCATED_READING = {
   isCut: true,
   problem: 'the answer was truncated at the token limit: give a shorter answer',
 } as const;
+
+/** The end of a text that has been repeated this often is a loop, the usual failure of a small model. */
+const LOOP = { chars: 200, repeats: 8 } as const;
+
+function isLooping(text: string): boolean {
+  return text.split(text.slice(-LOOP.chars), LOOP.repeats + 1).length > LOOP.repeats;
+}
 
 function readText<T>(text: string, form: OutputFormat<T> | undefined): ParsedReply<T> {
   if (form === undefined) {

@@ -1,5 +1,4 @@
 import type { JsonObject } from '../../../lib/json.ts';
-import type { OutputFormat } from '../../../roles/ports/models/model.ts';
 import type { Completion, ModelCall } from '../../../roles/ports/models/model-provider.ts';
 import type { Config } from '../../node/config/config.ts';
 import type { PolicyRefusal } from './errors/policy-refusals.ts';
@@ -46,7 +45,7 @@ export interface Protocol {
   body(call: ModelCall, terms: RequestTerms): JsonObject;
   assembler(): Assembler;
   /** Reads the complete response of a server, whatever it contains. */
-  read<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T>;
+  read<T>(response: unknown, call?: ModelCall<T>): ServerCompletion<T>;
 }
 
 export interface ServerCompletion<T> extends Completion<T> {

@@ -34,7 +34,7 @@ export class ResponseReader<T> {
       if (assembler.state === 'ended') break;
     }
     if (assembler.state === 'open') throw new Error('the stream ended before its final event');
-    return this.#protocol.read(assembler.response, this.#call.form);
+    return this.#protocol.read(assembler.response, this.#call);
   }
 
   get hasOutput(): boolean {
@@ -63,7 +63,7 @@ export class ResponseReader<T> {
     // Routers respond like this while no provider behind them is available.
     if (choices === null || (Array.isArray(choices) && choices.length === 0))
       throw new Error('the provider returned no choices');
-    return this.#protocol.read(json, this.#call.form);
+    return this.#protocol.read(json, this.#call);
   }
 
   #add(data: string, headers: Headers): void {

@@ -120,7 +120,8 @@ const ResponseSchema = z.object({
   output: z.array(z.unknown()),
 });
 
-function readCompletion<T>(response: unknown, form?: OutputFormat<T>): ServerCompletion<T> {
+function readCompletion<T>(response: unknown, call?: ModelCall<T>): ServerCompletion<T> {
+  const form = call?.form;
   const parsed = ResponseSchema.safeParse(response);
   const items = z.array(ItemSchema).safeParse(parsed.data?.output);
   if (!parsed.success || !items.success)

@@ -23,6 +23,12 @@ export const mistral: Dialect = async ({ path, body }, mind) => {
   const answered = listOf(body.messages).flatMap(({ tool_call_id: id }) => (typeof id === 'string' ? [id] : []));
   if (!answered.every((id) => CALL_ID.test(id)))
     throw refusal('value_error', 'messages', 'Tool call id must have 9 characters');
+  const roles = listOf(body.messages).map(({ role }) => role);
+  const before = roles.find((role, at) => (role === 'tool' || role === 'user') && roles[at + 1] === 'user');
+  if (before !== undefined) {
+    const message = `Unexpected role 'user' after role '${before}'`;
+    throw new Refusal(400, { object: 'error', message, type: 'invalid_request_message_order' });
+  }
   const answer = await completeChat({ body, mind, idOf: (_, at) => `callNo${String(at).padStart(3, '0')}` });
   const thought = String(body.model).startsWith('magistral') ? 'Let me see { what } is there.' : '';
   // The usage comes unasked.

@@ -79,7 +79,7 @@ function listSentSchemas(form: Form): [JsonObject, ProtocolName[]][] {
 }
 
 function read(answer: unknown, form: Form, protocol: ProtocolName) {
-  return PROTOCOLS[protocol].read(RESPONSES[protocol](JSON.stringify(answer)), form).reading;
+  return PROTOCOLS[protocol].read(RESPONSES[protocol](JSON.stringify(answer)), { ...CALL, form }).reading;
 }
 
 /** Nothing but nulls may be lost. */
