@@ -4,23 +4,29 @@ import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 /** `path:12`, `path:12-14`, `path:12:5`, `path#L12`, `path (line 12)`. */
 const LINE_SUFFIX = /(?::|#L|,? \(?lines? )(\d{1,7})(?:[-–:]L?\d{1,7})?\)?$/;
 
-/** Resolves a finding's `where` to the changed file that the model means. Any other `where` stays as it is. */
-export function locateFinding(finding: Finding, files: readonly ChangedFile[]): Finding {
-  const { where } = finding;
-  if (where === undefined || files.some(({ path }) => path === where)) return finding;
+/**
+ * Resolves a finding's `where` to the file that the model means. Only a changed file gets a fix, and a path that the
+ * model was never shown is dropped as invented. A label or a field, such as `description`, stays.
+ * @param seen the paths of unchanged files that the model was shown
+ */
+export function locateFinding(finding: Finding, files: readonly ChangedFile[], seen: readonly string[]): Finding {
+  const { where, line: ownLine, endLine: _, replacement: __, ...unplaced } = finding;
+  const changed = files.map(({ path }) => path);
+  if (where === undefined || changed.includes(where)) return finding;
   const raw = where.trim().replaceAll(/^(=== |[`'"])|[`'"]$/g, '');
   const [suffix = '', number] = LINE_SUFFIX.exec(raw) ?? [];
-  const path = resolvePath(raw.slice(0, raw.length - suffix.length).replaceAll('\\', '/'), files);
-  if (path === undefined) return finding;
-  const line = finding.line ?? Number(number ?? 0);
-  return { ...finding, where: path, ...(line > 0 && { line }) };
+  const written = raw.slice(0, raw.length - suffix.length).replaceAll('\\', '/');
+  const path = resolvePath(written, changed) ?? resolvePath(written, [...new Set(seen)]);
+  if (path === undefined) return /[./]/.test(written) ? unplaced : { ...unplaced, where };
+  const line = ownLine ?? Number(number ?? 0);
+  return { ...(changed.includes(path) ? finding : unplaced), where: path, ...(line > 0 && { line }) };
 }
 
-function resolvePath(raw: string, files: readonly ChangedFile[]): string | undefined {
+function resolvePath(raw: string, paths: readonly string[]): string | undefined {
   const relative = raw.replace(/^\.?\//, '');
   const spellings = [relative, relative.replace(/^[ab]\//, '')];
-  const exact = spellings.find((each) => files.some(({ path }) => path === each));
+  const exact = spellings.find((each) => paths.includes(each));
   if (exact !== undefined) return exact;
-  const suffixMatches = files.filter(({ path }) => path.endsWith(`/${relative}`));
-  return suffixMatches.length === 1 ? suffixMatches[0]?.path : undefined;
+  const suffixMatches = paths.filter((path) => path.endsWith(`/${relative}`));
+  return suffixMatches.length === 1 ? suffixMatches[0] : undefined;
 }

@@ -118,13 +118,21 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   ] as const;
   const reply = await model.turn({ messages, form: CHECK_FORM, modelClass: 'large', spender, signal });
   const answers = selectAnswers(reply.value?.verdicts ?? [], shown.findings, source.files);
+  // Also from an unusable verdict: a missing fix does less harm than a wrong one.
+  const wrongFixes = (reply.value?.verdicts ?? []).filter(({ isFixWrong }) => isFixWrong);
   const problems = [
     ...(shown.findings.length < remarks.length ? [NOT_SHOWN] : []),
     ...(answers.size < shown.findings.length ? ['the model returned no usable verdict'] : []),
   ];
   const left = skip(remarks.length - answers.size, problems.join('; '));
   const compared = [...shown.findings.filter(({ id }) => answers.has(id)), ...shown.earlier].flatMap(listIds);
-  return { verdicts: toVerdicts(answers, shown), compared, ...left, model: reply.model, usage: reply.usage };
+  return {
+    verdicts: toVerdicts(answers, shown, wrongFixes),
+    compared,
+    ...left,
+    model: reply.model,
+    usage: reply.usage,
+  };
 }
 
 async function openSource(
@@ -189,11 +197,16 @@ function selectAnswers(
 }
 
 /** A finding is kept unless its answer is valid. */
-function toVerdicts(answers: ReadonlyMap<string, FindingAnswer>, { findings, earlier }: Evidence): Verdict[] {
+function toVerdicts(
+  answers: ReadonlyMap<string, FindingAnswer>,
+  { findings, earlier }: Evidence,
+  wrongFixes: readonly FindingAnswer[],
+): Verdict[] {
   const isRejected = (id: string) => answers.get(id)?.verdict === 'rejected';
   return findings.flatMap((finding): Verdict[] => {
     const { id, title, isWish, fix } = finding;
-    const { verdict, reason = '', duplicateOf, isFixWrong } = answers.get(id) ?? {};
+    const wrongFix = wrongFixes.find((each) => each.id === id);
+    const { verdict, reason = wrongFix?.reason ?? '', duplicateOf } = answers.get(id) ?? {};
     const about = { remark: id, title, reason };
     if (isRejected(id)) return [{ ...about, outcome: 'rejected' }];
     const into =
@@ -204,7 +217,7 @@ function toVerdicts(answers: ReadonlyMap<string, FindingAnswer>, { findings, ear
       into !== undefined && into.id !== id && into.isWish === isWish && !isRejected(into.id) && !isWidening;
     return [
       ...(isMerged ? [{ ...about, outcome: 'merged', into: into.id } as const] : []),
-      ...(isFixWrong && fix ? [{ ...about, outcome: 'wrong-fix' } as const] : []),
+      ...(wrongFix && fix ? [{ ...about, outcome: 'wrong-fix' } as const] : []),
     ];
   });
 }

@@ -130,12 +130,13 @@ async function continueAfter(
     ...answer
   } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
   if (scope === undefined || page === undefined) {
-    const analysis = markUnchecked(toAnalysisWithoutDiff(answer, turn, isReview), turn, step);
     const proposing = proposal ? { proposed: proposal } : obsolete && { withdraws: true };
-    return { transcript: turn.transcript, analysis: { ...analysis, ...proposing, ...(change && { claim: change }) } };
+    const analysis = markUnchecked({ ...toAnalysisWithoutDiff(answer, turn, isReview), ...proposing }, turn, step);
+    return { transcript: turn.transcript, analysis: { ...analysis, ...(change && { claim: change }) } };
   }
-  const { earlier = [] } = transcript.reviewing ?? {};
-  const batch = { scope, page, answer, model: turn.model, unchecked: findUnchecked(turn, step) };
+  const { earlier = [], shown } = transcript.reviewing ?? {};
+  const seen = [...(places ?? []), ...(shown?.fetched ?? [])].map(({ path }) => path);
+  const batch = { scope, page, seen, answer, model: turn.model, unchecked: findUnchecked(turn, step) };
   const batches = withBatch(transcript.batches, batch, earlier);
   const requested = selectRequests([...(transcript.requested ?? []), ...specialists], step.task);
   const given = answer.findings.length > 0 ? places : [];

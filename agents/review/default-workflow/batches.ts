@@ -35,6 +35,8 @@ export interface AnsweredBatch {
   readonly scope: ReviewScope;
   /** The page in the prompt that was answered. */
   readonly page: DiffPage;
+  /** The paths of the code outside the diff that the model was shown. */
+  readonly seen: readonly string[];
   readonly answer: Answer;
   readonly model: string;
   readonly unchecked?: string;
@@ -46,7 +48,9 @@ export function withBatch(
   earlier: readonly EarlierRemark[],
 ): Batches {
   const { scope, page, model } = batch;
-  const answer = { ...batch.answer, findings: batch.answer.findings.map((each) => locateFinding(each, scope.change)) };
+  const known = [...batch.seen, ...earlier.map(pathOf)];
+  const findings = batch.answer.findings.map((each) => locateFinding(each, scope.change, known));
+  const answer = { ...batch.answer, findings };
   const leftOpen = earlier.filter((each) => page.paths.includes(pathOf(each)) && !answer.settled?.includes(each.id));
   return {
     count: (before?.count ?? 0) + 1,

@@ -33,6 +33,8 @@ const StateSchema = TranscriptSchema.extend({
   hasUnread: z.boolean().optional(),
   /** The error of each source that could not be read. */
   failedReads: z.record(z.string(), z.string()).optional(),
+  /** The model has made a call that could run. */
+  hasCalled: z.boolean().optional(),
   batches: BatchesSchema.optional(),
   /** Why this specialist reads the change. */
   joined: z.string().optional(),

@@ -4,6 +4,7 @@
 // 2. A source could not be read. A source is a tool together with the `path` of the call, if it has one. A call that
 //    cannot read it records the error, and data from the same source in a later turn removes the error.
 // 3. The model is unsure.
+// 4. It proposes nothing in a campaign, whose prompt only names the repository, and never managed to call a tool.
 // Any other refusal, such as that of an invalid pattern or a missing file, is only part of the conversation: the model
 // has seen it, and decides what it still needs.
 
@@ -70,7 +71,8 @@ function describeFailure(text: string): string {
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */
 export function markUnchecked(analysis: Analysis, turn: LastTurn, step: StepContext): Analysis {
   if (analysis.incomplete !== undefined || !mustCheckAll(step)) return analysis;
-  const problem = describeUnread(turn) ?? describeDoubt(analysis.answer, step);
+  const problem =
+    describeBlindAnswer(analysis, turn, step) ?? describeUnread(turn) ?? describeDoubt(analysis.answer, step);
   if (problem === undefined) return analysis;
   return { ...analysis, incomplete: { state: 'partial', cause: 'unchecked', problem: step.parts.redact(problem) } };
 }
@@ -79,6 +81,14 @@ export function markUnchecked(analysis: Analysis, turn: LastTurn, step: StepCont
 export function findUnchecked(turn: LastTurn, step: StepContext): string | undefined {
   const problem = mustCheckAll(step) ? describeUnread(turn) : undefined;
   return problem && step.parts.redact(problem);
+}
+
+function describeBlindAnswer({ proposed }: Analysis, turn: LastTurn, step: StepContext): string | undefined {
+  // compat: 0.3.0 stores only `failedReads` after a call.
+  const { failedReads, hasCalled = failedReads !== undefined } = turn.transcript;
+  const needsTools = step.task.event.type === REPOSITORY_TASK_TYPE && step.allowed.length > 0 && !turn.isContextFull;
+  if (!needsTools || hasCalled || proposed !== undefined) return undefined;
+  return 'The model answered without reading the repository. Use a model and a server that can call tools.';
 }
 
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {

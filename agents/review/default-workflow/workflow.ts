@@ -122,7 +122,8 @@ async function callTools(transcript: AnalysisState, initial: StepContext): Promi
   if (isWait(acted)) return acted;
   const childTokens = asked === undefined ? resumed.childTokens : (resumed.childTokens ?? 0) + asked.tokens;
   const reads = acted.results.filter(({ call }) => tools.get(call.name)?.hasEffect !== true);
-  const failures = mustCheckAll(step) && { failedReads: noteUnreadSources(resumed.failedReads, reads) };
+  const hasCalled = resumed.hasCalled || acted.results.some(({ isMalformed }) => !isMalformed);
+  const failures = mustCheckAll(step) && { hasCalled, failedReads: noteUnreadSources(resumed.failedReads, reads) };
   const state = withShownCode({ ...acted.transcript, childTokens, ...failures }, 'fetched', acted.places);
   return { to: 'think', state, actions: acted.actions };
 }

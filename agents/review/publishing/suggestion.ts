@@ -19,8 +19,8 @@ export interface Suggestion {
 }
 
 /**
- * `useless`: changes nothing or breaks the syntax, and is dropped. `unverified`: may be right, and is shown as plain
- * code.
+ * `useless`: is for lines that do not exist, changes nothing or breaks the syntax, and is dropped. `unverified`: may be
+ * right, and is shown as plain code.
  */
 export type SuggestionProblem = 'useless' | 'unverified';
 
@@ -52,6 +52,7 @@ export async function validateSuggestion(
   const reviewed = await source.read({ path: file.path, ref: head });
   const text = await source.read({ path: file.path, ref: source.head });
   if (reviewed === undefined || text === undefined || count > MAX_RANGE_LINES) return 'unverified';
+  if (fix.endLine > splitReplacement(reviewed).length) return 'useless';
   const from = reviewed === text ? line : createLineMapper(reviewed, text)(line)?.from;
   if (from === undefined) return 'unverified';
   const suggestion = { from, to: from + count - 1, lines: splitReplacement(fix.replacement) };

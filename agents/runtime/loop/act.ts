@@ -5,6 +5,7 @@ import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { ReadOutcome } from '../../context/task/tool-refusal.ts';
 import { isAskCall } from '../tools/ask-general.ts';
 import type { TextResult } from '../tools/tool.ts';
 import { isLegacyFailureText } from './legacy.ts';
@@ -118,20 +119,22 @@ async function executeCall(
   const tool = tools.get(call.name);
   if (tool === undefined) {
     const available = [...tools.keys()].join(', ') || 'none';
-    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`);
+    return refuse(`${quoteUntrusted(call.name)} cannot be called here. Available tools: ${available}.`, {
+      isMalformed: true,
+    });
   }
   if (tool.hasEffect && writes >= MAX_WRITES) return OVER_WRITE_LIMIT;
   try {
     const outcome = await tool.run(call.arguments, name);
     if (isWait(outcome)) return outcome;
-    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal, outcome.isUnreadable);
+    return 'text' in outcome ? { outcome: 'done', ...outcome } : refuse(outcome.refusal, outcome);
   } catch (error) {
     return toFailureResult(error, task);
   }
 }
 
-function refuse(reason: string, isUnreadable?: boolean): ToolResult {
-  return { outcome: 'refused', text: `Refused: ${reason}`, isUnreadable };
+function refuse(reason: string, { isUnreadable, isMalformed }: ReadOutcome = {}): ToolResult {
+  return { outcome: 'refused', text: `Refused: ${reason}`, isUnreadable, isMalformed };
 }
 
 /**

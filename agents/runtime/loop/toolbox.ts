@@ -56,7 +56,7 @@ function bind<C>(
 ): CallableTool['run'] {
   return async (raw, name) => {
     const checked = tool.check(raw);
-    if (!checked.ok) return { refusal: checked.problem };
+    if (!checked.ok) return { refusal: checked.problem, isMalformed: true };
     const outcome = await checked.run(context);
     return 'intent' in outcome ? perform(outcome.intent, name) : outcome;
   };

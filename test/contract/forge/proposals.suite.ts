@@ -39,6 +39,9 @@ const call = (name: string, args = {}): Turn => ({
   calls: [{ id: '1', name, arguments: JSON.stringify(args) }],
 });
 
+/** A campaign that has read nothing may not report that there is nothing to do. */
+const LOOK = call('list_paths');
+
 /** Requests take real time, and so do their retries and the wait for a concurrent edit. */
 class SettlingClock extends ManualClock {
   readonly #ms: number;
@@ -265,9 +268,9 @@ function changeSuite(lab: ForgeLab): void {
     const obsolete: Turn = { value: { ...ANSWER, proposal: null, obsolete: true } };
     const { node } = await run(campaign(), [propose('Do A.')]);
     assert.equal((await run(event(), [obsolete], { disk: node.kill() })).brief?.isObsolete, true);
-    assert.equal((await run(campaign(), [obsolete])).proposal?.isObsolete, true);
+    assert.equal((await run(campaign(), [LOOK, obsolete])).proposal?.isObsolete, true);
     assert.equal((await comments((await last()).number)).filter((body) => body.includes('no longer')).length, 1);
-    assert.equal((await run(campaign(), [NOTHING])).proposal?.isObsolete, true);
+    assert.equal((await run(campaign(), [LOOK, NOTHING])).proposal?.isObsolete, true);
     assert.equal((await run(campaign(), [propose('Do B.')])).outcome, 'updated');
     assert.match((await comments((await last()).number)).join(), /no longer applies.*applies again/s);
   });
@@ -323,7 +326,7 @@ function approvalSuite(lab: ForgeLab): void {
     for (const result of [all, await run(campaign(), [])])
       assert.deepEqual(await observe(result), ['all', 'completed', ['Edit CI']]);
     await lab.as('alice').push({ branch: 'main', files: { [name]: 'done\n' } });
-    const { proposal } = await run(campaign(), [{ value: { ...ANSWER, proposal: null, obsolete: true } }]);
+    const { proposal } = await run(campaign(), [LOOK, { value: { ...ANSWER, proposal: null, obsolete: true } }]);
     assert.deepEqual([proposal?.output, proposal?.isObsolete], ['issue', true]);
   });
 }
@@ -558,10 +561,12 @@ function silenceSuite(lab: ForgeLab): void {
     ['a missing file', [call('read_file', { path: 'absent.txt' }), silent], /^$/],
     ['an unreadable file', [call('read_file', { path: 'blob.bin' }), call('list_paths'), silent], /not a text file/],
     ['a failed read', [call('list_issues'), call('list_paths'), silent], /^list_issues: .*no access/],
-    ['invalid arguments', [call('list_paths', { depth: 'all' }), silent], /^$/],
-    ['an unknown tool', [call('shell'), silent], /^$/],
-    ['low confidence', [{ ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
-    ['low confidence, in words', [{ ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
+    ['a corrected call', [call('list_paths', { depth: 'all' }), LOOK, call('shell'), silent], /^$/],
+    ['no call', [silent], /without reading the repository/],
+    ['only invalid arguments', [call('list_paths', { depth: 'all' }), silent], /without reading the repository/],
+    ['only an unknown tool', [call('shell'), silent], /without reading the repository/],
+    ['low confidence', [LOOK, { ...silent, confidence: 0.2 }], /confidence is only 0\.2/],
+    ['low confidence, in words', [LOOK, { ...silent, summary: 'Nothing.', confidence: 0.2 }], /confidence is only/],
   ];
   for (const output of ['chat', 'issue']) {
     for (const [id, turns, gap] of cases) {
@@ -581,7 +586,7 @@ function silenceSuite(lab: ForgeLab): void {
     };
     assert.deepEqual(await observe(call('list_pulls'), propose('A.')), ['opened', 'unchecked', true, true]);
     assert.deepEqual(await observe(call('list_pulls'), propose('A.')), ['kept', 'unchecked', true, true]);
-    assert.deepEqual(await observe(NOTHING), ['kept', undefined, true, true]);
+    assert.deepEqual(await observe(LOOK, NOTHING), ['kept', undefined, true, true]);
     assert.deepEqual(await observe(propose('A.')), ['updated', undefined, undefined, false]);
   });
 

@@ -10,7 +10,7 @@ const HOLD: Answer = { summary: 'Hold.', findings: [], recommendations: ['Migrat
 function merge(earlier: Answer, answer: Answer): Answer {
   const before = { count: 1, bytes: 0, cursor: {}, answer: earlier, model: 'm', leftOpen: [] };
   // The scope only locates the findings of the new answer, which has none.
-  const batch: unknown = { page: { text: '', paths: [], cursor: {} }, answer, model: 'm' };
+  const batch: unknown = { page: { text: '', paths: [], cursor: {} }, seen: [], answer, model: 'm' };
   return withBatch(before, batch as AnsweredBatch, []).answer;
 }
 

@@ -26,7 +26,7 @@ const CASES: Readonly<Record<string, Case>> = {
   'a range that has moved': { is: '3-4', endLine: 3, now: `// Above.\n${CODE}` },
   'a line that has changed since': { is: 'unverified', now: CODE.replace('2', '7') },
   'a range with a new line in it': { is: 'unverified', endLine: 3, now: CODE.replace('const c', 'f();\nconst c') },
-  'a range beyond the file': { is: 'unverified', endLine: 4 },
+  'a range beyond the file': { is: 'useless', endLine: 4 },
   'a range across two hunks': {
     is: 'unverified',
     endLine: 3,
