@@ -16,10 +16,12 @@ const CachedAnswerSchema = z.object({
   reasoning: z.array(z.unknown()).optional(),
   value: z.unknown().optional(),
   model: z.string(),
+  isRepaired: z.boolean().optional(),
 });
 
 /** The cached part of an answer. */
 export interface CachedAnswer<T> extends Omit<UsableReply<T>, 'ok'> {
+  readonly isRepaired?: boolean;
   readonly model: string;
 }
 

@@ -59,7 +59,8 @@ async function askWithRetry<T>(paid: PaidCall<T>, parts: OneModelParts): Promise
     const mistake = completion.reading.ok ? 'calls' : 'form';
     if (!reading.ok && reading.isCut && !explained.has('form'))
       return retryWithHigherLimit({ ...paid, request }, completion.maxTokens, parts);
-    if (reading.ok || explained.has(mistake)) return requireUsable(completion, paid);
+    if (reading.ok || explained.has(mistake))
+      return { ...requireUsable(completion, paid), ...(explained.size > 0 && { isRepaired: true }) };
     explained.add(mistake);
     request = { ...request, messages: [...request.messages, ...buildRepairMessages(reading, request)] };
   }

@@ -4,9 +4,9 @@
 // 2. A source could not be read. A source is a tool together with the `path` of the call, if it has one. A call that
 //    cannot read it records the error, and data from the same source in a later turn removes the error.
 // 3. The model is unsure.
-// 4. It proposes nothing in a campaign, whose prompt only names the repository, and never managed to call a tool.
 // Any other refusal, such as that of an invalid pattern or a missing file, is only part of the conversation: the model
 // has seen it, and decides what it still needs.
+// The prompt of a campaign only names the repository, so there an answer without any valid call is not done at all.
 
 import { truncate } from '../../../lib/truncate.ts';
 import { isActivityTool } from '../../../protocols/manifest.ts';
@@ -26,9 +26,16 @@ import type { AnalysisState } from './state.ts';
 const MIN_CONFIDENCE = 0.5;
 const MAX_ERROR_CHARS = 500;
 
+const BLIND = {
+  state: 'not-done',
+  cause: 'answer',
+  problem: 'The model answered without reading the repository. Use a model and a server that can call tools.',
+} as const;
+
 interface LastTurn {
   readonly transcript: AnalysisState;
   readonly isContextFull?: boolean;
+  readonly isRepaired?: boolean;
 }
 
 /**
@@ -71,8 +78,8 @@ function describeFailure(text: string): string {
 /** Marks an answer as partial, if the model could not read all that it needed, or is unsure. */
 export function markUnchecked(analysis: Analysis, turn: LastTurn, step: StepContext): Analysis {
   if (analysis.incomplete !== undefined || !mustCheckAll(step)) return analysis;
-  const problem =
-    describeBlindAnswer(analysis, turn, step) ?? describeUnread(turn) ?? describeDoubt(analysis.answer, step);
+  if (isBlind(analysis, turn, step)) return { ...analysis, incomplete: BLIND };
+  const problem = describeUnread(turn) ?? describeDoubt(analysis.answer, step);
   if (problem === undefined) return analysis;
   return { ...analysis, incomplete: { state: 'partial', cause: 'unchecked', problem: step.parts.redact(problem) } };
 }
@@ -83,12 +90,12 @@ export function findUnchecked(turn: LastTurn, step: StepContext): string | undef
   return problem && step.parts.redact(problem);
 }
 
-function describeBlindAnswer({ proposed }: Analysis, turn: LastTurn, step: StepContext): string | undefined {
+function isBlind({ proposed }: Analysis, turn: LastTurn, { task, allowed }: StepContext): boolean {
+  if (task.event.type !== REPOSITORY_TASK_TYPE || allowed.length === 0 || turn.isContextFull) return false;
   // compat: 0.3.0 stores only `failedReads` after a call.
   const { failedReads, hasCalled = failedReads !== undefined } = turn.transcript;
-  const needsTools = step.task.event.type === REPOSITORY_TASK_TYPE && step.allowed.length > 0 && !turn.isContextFull;
-  if (!needsTools || hasCalled || proposed !== undefined) return undefined;
-  return 'The model answered without reading the repository. Use a model and a server that can call tools.';
+  // Some instructions need no reading, so a proposal stands unless the model has shown that it is struggling.
+  return !hasCalled && (proposed === undefined || failedReads !== undefined || turn.isRepaired === true);
 }
 
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {

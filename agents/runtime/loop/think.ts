@@ -35,7 +35,7 @@ export interface StopReason extends FallbackReason {
  */
 type Outcome<T, S> =
   | { readonly next: 'act' | 'think'; readonly transcript: S }
-  | { readonly next: 'answer'; readonly transcript: S; readonly answer: T; readonly model: string }
+  | ({ readonly next: 'answer'; readonly transcript: S; readonly answer: T } & Pick<TurnReply, 'model' | 'isRepaired'>)
   | ({ readonly next: 'stop' } & StopReason);
 
 export type Turn<T, S = Transcript, P = Prompt> = Outcome<T, S> & {
@@ -188,7 +188,7 @@ async function askModel<T, S extends Transcript>(
   };
   return value === undefined
     ? { next: 'act', transcript: next }
-    : { next: 'answer', transcript: next, answer: value, model: reply.model };
+    : { next: 'answer', transcript: next, answer: value, model: reply.model, isRepaired: reply.isRepaired };
 }
 
 /** Lowers the limit after a rejected prompt. The conversation continues if removing old results is enough. */

@@ -126,6 +126,8 @@ export interface TurnReply<T = unknown> {
   /** Usage of this turn, including repairs; zero if the answer was cached (`isCached`). */
   readonly usage: Usage;
   readonly isCached: boolean;
+  /** The first try was unusable. The next one may have been forced to answer, without tools. */
+  readonly isRepaired?: boolean;
 }
 
 export type ModelQuery = Pick<TurnRequest, 'modelClass' | 'model' | 'signal'>;

@@ -23,9 +23,12 @@ import { defaultParts } from '../../fakes/agent-parts.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { issueEvent, meshEvent, pullRequestEvent } from '../../fakes/events.ts';
 import { type BootOptions, bootGeneral, type GeneralNode, storyOn } from '../../fakes/general-node.ts';
-import { ManualClock } from '../../fakes/manual-runtime.ts';
+import { ManualClock, manualRuntime } from '../../fakes/manual-runtime.ts';
 import { ANSWER, ScriptedModel, type Turn } from '../../fakes/scripted-model.ts';
 import { type ForgeLab, openChange } from '../../support/forge-lab.ts';
+import { startModelServer } from '../../support/model-servers/model-server.ts';
+import { replaySmallModel } from '../../support/model-servers/recorded.ts';
+import { modelAt } from '../../support/model-servers/servers.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { offerAlert } from '../../unit/agents/investigate/alert-node.ts';
 
@@ -576,6 +579,19 @@ function silenceSuite(lab: ForgeLab): void {
       });
     }
   }
+
+  test('proposal / a small real model that proposes without reading opens no issue, and fails with that reason', async (t) => {
+    const server = await startModelServer(replaySmallModel('automation'), () => assert.fail());
+    t.after(() => server.close());
+    const { run, campaign, list } = createScene(lab, 'pull-request', '', 'manual');
+    const { incomplete } = await run(campaign(), [], {
+      model: modelAt(server, { name: 'SmolLM3-3B' }, manualRuntime()),
+    });
+    assert.deepEqual(
+      [incomplete?.state, incomplete?.cause, await list(), server.requests.length],
+      ['not-done', 'answer', [], 2],
+    );
+  });
 
   test('proposal / a brief that was written after a failed read is partial until a complete task repeats it', async () => {
     const { run, campaign, last } = createScene(lab, 'pull-request', '', 'manual');
