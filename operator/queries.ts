@@ -21,6 +21,7 @@ import { loadEventHistory } from '../roles/replica/queries/event-histories.ts';
 import { isForgotten, readEquipment } from '../roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '../roles/replica/queries/nodes/current-members.ts';
 import { withOfflineNodes } from '../roles/replica/queries/nodes/offline-nodes.ts';
+import { isCancelled } from '../roles/replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '../roles/replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '../roles/replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../roles/replica/tables/rows.ts';
@@ -148,6 +149,7 @@ export class Queries {
       describeWait: (task) =>
         this.describeWait(task, history.event) ?? describeQueue?.(task, history.event?.subject ?? ''),
       findOfflineHolder: this.findOfflineHolder,
+      isCancelled: (task) => isCancelled(eventId, task, this.#parts.tables),
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
       contextFull: await loadContextFull(history, this.#parts.tables),

@@ -39,6 +39,7 @@ export interface ExplainFacts {
   /** Says which nodes a task waits for, if all that can do it are down, or which task it is queued behind. */
   readonly describeWait?: (task: Task) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
+  readonly isCancelled?: (task: Task) => boolean;
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
   /** Tasks that have asked other generals. */
@@ -172,6 +173,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),
     ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),
+    ...(facts.isCancelled?.(task) && { isCancelled: true }),
     ...(handedBack.length > 0 && { handedBack: [...handedBack] }),
     ...(round > 0 && { round }),
     offers: offers.filter((offer) => offer.slot === slot).map(({ to, at, answer }) => ({ to, at, answer })),

@@ -61,7 +61,10 @@ export class Approvals {
       .filter(({ state }) => all === true || state === 'open')
       .map((line) => [tableKey(sortable(line.at), line.subject, line.textHash), line] as const);
     const page = await paginate('approvals', query, async (after) => sortAfter(keyed, after));
-    return { ...page, items: await Promise.all(page.items.map((line) => this.#withText(line))) };
+    return {
+      ...page,
+      items: await Promise.all(page.items.map(async (line) => this.#withText(await this.#withUrl(line)))),
+    };
   }
 
   /** Resolves once the decision is on disk. @throws MeshError `not-found`, `usage` if several texts match */
@@ -103,6 +106,18 @@ export class Approvals {
     const stop = { subject, actor, time: new Date(at).toISOString() };
     for (const record of await buildStopRecords(stop, { at, textHash }, this.#parts))
       await this.#parts.journal.append(record);
+  }
+
+  /** Prefers the URL that the forge reported, because this node may not be configured for that forge. */
+  async #withUrl(line: ApprovalLine): Promise<ApprovalLine> {
+    const { event, tasks = [] } = line.eventId ? await loadEventHistory(line.eventId, this.#parts) : {};
+    const own = event?.subject === line.subject ? (event.data.issue ?? event.data.pullRequest) : undefined;
+    const proposals = tasks.flatMap(({ done }) => done?.result.proposal ?? []);
+    const reported = own?.url || proposals.find(({ subject }) => subject === line.subject)?.url;
+    const issue = getConversation(line.subject, this.#parts.tables);
+    const derived =
+      issue && `${this.#parts.addresses.repositoryUrl(issue.repo_full_name)}/issues/${issue.issue_number}`;
+    return { ...line, url: reported ?? derived };
   }
 
   /** Adds what an approval covers: the text, and how the product owner understood it. */
@@ -192,10 +207,11 @@ export class Approvals {
 
   /** A brief is open again after a build that left no draft. One that a waiver started waits for nobody. */
   async #describeBrief(request: Omit<ApprovalLine, 'state'>, withWaived: boolean): Promise<ApprovalLine[]> {
-    const { is, isWaived } = await loadBriefState(request.subject, this.#parts);
+    const { is, isWaived, reason } = await loadBriefState(request.subject, this.#parts);
     const toOpen = (note: string): ApprovalLine[] => [{ ...request, what: `${request.what} (${note})`, state: 'open' }];
-    if (is === 'failed' || is === 'closed')
-      return toOpen(is === 'failed' ? 'not built: see its comments' : 'draft closed');
+    if (is === 'failed')
+      return toOpen('not built: see its comments').map((line) => ({ ...line, buildProblem: reason }));
+    if (is === 'closed') return toOpen('draft closed');
     if (isWaived) return withWaived ? toOpen('started under a waiver') : [];
     return [this.#withState(request)];
   }

@@ -1,7 +1,8 @@
 import { findNewestCampaign } from '../../agents/automate/campaigns/lookup.ts';
-import { listPendingBriefs, loadCampaignView } from '../../agents/automate/campaigns/view.ts';
+import { loadCampaignView } from '../../agents/automate/campaigns/view.ts';
 import { plural } from '../../lib/plural.ts';
 import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.ts';
+import { listPendingBriefs } from '../../protocols/display/campaign-text.ts';
 import { errorMessage, MeshError } from '../../protocols/errors.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { findEvent } from '../queries.ts';

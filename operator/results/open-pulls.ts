@@ -7,8 +7,8 @@ import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.
 import { resolveKnownName } from '../../roles/replica/tables/repository-names.ts';
 import { getRow } from '../../roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
+import { loadSubjectLine } from './later-states.ts';
 import { createMatcher, matchesSubject, type SearchParts } from './search.ts';
-import { toSubjectLine } from './subject-line.ts';
 
 /**
  * Lists the open pull requests whose review is in a state, the last changed first. A search of events would miss those
@@ -30,7 +30,7 @@ export function searchOpenPulls(
     for (const [key, { subject, at, isDraft }] of sortAfter(pulls, after)) {
       if ((await loadReviewState(subject, parts))?.state !== query.review) continue;
       const events = await summaries.getAll(await loadSubjectEventIds(subject, tables));
-      const found = toSubjectLine(subject, events);
+      const found = await loadSubjectLine(subject, events, parts);
       const status = isDraft ? 'draft' : 'open';
       const line: SubjectLine = { ...found, type: 'pull-request', status, at: Math.max(found.at, at) };
       const hasMatch = events.some((event) => event.line.at >= (query.since ?? 0) && matchesEvent(event));

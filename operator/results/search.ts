@@ -5,17 +5,16 @@ import { countBySeverity, isRefuted, isUnfixed, listSeverityCounts } from '../..
 import type { Severity } from '../../protocols/events/event.ts';
 import { isAtLeast } from '../../protocols/events/event-constants.ts';
 import { parseSubjectSuffix } from '../../protocols/repositories/subject-name.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
 import { resolveKnownName, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
 import { findKeyOfEvent } from '../events/list.ts';
 import { paginate } from '../paging.ts';
-import { toSubjectLine } from './subject-line.ts';
+import { loadSubjectLine, withCancellations } from './later-states.ts';
 import type { Summaries } from './summaries.ts';
 import { type EventSummary, toSortKey } from './summary.ts';
 
-export interface SearchParts {
-  readonly tables: Tables;
+export interface SearchParts extends EventHistoryParts {
   readonly summaries: Summaries;
 }
 
@@ -27,7 +26,7 @@ export function isSearch({ search, person, severity, since, until, all }: Search
 export function searchEvents(query: SearchQuery, parts: SearchParts): Promise<Page<EventLine>> {
   return paginate('events', query, async function* (after) {
     for await (const summary of iterateMatches(query, after || findKeyOfEvent(query.before, parts.tables), parts))
-      yield [toSortKey(summary), toLineWithOutcomes(summary)] as const;
+      yield [toSortKey(summary), toLineWithOutcomes(withCancellations(summary, parts.tables))] as const;
   });
 }
 
@@ -52,7 +51,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SearchParts): Promis
       if (key <= after) continue;
       // All events, because an open finding may be in the oldest.
       const ids = await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY);
-      const line = toSubjectLine(subject, await parts.summaries.getAll([eventId, ...ids]));
+      const line = await loadSubjectLine(subject, await parts.summaries.getAll([eventId, ...ids]), parts);
       if (matchesSubject(line, query)) yield [key, line] as const;
     }
   });

@@ -7,6 +7,7 @@ const WORST_FIRST = [
   'dead',
   'not done',
   'failed',
+  'cancelled',
   'partial',
   'waiting',
   'running',
@@ -45,13 +46,13 @@ function findWorstState(events: readonly EventSummary[]): string | undefined {
     if (line.state === 'received') latest.set(line.eventId, line.state);
     const byWork = Map.groupBy(tasks, ({ general, isReview }) => `${general} ${isReview ? 'review' : line.type}`);
     for (const [work, same] of byWork) {
-      const state = pickWorst(same.map((task) => task.state));
+      const state = pickWorstState(same.map((task) => task.state));
       if (state !== undefined) latest.set(work, state);
     }
   }
-  return pickWorst([...latest.values()]);
+  return pickWorstState([...latest.values()]);
 }
 
-function pickWorst(states: readonly string[]): string | undefined {
+export function pickWorstState(states: readonly string[]): string | undefined {
   return WORST_FIRST.find((state) => states.includes(state));
 }

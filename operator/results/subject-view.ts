@@ -16,6 +16,7 @@ import type { Result } from '../../protocols/work/result.ts';
 import { parseProofEvent } from '../../roles/policy/proof.ts';
 import { isReply, parseReviewRetry } from '../../roles/policy/review.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { isCancelled } from '../../roles/replica/queries/session-orders.ts';
 import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
 import {
   type EventHistory,
@@ -31,9 +32,9 @@ import { loadReviewView } from '../reviews/review-view.ts';
 import type { CodeQuotes } from './code-quotes.ts';
 import { mergeRepeats } from './findings.ts';
 import { listHeadOverrides } from './head-overrides.ts';
+import { loadSubjectLine } from './later-states.ts';
 import { listReviews, withCurrentState } from './reviews.ts';
 import type { SearchParts } from './search.ts';
-import { toSubjectLine } from './subject-line.ts';
 import { describeTaskState, type EventSummary, listWaiting } from './summary.ts';
 
 export interface SubjectViewParts extends SearchParts, ReviewStateParts {
@@ -78,7 +79,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const repository = own[0]?.repository;
   const overrides = listHeadOverrides(subject, tables);
   return {
-    ...toSubjectLine(subject, events),
+    ...(await loadSubjectLine(subject, events, parts)),
     ...(review && events.length === 0 && { type: 'pull-request', at: review.since }),
     ...(review && { review }),
     ...(overrides.length > 0 && { overrides }),
@@ -109,7 +110,11 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     ...describeOrigin(actor, event),
     text: event && quoteText(event, parts.redact),
     tasks: [
-      ...tasks.map((task) => ({ ...describeTask(task, parts), tree: trees.get(task.slot) })),
+      ...tasks.map((task) => ({
+        ...describeTask(task, parts),
+        ...(isCancelled(eventId, task, parts.tables) && { state: 'cancelled' }),
+        tree: trees.get(task.slot),
+      })),
       ...describeWaiting(history),
     ],
     effects: [...tasks.flatMap((task) => task.effects), ...effects].map(toEffectView),

@@ -1,5 +1,6 @@
 import { ASK_ENDPOINTS } from './ask.ts';
 import { AUDIT_ENDPOINTS } from './audit.ts';
+import { AUTOMATIONS_ENDPOINT } from './automations.ts';
 import { DEFINITION_ENDPOINTS } from './definitions.ts';
 import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
@@ -37,6 +38,7 @@ export const OPERATOR_API = {
   ...SCHEDULE_ENDPOINTS,
   ...ASK_ENDPOINTS,
   ...DEFINITION_ENDPOINTS,
+  automations: AUTOMATIONS_ENDPOINT,
   runGeneral: RUN_GENERAL_ENDPOINT,
 } as const satisfies Endpoints;
 

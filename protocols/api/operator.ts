@@ -383,6 +383,8 @@ export const EventLineSchema = z.object({
   state: z.string(),
   /** Set if results are incomplete: `not-done` if none of the work was done. */
   incomplete: IncompleteSchema.shape.state.optional(),
+  /** Only in a search: its only dead tasks are those that a person cancelled. */
+  isCancelled: z.boolean().optional(),
   /** For an alert: its incident, and whether it is investigated. */
   alert: AlertOutcomeSchema.optional(),
   /** Only in a search: what was first found for this event, and the severity of an alert. */
@@ -447,6 +449,8 @@ const TaskViewSchema = z.object({
   /** Peer id of the node that signed the result. */
   doneBy: z.string().optional(),
   dead: z.string().optional(),
+  /** It is dead because a person cancelled it, and is no dead letter. */
+  isCancelled: z.boolean().optional(),
   /** The event that made the task obsolete. */
   supersededBy: z.string().optional(),
   /** Peer ids of nodes that accepted the task and released it before starting. */

@@ -94,6 +94,10 @@ const ApprovalLineSchema = z.object({
   what: z.string(),
   /** The hashed text: title and description of an issue. Absent if this node does not have it. */
   text: z.string().optional(),
+  /** Of the issue or pull request. */
+  url: z.string().optional(),
+  /** Why the last build of a proposal left no draft, such as a question of the developer. */
+  buildProblem: z.string().optional(),
   general: z.string().optional(),
   eventId: EventIdSchema.optional(),
   slot: SlotIdSchema.optional(),

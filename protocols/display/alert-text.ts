@@ -8,7 +8,10 @@ export function toEventDisplayState({
   state,
   incomplete,
   alert,
-}: Pick<EventLine, 'state' | 'incomplete' | 'alert'>): string {
+  isCancelled,
+}: Pick<EventLine, 'state' | 'incomplete' | 'alert' | 'isCancelled'>): string {
+  if (isCancelled && (state === 'dead' || state === 'partly'))
+    return state === 'dead' ? 'cancelled' : 'partly cancelled';
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);
   return [alert, ...(alert.generals ?? [])].some(({ reason }) => reason === 'limit') ? 'not done' : 'grouped';
 }

@@ -1,6 +1,7 @@
 import { plural } from '../../lib/plural.ts';
 import type { CampaignRow, CampaignView } from '../api/campaign.ts';
 import { formatAmount, formatNanoUsd } from '../work/cost.ts';
+import type { ProposalNote } from '../work/proposal.ts';
 
 /** Shared by the CLI, the dashboard and chat messages. Loads no schema. */
 
@@ -30,6 +31,12 @@ export function formatCampaignTotals(campaign: CampaignView): string {
   const unknown = rows.some(({ state }) => state === 'expired') ? ', without expired work' : '';
   const beyond = omitted === undefined ? '' : ` ${omitted} more exceeded the limit of one run and were skipped.`;
   return `${count}: ${formatStateCounts(rows)}. Cost: ${formatCampaignCost(campaign)}${unknown}.${beyond} ${caveat}`.trim();
+}
+
+export function listPendingBriefs(rows: readonly CampaignRow[]): ProposalNote[] {
+  return rows.flatMap(
+    ({ state, proposal, isEdited }) => (state === 'waiting-for-approval' && !isEdited && proposal) || [],
+  );
 }
 
 /** Returns each step of approving the pending briefs, with its command. */

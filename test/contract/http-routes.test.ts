@@ -105,6 +105,7 @@ const ROUTES: readonly RouteCase[] = [
     gives: { set: { by: 'ada, by the first token' } },
   },
   { method: 'POST', path: OPERATOR_API.runGeneral.path, body: { general: 'upgrade' }, gives: { eventId: EVENT_ID } },
+  { path: OPERATOR_API.automations.path, gives: [{ general: 'upgrade' }] },
   { path: OPERATOR_API.locks.path, gives: [{ repository: 'acme/app' }] },
   { method: 'POST', path: OPERATOR_API.retry.path, body: { id: EVENT_ID }, gives: { slots: ['security-general'] } },
   { method: 'POST', path: OPERATOR_API.drop.path, body: { id: EVENT_ID }, gives: { eventId: EVENT_ID } },

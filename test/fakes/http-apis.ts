@@ -313,6 +313,7 @@ export function operatorApi(): FakeOperator {
       warnings: [],
       nodes: [],
     }),
+    automations: async () => [{ general: 'upgrade', title: 'Upgrade', matches: [], isManual: true }],
     runGeneral: async ({ general }) => ({ eventId: EVENT_ID, general }),
     applyDefinitions: async ({ by = '' }) => ({ set: { ...SET, by }, isNew: true }),
     routes: async () => buildRouteViews([], 'general-purpose-general'),

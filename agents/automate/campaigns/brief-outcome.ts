@@ -5,6 +5,7 @@ import { type ProposalNote, parseBrief } from '../../../protocols/work/proposal.
 import { tableKey } from '../../../roles/ports/store/tables.ts';
 import { getConversation } from '../../../roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { isCancelled } from '../../../roles/replica/queries/session-orders.ts';
 import { loadRecordedActions } from '../../../roles/replica/queries/subject-actions.ts';
 import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { rangeRows } from '../../../roles/replica/tables/rows.ts';
@@ -83,8 +84,11 @@ async function describeBuild(
   // The rest of the reason is the output of the tests.
   const failure = joinDetails('The tests failed.', why?.split('\n', 1)[0], 'See the comments of the issue.');
   const detail = is === 'failed' && tests === 'failed' ? failure : why;
-  if (pull === undefined || latest === undefined) return { state: is, detail, builds };
-  const effects = (await loadEventHistory(latest, parts)).tasks.flatMap((task) => task.effects);
+  if (latest === undefined) return { state: is, detail, builds };
+  const { tasks } = await loadEventHistory(latest, parts);
+  const isStopped = is === 'failed' && tasks.some((task) => isCancelled(latest, task, tables));
+  if (pull === undefined) return { state: isStopped ? 'cancelled' : is, detail, builds };
+  const effects = tasks.flatMap((task) => task.effects);
   const repairs = (await loadDecidedEvents(withNumber(subject, pull), tables)).filter(
     ({ type }) => type === REPAIR_TYPE,
   );

@@ -1,8 +1,8 @@
 import { CAMPAIGN_ROW_STATES, type CampaignRow, type CampaignView } from '../../../protocols/api/campaign.ts';
+import { listPendingBriefs } from '../../../protocols/display/campaign-text.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import { buildRepositoryEventId, type Campaign } from '../../../protocols/work/campaign.ts';
 import { sumCosts } from '../../../protocols/work/cost.ts';
-import type { ProposalNote } from '../../../protocols/work/proposal.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import type { EventHistory } from '../../../roles/replica/tables/event-history.ts';
 import { loadCampaignRow } from './row.ts';
@@ -39,12 +39,6 @@ export async function loadCampaignView(
 /** Whether a campaign may lack repositories that it was meant for. */
 export function isListPartial({ repositories, omitted, caveat }: Campaign): boolean {
   return repositories.length === 0 || (omitted ?? caveat) !== undefined;
-}
-
-export function listPendingBriefs(rows: readonly CampaignRow[]): ProposalNote[] {
-  return rows.flatMap(
-    ({ state, proposal, isEdited }) => (state === 'waiting-for-approval' && !isEdited && proposal) || [],
-  );
 }
 
 function combineStates(rows: readonly CampaignRow[], lacksRows: boolean): CampaignView['state'] {

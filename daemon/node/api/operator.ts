@@ -10,6 +10,7 @@ import { recordOperatorAction } from '../../../operator/people/operator-actions.
 import { createPeopleApi } from '../../../operator/people/people.ts';
 import { createResultsApi } from '../../../operator/results/results.ts';
 import type { Summaries } from '../../../operator/results/summaries.ts';
+import { loadAutomations } from '../../../operator/views/automations-view.ts';
 import { loadOutcomesView } from '../../../operator/views/outcomes-view.ts';
 import { loadPartnersView } from '../../../operator/views/partners-view.ts';
 import {
@@ -98,6 +99,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeDoctor(parts),
     ...composeDefinitionsApi(parts, routes),
     ...composeTrialApi(parts),
+    automations: () =>
+      loadAutomations(roles.routes.current(), { now: runtime.wall(), keepMs: config.node.retention }, logs),
     runGeneral: (request) =>
       runGeneral(request, { self: card, routes: roles.routes, journal, tables, runtime, listConnected }),
     routes: async () => (await routes.list()).routes,

@@ -32,6 +32,15 @@ export function isSuspended(run: Parameters<typeof getSessionOrders>[0], tables:
   return getSessionOrders(run, tables).state === 'paused';
 }
 
+/** True if a task is dead because a person cancelled it. */
+export function isCancelled(
+  eventId: EventId,
+  { slot, state }: { readonly slot: SlotId; readonly state: string },
+  tables: Pick<Tables, 'get'>,
+): boolean {
+  return state === 'dead' && getSessionOrders({ eventId, slot }, tables).state === 'cancelled';
+}
+
 /** True if a person resumed the session at or after `at`, milliseconds: its job was suspended, not lost. */
 export function isResumedSince(
   { eventId, slot }: Parameters<typeof getSessionOrders>[0],

@@ -68,3 +68,13 @@ test('campaign approvals / after an interruption, each brief is approved once, i
     NAMES.map(() => 'approval,event'),
   );
 });
+
+test('campaign approvals / a failed build is shown with its reason and its issue, and is not done', async () => {
+  const { node, build, endBuild } = await startPending();
+  const proposal = proposalOf('acme/a');
+  await endBuild(await build(proposal), proposal, 'failed');
+  const api = listsOf(node);
+  const line = (await api.approvals({ limit: 10 })).items.find(({ subject }) => subject === proposal.subject);
+  assert.deepEqual([line?.url, line?.buildProblem], [proposal.url, 'No pull request.']);
+  assert.equal((await api.subject({ subject: 'acme/a@generals/upgrade' })).state, 'failed');
+});
