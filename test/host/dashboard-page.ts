@@ -49,9 +49,10 @@ export class DashboardPage {
   }
 
   /** Follows the menu. */
-  async show(view: string): Promise<void> {
+  async show(view: string, tab?: string): Promise<void> {
     await this.page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view }).click();
     await this.page.getByRole('heading', { level: 1 }).waitFor();
+    if (tab !== undefined) await this.page.locator('.tabs').getByRole('link', { name: tab }).click();
   }
 
   card(text: string | RegExp): Locator {

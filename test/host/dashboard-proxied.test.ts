@@ -53,7 +53,7 @@ test('host / dashboard / behind nginx', async (t) => {
       const [cookie] = await page.context().cookies();
       assert.deepEqual([cookie?.path, cookie?.secure], [prefix || '/', isTls]);
 
-      await page.getByRole('link', { name: 'Events', exact: true }).click();
+      for (const name of ['Results', 'Events']) await page.getByRole('link', { name, exact: true }).click();
       await page
         .getByText(at === 0 ? 'No events yet.' : 'acme/site0')
         .first()

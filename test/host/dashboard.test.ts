@@ -88,7 +88,7 @@ describe('the dashboard', () => {
     const link = await linkTo();
     view = await DashboardPage.open(browser, link);
     await view.page.getByText('No results yet.').waitFor();
-    await view.show('Events');
+    await view.show('Results', 'Events');
     await view.page.getByText('No events yet.').waitFor();
     assert.doesNotMatch(view.page.url(), /code/);
     const sizes = `performance.getEntriesByType('resource').filter(({ name }) => name.includes('/ui/assets/'))
@@ -136,7 +136,7 @@ describe('the dashboard', () => {
     await view.checkLooks('run');
     await view.show('Work');
     await view.card('Last pull request').getByRole('link', { name: 'acme/shop#' }).waitFor({ timeout: LONG_MS });
-    await view.show('Events');
+    await view.show('Results', 'Events');
     await view.page.getByRole('link', { name: 'PR created' }).click();
     await view.page.getByText('A small change.').first().waitFor();
     view.checkProblems();
@@ -204,7 +204,7 @@ describe('the dashboard', () => {
     ) as Webhook;
     const payload = { ...Object(opened.payload), issue: { ...Object(opened.payload).issue, title: STRANGE } };
     await postWebhook(story.mesh.url('aggregator'), story.mesh.secret, { event: 'issues', payload });
-    await view.show('Events');
+    await view.show('Results', 'Events');
     await view.page.keyboard.press('/');
     await view.page.keyboard.type('crash');
     const row = view.page.getByRole('link', { name: 'Crash' });
@@ -260,7 +260,7 @@ describe('the dashboard', () => {
     await view.said('pauses after its current step');
     await view.press('Cancel', task);
     await view.confirm('Cancel');
-    await task.getByText('Dead letter:').waitFor();
+    await task.getByText('Stopped: cancelled by').waitFor();
 
     await view.show('Health');
     await view.press('Run diagnostics');
@@ -304,7 +304,7 @@ describe('the dashboard', () => {
       await released.promise;
       await route.fulfill({ response });
     });
-    await view.show('Events');
+    await view.show('Results', 'Events');
     await fetched.promise;
 
     const release = exampleWebhooks().find(
@@ -354,7 +354,7 @@ describe('the dashboard', () => {
     for (let i = 0; i < 8; i += 1) {
       const tab = await view.context.newPage();
       await tab.goto(`${url}/ui/events`);
-      await tab.getByRole('heading', { name: 'Events' }).waitFor();
+      await tab.getByRole('heading', { name: 'Results' }).waitFor();
       tabs.push(tab);
     }
     const child = story.mesh.child('orchestrator');

@@ -80,7 +80,7 @@ test('journey / repositories / the timeline has a question with its answer, and 
   assert.equal(await page.getByRole('link', { name: /review submitted|reply in a thread/ }).count(), 0);
   await view.checkLooks('timeline');
 
-  await view.show('Events');
+  await view.show('Results', 'Events');
   await page.locator('.row', { hasText: 'review retried' }).first().waitFor();
   assert.equal(await page.locator('.row', { hasText: 'PR created' }).count(), 1);
   await view.checkLooks('events-retried');

@@ -163,7 +163,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
       ),
     );
 
-    await view.show('Events');
+    await view.show('Results', 'Events');
     await see(INJECTED);
     await view.checkLooks('events');
     const housekeeping = page.locator('.row', { hasText: 'workflow progressed' });

@@ -13,6 +13,8 @@ const ENDPOINTS = {
   doctor: ['GET', '/v1/doctor'],
   peers: ['GET', '/v1/peers'],
   generals: ['GET', '/v1/generals'],
+  automations: ['GET', '/v1/automations'],
+  runGeneral: ['POST', '/v1/generals/run'],
   events: ['GET', '/v1/events'],
   overview: ['GET', '/v1/overview'],
   repositories: ['GET', '/v1/repositories'],

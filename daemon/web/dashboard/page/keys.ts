@@ -9,6 +9,7 @@ export const VIEW_KEYS: Readonly<Record<string, string>> = {
   r: 'results',
   p: 'repositories',
   e: 'events',
+  u: 'automations',
   w: 'work',
   a: 'waiting',
   m: 'mesh',

@@ -7,6 +7,7 @@ import { Empty } from './parts/query-result.tsx';
 import { interceptLinks, route } from './router.ts';
 import { Shell } from './shell.tsx';
 import './style.css';
+import { Automations } from './views/automations.tsx';
 import { Cost } from './views/cost.tsx';
 import { EventPage } from './views/event.tsx';
 import { Events } from './views/events.tsx';
@@ -32,6 +33,7 @@ const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
   results: Subjects,
   repositories: Repositories,
   events: Events,
+  automations: Automations,
   work: Work,
   waiting: Waiting,
   mesh: Mesh,

@@ -23,7 +23,7 @@ const VIEWS = {
   overview: 'Overview',
   results: 'Results',
   repositories: 'Repositories',
-  events: 'Events',
+  automations: 'Automations',
   work: 'Work',
   waiting: 'Waiting for you',
   mesh: 'Mesh',
@@ -35,6 +35,7 @@ type ViewName = keyof typeof VIEWS;
 
 /** Views without a menu entry of their own, and the entry that they belong to. */
 const PARENT_VIEWS: Readonly<Record<string, ViewName>> = {
+  events: 'results',
   runs: 'work',
   sessions: 'work',
   schedule: 'work',

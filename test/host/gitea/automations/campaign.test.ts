@@ -121,10 +121,10 @@ test('journey / campaign / the table explains the other three, on the command li
 test('journey / campaign / the dashboard shows the same table', async () => {
   await using browser = await openBrowser();
   const view = await DashboardPage.open(browser, /http\S+/.exec(await home.type('mindmesh ui'))?.[0] ?? '');
-  await view.show('Events');
+  await view.show('Results', 'Events');
   await view.page.goto(`${view.page.url()}/${encodeURIComponent(campaign)}`);
   await view.page.getByRole('row', { name: /legacy.*failed.*tests/ }).waitFor();
-  assert.equal(await view.page.getByRole('link', { name: /pulls\/2$/ }).count(), OUTDATED.length);
+  assert.equal(await view.page.locator('a[href$="pulls/2"]').count(), OUTDATED.length);
   await view.checkLooks('campaign');
   view.checkProblems();
 });

@@ -1,39 +1,62 @@
-import type { CampaignView } from '../../../../../protocols/api/campaign.ts';
+import type { CampaignRow, CampaignView } from '../../../../../protocols/api/campaign.ts';
 import {
   formatCampaignCost,
   formatCampaignState,
   formatCampaignTotals,
-  listApprovalSteps,
+  listPendingBriefs,
 } from '../../../../../protocols/display/campaign-text.ts';
 import { buildHref } from '../router.ts';
-import { Facts } from './facts.tsx';
+import { ApproveProposals } from './approve-proposals.tsx';
 import { Link } from './link.tsx';
 import { State } from './state.tsx';
-import { Table } from './table.tsx';
+import { renderHiddenHeader, Table } from './table.tsx';
 import { Text } from './text.tsx';
 
 export function CampaignTable({ eventId, campaign }: { readonly eventId: string; readonly campaign: CampaignView }) {
+  const { rows, approvalCode } = campaign;
+  const pending = listPendingBriefs(rows);
   return (
-    <>
-      <h2>Repositories</h2>
-      <Table columns={['Repository', 'State', 'Cost', 'Detail']}>
-        {campaign.rows.map((row) => (
-          <tr key={row.repository}>
-            <td>{row.eventId ? <a href={buildHref('events', row.eventId)}>{row.repository}</a> : row.repository}</td>
-            <td>
-              <State is={formatCampaignState(row)} />
-            </td>
-            <td>{formatCampaignCost(row)}</td>
-            <td>
-              <Link to={row.url}>{row.url ?? ''}</Link> <Text>{row.detail ?? ''}</Text>
-            </td>
-          </tr>
-        ))}
+    <div class="campaign">
+      <Table columns={['Repository', 'State', 'Detail', 'Cost', renderHiddenHeader('Actions')]}>
+        {rows.map(renderRow)}
       </Table>
       <p>{formatCampaignTotals(campaign)}</p>
-      <Facts
-        rows={listApprovalSteps(eventId, campaign).map(([step, text]) => [step, <code key={step}>{text}</code>])}
-      />
-    </>
+      {approvalCode && pending.length > 1 && (
+        <ApproveProposals proposals={pending} subject={eventId} hash={approvalCode}>
+          Approve all
+        </ApproveProposals>
+      )}
+    </div>
+  );
+}
+
+function renderRow(row: CampaignRow) {
+  const { repository, eventId, url, detail = '', needsPerson, proposal } = row;
+  const state = formatCampaignState(row);
+  const [pending] = listPendingBriefs([row]);
+  return (
+    <tr key={repository}>
+      <td>{eventId ? <a href={buildHref('events', eventId)}>{repository}</a> : repository}</td>
+      <td>
+        <State is={state} />
+        {needsPerson && state === formatCampaignState({ ...row, needsPerson: false }) && (
+          <div>
+            <State is="needs a person" />
+          </div>
+        )}
+      </td>
+      <td>
+        <Text>{detail}</Text>{' '}
+        {url && <Link to={url}>{url === proposal?.url ? 'View issue' : 'View pull request'}</Link>}
+      </td>
+      <td>{formatCampaignCost(row)}</td>
+      <td>
+        {pending && (
+          <ApproveProposals proposals={[pending]} subject={pending.subject} hash={pending.textHash}>
+            Approve
+          </ApproveProposals>
+        )}
+      </td>
+    </tr>
   );
 }

@@ -1,3 +1,5 @@
+import { toEventDisplayState } from '../../../../../protocols/display/alert-text.ts';
+import { CAMPAIGN_TYPE } from '../../../../../protocols/display/campaign-rules.ts';
 import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
 import { formatNanoUsd } from '../../../../../protocols/work/cost.ts';
 
@@ -26,6 +28,12 @@ export function formatDollars(nanoUsd: number): string {
 /** Label of a kind of event: `pr_created` → `PR created`. */
 export function formatKind(kind: string): string {
   return kind === 'commit_graph' ? 'push' : kind.replace(/^pr_/, 'PR ').replaceAll('_', ' ');
+}
+
+/** The event of a campaign's repository ends before its proposal is built, which may still fail. */
+export function formatEventState(line: Parameters<typeof toEventDisplayState>[0] & { readonly type: string }): string {
+  const state = toEventDisplayState(line);
+  return state === 'done' && line.type.startsWith(CAMPAIGN_TYPE) ? 'checked' : state;
 }
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
 import { HOUR_MS } from '../../../../../protocols/time.ts';
-import { route } from '../router.ts';
+import { buildHref, route } from '../router.ts';
 import { Choice, Search, Switch } from './filters.tsx';
 
 const HOURS: Readonly<Record<string, string>> = {
@@ -11,6 +11,7 @@ const HOURS: Readonly<Record<string, string>> = {
   72: 'Last 3 days',
   168: 'Last 7 days',
 };
+const TABS = { results: 'By subject', events: 'Events' } as const;
 const DEBOUNCE_MS = 200;
 
 interface SearchFormProps {
@@ -19,10 +20,21 @@ interface SearchFormProps {
   readonly switches?: ComponentChildren;
 }
 
-/** The fields of a search on the node. */
+/** The head of both tabs of Results. The filters that they share are kept when the tab changes. */
 export function SearchForm({ children, switches }: SearchFormProps) {
+  const { view, query } = route.value;
+  const { q = '', repository = '', person = '', severity = '', hours = '', all = '' } = query;
+  const shared = { q, repository, person, severity, hours, all };
   return (
     <search>
+      <h1>Results</h1>
+      <nav class="tabs" aria-label="Kinds of results">
+        {Object.entries(TABS).map(([name, title]) => (
+          <a key={name} href={buildHref(name, '', shared)} aria-current={name === view ? 'page' : undefined}>
+            {title}
+          </a>
+        ))}
+      </nav>
       <div class="filters">
         <Search label="Search titles, texts and findings" />
         <Search label="Repository" name="repository" />

@@ -35,7 +35,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
   return (
     <section class="card">
       <h3>
-        {slot} <State is={toTaskDisplayState(state, result)} />
+        {slot} <State is={task.isCancelled ? 'cancelled' : toTaskDisplayState(state, result)} />
       </h3>
       {rule && (
         <p class="quiet">
@@ -80,7 +80,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
         )}
         {dead && (
           <li>
-            Dead letter: <Text>{dead}</Text>
+            {task.isCancelled ? 'Stopped' : 'Dead letter'}: <Text>{dead}</Text>
           </li>
         )}
         {fix && (
@@ -174,9 +174,9 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
 
 const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
 
-function TaskActions({ eventId, task: { slot, state } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+function TaskActions({ eventId, task: { slot, state, isCancelled } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
   const target = { id: eventId, slot };
-  if (state === 'dead') return <DeadLetterActions {...target} isMain />;
+  if (state === 'dead' && !isCancelled) return <DeadLetterActions {...target} isMain />;
   if (FINAL_STATES.has(state)) return null;
   const order = (command: 'pause' | 'resume' | 'cancel', successText: string) => () =>
     runAction('orderSession', { ...target, order: command }, `${slot} ${successText}.`);

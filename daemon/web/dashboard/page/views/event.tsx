@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '../../../../../protocols/api/operator.ts';
-import { explainInvestigation, toEventDisplayState } from '../../../../../protocols/display/alert-text.ts';
+import { explainInvestigation } from '../../../../../protocols/display/alert-text.ts';
 import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
 import { labelRepeat } from '../../../../../protocols/display/event-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../../protocols/display/explain-text.ts';
@@ -11,7 +11,7 @@ import { ActionButton } from '../parts/action-button.tsx';
 import { CampaignTable } from '../parts/campaign.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Facts } from '../parts/facts.tsx';
-import { count, formatElapsed, formatKind } from '../parts/format.ts';
+import { count, formatElapsed, formatEventState, formatKind } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
@@ -44,10 +44,13 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
   const { eventId, title, subject, repository, receivedAt, receivedBy, campaign, campaignId, names = {} } = view;
   const results = view.tasks.flatMap(({ result }) => result ?? []);
   const proposal = results.find((result) => result.proposal)?.proposal;
-  const state = toEventDisplayState({
+  const dead = view.tasks.filter((task) => task.state === 'dead');
+  const state = formatEventState({
+    type: view.type,
     state: view.settled?.outcome ?? 'open',
     incomplete: combineIncompleteStates(results),
     alert: view.alert,
+    isCancelled: dead.length > 0 && dead.every((task) => task.isCancelled),
   });
   return (
     <article>
@@ -85,7 +88,8 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
         </ActionButton>
       </div>
       {view.review && <ReviewCard review={view.review} />}
-      {campaign ? <CampaignTable eventId={eventId} campaign={campaign} /> : <h2>{count(view.tasks.length, 'task')}</h2>}
+      <h2>{campaign ? 'Repositories' : count(view.tasks.length, 'task')}</h2>
+      {campaign && <CampaignTable eventId={eventId} campaign={campaign} />}
       {view.tasks.map((task) => (
         <EventTask key={task.slot} eventId={eventId} task={task} names={names} />
       ))}

@@ -1,12 +1,11 @@
 import type { EventLine } from '../../../../../protocols/api/operator.ts';
-import { toEventDisplayState } from '../../../../../protocols/display/alert-text.ts';
 import { splitFindings } from '../../../../../protocols/display/event-findings.ts';
 import { labelRepeat } from '../../../../../protocols/display/event-text.ts';
 import { KINDS } from '../../../../../protocols/events/event-constants.ts';
 import { toDisplayState } from '../../../../../protocols/work/incomplete.ts';
 import type { ApiRequest } from '../api.ts';
 import { Choice } from '../parts/filters.tsx';
-import { count, formatKind } from '../parts/format.ts';
+import { count, formatEventState, formatKind } from '../parts/format.ts';
 import { LongList } from '../parts/long-list.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../parts/search-form.tsx';
@@ -25,7 +24,6 @@ export function Events() {
   const request = useSearchRequest();
   return (
     <>
-      <h1>Events</h1>
       <SearchForm>
         <Choice label="Any kind" name="kind" choices={KINDS} format={formatKind} />
         <Choice label="Any state" name="state" choices={STATES} format={toDisplayState} />
@@ -63,7 +61,7 @@ function renderEventRow(line: EventLine) {
       <span>
         {severity ? <SeverityTag is={severity} /> : <WorstFindings counts={open} />}{' '}
         {closed.length > 0 && <small class="quiet">{closed.join(', ')} </small>}
-        {(state !== 'done' || incomplete || !findings) && <State is={toEventDisplayState(line)} />}
+        {(state !== 'done' || incomplete || !findings) && <State is={formatEventState(line)} />}
       </span>
       <span class="about">
         {label ?? formatKind(kind)} · <Text>{subject}</Text>

@@ -2,11 +2,14 @@ import { asObject } from '../../../../../lib/json.ts';
 import type { ApprovalLine, ConversationLine } from '../../../../../protocols/api/people.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
+import { ApprovalText } from '../parts/approval-text.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
+import { sanitizeText } from '../parts/format.ts';
+import { Link } from '../parts/link.tsx';
 import { Markdown } from '../parts/markdown.tsx';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
-import { Prose, Text } from '../parts/text.tsx';
+import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
@@ -41,15 +44,14 @@ export function Waiting() {
 }
 
 function Approval({ line }: { readonly line: ApprovalLine }) {
-  const { subject, textHash: hash, code = hash, what, text, general, at, eventId } = line;
-  const preview = text === undefined ? undefined : <Prose>{text}</Prose>;
+  const { subject, textHash: hash, code = hash, what, url, general, at, eventId } = line;
   return (
     <section class="card">
       <h3>
         <Text>{what}</Text>
       </h3>
       <p class="quiet">
-        <Text>{subject}</Text>
+        <Link to={url}>{sanitizeText(subject)}</Link>
         {general && `, requested by ${general}`}, <Ago at={at} />
         {eventId && (
           <>
@@ -58,7 +60,7 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
           </>
         )}
       </p>
-      {preview}
+      <ApprovalText {...line} />
       <p class="quiet">
         The approval applies to exactly this text: <code>{code.slice(0, 12)}</code>
       </p>

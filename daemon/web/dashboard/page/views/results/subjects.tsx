@@ -19,7 +19,6 @@ export function Subjects() {
   const request = useSearchRequest();
   return (
     <>
-      <h1>Results</h1>
       <SearchForm switches={<Switch label="With open findings" name="unfixed" />}>
         <Choice label="Any type" name="type" choices={TYPES} format={formatType} />
         <Choice label="Any status" name="status" choices={SUBJECT_STATUSES} format={String} />

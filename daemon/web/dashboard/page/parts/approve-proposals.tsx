@@ -1,0 +1,51 @@
+import type { ProposalNote } from '../../../../../protocols/work/proposal.ts';
+import { runAction } from '../actions.ts';
+import { hasRole } from '../me.ts';
+import { useQuery } from '../use-query.ts';
+import { ActionButton } from './action-button.tsx';
+import { ApprovalText } from './approval-text.tsx';
+import { count } from './format.ts';
+import { Link } from './link.tsx';
+import { QueryResult } from './query-result.tsx';
+
+interface ApproveProposalsProps {
+  readonly proposals: readonly ProposalNote[];
+  /** An issue with the hash of its text, or a campaign with its approval code. */
+  readonly subject: string;
+  readonly hash: string;
+  readonly children: string;
+}
+
+/** A button that shows the texts, and approves exactly those. */
+export function ApproveProposals({ proposals, subject, hash, children }: ApproveProposalsProps) {
+  if (!hasRole('operator')) return null;
+  const what = count(proposals.length, 'proposal');
+  return (
+    <ActionButton
+      // Closes the dialog if the texts change while somebody reads them.
+      key={hash}
+      confirm={`The developer builds ${what}, and opens a draft for each.`}
+      shown={<Texts proposals={proposals} />}
+      run={() => runAction('approve', { subject, hash, verdict: 'approved' }, `Approved ${what}.`)}
+    >
+      {children}
+    </ActionButton>
+  );
+}
+
+function Texts({ proposals }: Pick<ApproveProposalsProps, 'proposals'>) {
+  return (
+    <QueryResult asked={useQuery('approvals', { limit: 1_000 })}>
+      {(lines) =>
+        proposals.map(({ subject, textHash, url }) => (
+          <section key={subject}>
+            <h3>
+              <Link to={url}>{subject}</Link>
+            </h3>
+            <ApprovalText {...lines.find((line) => line.subject === subject && line.textHash === textHash)} />
+          </section>
+        ))
+      }
+    </QueryResult>
+  );
+}
