@@ -6,7 +6,7 @@ import { compareText, type EventId, generalOfSlot, type SlotId } from '../../pro
 import { findNextTime } from '../../protocols/settings/cron.ts';
 import { sumCosts, toCost } from '../../protocols/work/cost.ts';
 import { buildCronSubject } from '../../protocols/work/cron.ts';
-import type { RouteTable } from '../../roles/orchestrator/routing/definitions/route-table.ts';
+import type { RouteRule } from '../../protocols/work/route.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
 import { isCancelled } from '../../roles/replica/queries/session-orders.ts';
@@ -17,9 +17,14 @@ import { pickWorstState } from '../results/subject-line.ts';
 import { describeTaskState } from '../results/summary.ts';
 import { MAX_COUNTED_DISTRIBUTIONS, type MatchPeriod } from '../routes/matches.ts';
 
+interface RoutesOfGenerals {
+  readonly generals: ReadonlyMap<string, GeneralDefinition>;
+  readonly routes: readonly Pick<RouteRule, 'name' | 'schedule'>[];
+}
+
 /** Returns the Markdown generals by name, each with its last run. */
 export async function loadAutomations(
-  { generals, routes }: RouteTable,
+  { generals, routes }: RoutesOfGenerals,
   { now, keepMs }: MatchPeriod,
   parts: EventHistoryParts,
 ): Promise<AutomationLine[]> {
