@@ -11,7 +11,7 @@ import {
   formatReviewText,
   type SummaryFacts,
 } from '../../../agents/review/publishing/summary.ts';
-import { type IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
 import type { Proof } from '../../../protocols/work/proof.ts';
 import { HEADS, knownRemark, OBSERVED, PROOF } from '../../fakes/reviews.ts';
 import { assertPosts, redact } from './posts.ts';
