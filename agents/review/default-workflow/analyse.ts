@@ -11,6 +11,7 @@ import { redactJson } from '../../../roles/text/secrets/redact.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import { showsLines } from '../../context/prompts/prompt.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
+import { isLabelling } from '../../context/prompts/reply.ts';
 import { classifyTopic } from '../../context/prompts/subject.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { listSkippedFiles } from '../../repository/diff/changed-files.ts';
@@ -61,6 +62,7 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
       hasTeam: step.task.team !== undefined,
       namesChange: isInvestigation(step.task),
       proposes: isProposing(step.manifest, step.task.event),
+      setsLabels: isLabelling(step.manifest, step.parts),
       hasLines: showsLines(step.manifest, step.task.event, scope !== undefined),
     }),
     tools: () => listToolSpecs(transcript, step),
