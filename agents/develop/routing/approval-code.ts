@@ -44,8 +44,11 @@ export function matchesApprovalCode(
 ): boolean {
   if (typed === textHash) return true;
   if (announcement?.textHash !== textHash) return false;
-  if (announcement.code?.startsWith(typed)) return true;
-  if (announcement.code !== undefined && parseBrief(announcement) === undefined) return false;
-  // compat: 0.3.0 announces the hash itself for a general's brief, and 0.1.0 for any issue.
-  return announcement.status === 'ready_for_dev' && textHash.startsWith(typed);
+  const brief = parseBrief(announcement);
+  if (announcement.code !== undefined && brief === undefined) return announcement.code.startsWith(typed);
+  if (announcement.status !== 'ready_for_dev') return false;
+  // compat: 0.3.0 drops the announced code when it follows a brief, but keeps the brief.
+  if (brief?.textHash === textHash && brief.code?.startsWith(typed)) return true;
+  // An edited brief is announced by its hash. compat: 0.3.0 does that for every brief, and 0.1.0 for any issue.
+  return textHash.startsWith(typed);
 }

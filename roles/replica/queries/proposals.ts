@@ -46,7 +46,7 @@ export function matchesWaiver(
   const conversation = getRow(tables, 'conversations', subject);
   const brief = parseBrief(conversation);
   if (conversation === undefined || brief?.textHash !== textHash) return false;
-  if (brief.isObsolete || describeWaiverObstacle(brief) !== undefined) return false;
+  if (brief.isObsolete || brief.manual === 'all' || describeWaiverObstacle(brief) !== undefined) return false;
   const patterns = waives.flatMap(({ digest, repositories }) => (digest === brief.digest ? repositories : []));
   const names = [conversation.repo_full_name, repository ?? conversation.repo_full_name];
   return names.every((name) => patterns.some((pattern) => matchesRepository(pattern, name)));

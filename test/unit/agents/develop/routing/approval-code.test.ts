@@ -47,3 +47,15 @@ test('policy / approval code / what names a text is its whole hash, or the begin
     assert.equal(matchesApprovalCode(HASH.slice(0, length), HASH, undefined), false);
   }
 });
+
+test('policy / approval code / the code in a proposal approves only its own text, while the issue is open', () => {
+  const analysis = { brief: { general: 'upgrade', digest: '', base: 'main', textHash: HASH, code: CODE } };
+  const open = { status: 'ready_for_dev', textHash: HASH, code: CODE, analysis };
+  const matches = (changes: object, textHash = HASH) => matchesApprovalCode(CODE, textHash, { ...open, ...changes });
+  const edited = 'ef'.repeat(32);
+  assert.deepEqual([matches({}), matches({ code: undefined })], [true, true]);
+  assert.deepEqual(
+    [matches({ status: 'completed' }), matches({}, edited), matches({ textHash: edited }, edited)],
+    [false, false, false],
+  );
+});
