@@ -71,6 +71,16 @@ export const ProposalTextSchema = z.object({
 });
 export type ProposalText = z.infer<typeof ProposalTextSchema>;
 
+/** Starts the part of a proposal that is left to a person. */
+export const MANUAL_HEADING = '### To do by hand';
+/** That part ends at the footer, below which a person may add text. */
+const MANUAL_PART = new RegExp(`^${MANUAL_HEADING}$(.*?)(?=^---\\s+Proposed by |(?!.))`, 'ms');
+
+/** Separates a person's work from a proposal. The text decides, because a person may edit it, and records expire. */
+export function splitManualWork(body: string): { readonly text: string; readonly manual?: string } {
+  return { text: body.replace(MANUAL_PART, ''), manual: MANUAL_PART.exec(body)?.[1] };
+}
+
 /** Matches anywhere, because a person may add text below it. `withMarker` disables a copy in a model's text. */
 export const PROPOSAL_MARKER = /<!-- mindmesh:hops=\d{1,3} key=mm-[0-9a-f]{20} (proposal=[\w=, ]{1,480}) -->/;
 

@@ -2,7 +2,12 @@ import { truncate } from '../../../lib/truncate.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
 import type { Manifest } from '../../../protocols/manifest.ts';
-import type { ManualShare, ProposalText } from '../../../protocols/work/proposal.ts';
+import {
+  MANUAL_HEADING,
+  type ManualShare,
+  type ProposalText,
+  splitManualWork,
+} from '../../../protocols/work/proposal.ts';
 import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { linkReferences, renderBlocks } from '../../context/markdown/outgoing.ts';
@@ -14,7 +19,7 @@ export const PROPOSAL_LIMITS = { title: 120, text: 12_000 } as const;
 
 // compat: 0.3.0 finds the footer by these words.
 const FOOTER_START = '\n\n---\n\nProposed by ';
-const MANUAL_HEADING = '### To do by hand\n\nmindmesh cannot make these changes, so a person has to.';
+const MANUAL_NOTE = 'mindmesh cannot make these changes, so a person has to.';
 
 /** What an issue says below the model's text. */
 interface Footer {
@@ -40,11 +45,13 @@ export function sanitizeProposal({ title, text, manual }: ProposalText, redact: 
     linkReferences(renderBlocks(cleanPlain(markdown).value, redact))
       .replaceAll(/^([ \t]*)(?=\/mindmesh)/gim, '$1\u200b')
       .toWellFormed();
+  // A model that repeats its open proposal may copy the heading, into either field.
+  const parts = splitManualWork(text);
+  const byHand = (manual || parts.manual || '').replace(MANUAL_HEADING, '').replace(MANUAL_NOTE, '');
   return {
     title: truncate(line, PROPOSAL_LIMITS.title).toWellFormed() || 'Proposal',
-    text: render(text),
-    // A model that repeats its open proposal may copy the heading.
-    manual: render(manual?.replace(MANUAL_HEADING, '') ?? '') || undefined,
+    text: render(parts.text),
+    manual: render(byHand) || undefined,
   };
 }
 
@@ -55,7 +62,7 @@ export function getManualShare({ text, manual }: ProposalText): ManualShare | un
 
 /** Returns all that is proposed, for the developer and for a person. */
 export function formatContent({ text, manual }: ProposalText): string {
-  return manual ? joinBlocks([text, MANUAL_HEADING, manual]) : text;
+  return manual ? joinBlocks([text, MANUAL_HEADING, MANUAL_NOTE, manual]) : text;
 }
 
 export function formatIssueBody(proposal: ProposalText, { general, origin, build, isPartial }: Footer): string {

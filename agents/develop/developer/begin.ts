@@ -3,7 +3,7 @@ import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { getBrief, isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
+import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { findGrant } from '../tables/grant.ts';
@@ -59,15 +59,9 @@ export async function beginDevelopment(
   const { baseBranch, branchPrefix } = await loadRepositorySettings(source);
   if (!pull && baseBranch && (await parts.forge.tip({ repository, branch: baseBranch }, signal)) === undefined)
     return { end: createNoteAnalysis(STOPS.noBranch(baseBranch)) };
-  const hasManualWork = getBrief(event.subject, parts.tables)?.manual && true;
   const state =
     pull === undefined
-      ? {
-          ...createDeveloperState(approved, baseBranch || defaultBranch || 'main'),
-          earlier,
-          branchPrefix,
-          hasManualWork,
-        }
+      ? { ...createDeveloperState(approved, baseBranch || defaultBranch || 'main'), earlier, branchPrefix }
       : await createStateFromPull(pull, { issue: approved, remarks: [], requests }, parts.forge, signal);
   const refusal = await refuseSecondDraft(state, { ...context, assignment }, parts);
   return refusal ?? { to: 'plan', state, skipCheckpoint: true };

@@ -20,7 +20,7 @@ import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
-import type { DeveloperState } from './state.ts';
+import { type DeveloperState, splitIssue } from './state.ts';
 import { formatAddedPackages } from './writing/dependencies.ts';
 
 export type AssignedTask = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
@@ -129,7 +129,8 @@ const DRAFT_NOTE =
 
 /** Starts with what was built, which may differ from the plan, and attributes the text to the model. */
 export function formatPullDescription(state: DeveloperState, redact: Redact): string {
-  const { issue, tests, lacking, added, model, refused, hasManualWork } = state;
+  const { issue, tests, lacking, added, model, refused } = state;
+  const hasManualWork = splitIssue(state).manual !== undefined;
   return joinBlocks([
     formatNotes(state, redact),
     // The issue stays open until a person has done the rest.

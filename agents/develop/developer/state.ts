@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { splitManualWork } from '../../../protocols/work/proposal.ts';
 import { UsageSchema } from '../../../protocols/work/result.ts';
 import { NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
 import { TestReportSchema } from '../../repository/testing/report.ts';
@@ -44,8 +45,6 @@ export const StateSchema = z.object({
   base: z.string(),
   /** The setting at the start of the work, so that a repeated step cannot create a second branch. */
   branchPrefix: z.string().optional(),
-  /** The issue leaves part of the change to a person. */
-  hasManualWork: z.boolean().optional(),
   /** Commit to start from, once known; every node that continues uses the same one. */
   baseSha: z.string().optional(),
   /** What is being answered; absent while there is no pull request yet. */
@@ -108,4 +107,9 @@ export function remainingPaths({ changes }: Pick<DeveloperState, 'changes'>): re
 /** Initial state, before the first model call. */
 export function createDeveloperState(issue: DeveloperState['issue'], base: string): DeveloperState {
   return { issue, base, changes: [], feedback: '', trials: 0, model: '', usage: NO_USAGE };
+}
+
+/** Returns the text that the developer gets, and the part of a proposal that is left to a person. */
+export function splitIssue({ issue: { body }, ruleFiles }: DeveloperState): ReturnType<typeof splitManualWork> {
+  return ruleFiles === undefined ? { text: body } : splitManualWork(body);
 }

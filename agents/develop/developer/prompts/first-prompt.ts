@@ -12,7 +12,7 @@ import { loadGuidelinesPrompt } from '../conventions/brief.ts';
 import { describeChanges, findNewDescription } from '../names.ts';
 import type { DevelopmentParts } from '../parts.ts';
 import { formatPullFeedback, formatRemark } from '../pull/prompt.ts';
-import { type DeveloperState, listOwnChanges } from '../state.ts';
+import { type DeveloperState, listOwnChanges, splitIssue } from '../state.ts';
 import type { DeveloperStep } from './developer-step.ts';
 import { fenceText } from './fence-text.ts';
 import { formatOverview } from './overview.ts';
@@ -101,10 +101,11 @@ interface PromptContent {
 
 /** Renders the templates. Untrusted text is fenced. */
 export async function renderPrompt(
-  { issue, plan, feedback, review }: DeveloperState,
+  state: DeveloperState,
   { context: { conventions, suites }, guidelines, code, task, reviewChars }: PromptContent,
   { task: { general, event }, manifest, parts }: StepContext<DevelopmentParts>,
 ): Promise<Message[]> {
+  const { issue, plan, feedback, review } = state;
   const { self, templates, customisations, manifests, redact } = parts;
   const { repository } = event;
   const said = (issue.said ?? []).map((each) => formatRemark(each, repository));
@@ -120,7 +121,7 @@ export async function renderPrompt(
     words: '',
     issue: fenceUntrusted(
       'ISSUE',
-      redact(`${cleanPlain(issue.title).value}\n\n${presentMarkdown(issue.body, repository)}`),
+      redact(`${cleanPlain(issue.title).value}\n\n${presentMarkdown(splitIssue(state).text, repository)}`),
     ),
     said: said.length > 0 ? fenceUntrusted('ANSWERS', redact(said.join('\n\n'))) : '',
     code,
