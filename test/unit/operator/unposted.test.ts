@@ -98,6 +98,8 @@ const MARKDOWN: readonly (readonly [settings: string, effects: string[], missing
   ['when: pull_request\noutput: check-run', ['comments'], ['checks']],
   ['when: commit_graph\noutput: report', ['comments'], ['checks']],
   ['when: issue\noutput: label\nlabels: [db]', PROPOSED, ['labels']],
+  ['when: issue\nlabels: [db]', PROPOSED, ['labels']],
+  ['when: issue\nlabels: [db]', ['comments', 'labels'], []],
   ['when: { command: ours }', ['reviews', 'checks'], ['comments']],
   ['when: ci_failed', ['reviews'], ['comments,checks']],
   ['when: manual\noutput: issue', PROPOSED, ['issues']],

@@ -48,11 +48,7 @@ const listAll = async (path: string) => (await Promise.all(NAMES.map((name) => l
 
 /** Waits until no repository has work left, and checks the state of each. */
 async function awaitTable(id: string, outdated: string, legacy: string) {
-  const load = async () => {
-    const table = (await connect(home).explain(id)).campaign;
-    return table?.rows.some(({ state }) => ['queued', 'running', 'building'].includes(state)) ? undefined : table;
-  };
-  const table = await home.until('the campaign to rest', load, WAIT_MS);
+  const table = await team.awaitCampaign(id);
   assert.deepEqual(
     Object.fromEntries(table.rows.map(({ repository, state }) => [repository.split('/').at(-1), state])),
     { ...byName((name) => (CURRENT.includes(name) ? 'nothing-to-do' : outdated)), legacy },

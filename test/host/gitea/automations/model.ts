@@ -11,9 +11,10 @@ export const readExample = (name: string) => readPage(`examples/automations/${na
 export const isDeveloper = ({ text }: Asked) => text.includes(DEVELOPER);
 
 const say = (summary: string, more = {}): Said => ({ value: { ...SILENT, summary, ...more } });
-const call = (name: string, args: object): Said => ({ calls: [{ name, arguments: JSON.stringify(args) }] });
-const propose = (title: string, text: string) => say(title, { proposal: { title, text } });
-const quote = (pattern: RegExp, { text }: Asked) => pattern.exec(text)?.[1] ?? `nothing like ${pattern.source}`;
+export const call = (name: string, args: object): Said => ({ calls: [{ name, arguments: JSON.stringify(args) }] });
+export const propose = (title: string, text: string, manual?: string) =>
+  say(title, { proposal: { title, text, manual } });
+export const quote = (pattern: RegExp, { text }: Asked) => pattern.exec(text)?.[1] ?? `nothing like ${pattern.source}`;
 
 /** By the first words of their instructions. */
 const GENERALS: Record<string, (asked: Asked) => Said> = {
@@ -39,6 +40,7 @@ const GENERALS: Record<string, (asked: Asked) => Said> = {
     if (!asked.isToldResults) return call('list_issues', { query: 'basket' });
     return say(asked.text.includes('once more') ? `Like "${quote(/(Empty basket \w+)/, asked)}".` : 'NO_REPLY');
   },
+  'Triage this new issue': () => say('Which version do you use?', { labels: ['bug'] }),
   'Write a plan for testing': (asked) =>
     say(`1. Order ${quote(/\+\s*export const limit = (\d+)/, asked)} items ${quote(/(on a \w+ phone)/, asked)}.`),
 };

@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FILES } from '../../../e2e/issue-story.ts';
-import { fillIn } from '../../../journeys/manual.ts';
-import { connect } from '../../../journeys/services.ts';
 import { followExamples, isDeveloper, readExample } from './model.ts';
-import { type Item, openTeam, SLOW, WAIT_MS } from './team.ts';
+import { type Item, openTeam, SLOW } from './team.ts';
 
 /** The first name of each repository, and the repository and base of its draft. */
 const DRAFTS = {
@@ -35,11 +33,7 @@ function renameBranch(name: string): Promise<unknown> {
 }
 
 async function awaitTable(id: string, state: string) {
-  const load = async () => {
-    const table = (await connect(home).explain(id)).campaign;
-    return table?.rows.some((row) => ['queued', 'running', 'building'].includes(row.state)) ? undefined : table;
-  };
-  const table = await home.until('the campaign to rest', load, WAIT_MS);
+  const table = await team.awaitCampaign(id);
   const states = table.rows.map((row) => row.state);
   assert.deepEqual(
     states,
@@ -54,7 +48,7 @@ test(
   SLOW,
   async () => {
     await home.run();
-    home.write('generals/upgrade.md', fillIn(readExample('upgrade'), { 'acme/*': '127.0.0.1/acme/*' }));
+    home.write('generals/upgrade.md', readExample('upgrade'));
     await home.type('mindmesh apply generals');
     const { eventId } = await home.json<{ eventId: string }>('mindmesh generals run upgrade');
     const { approvalCode } = await awaitTable(eventId, 'waiting-for-approval');
@@ -67,11 +61,9 @@ test(
 
     await awaitTable(eventId, 'draft');
     for (const [repository, base] of Object.values(DRAFTS)) {
-      const pulls = await alice.request<(Item & { base: { ref: string } })[]>(
-        `GET /repos/${repository}/pulls?state=all`,
-      );
+      const pulls = await alice.request<Item[]>(`GET /repos/${repository}/pulls?state=all`);
       assert.deepEqual(
-        pulls.map((pull) => pull.base.ref),
+        pulls.map((pull) => pull.base?.ref),
         [base],
         repository,
       );

@@ -19,7 +19,11 @@ export interface Item {
   readonly number: number;
   readonly title: string;
   readonly body: string;
+  readonly state?: string;
+  readonly html_url: string;
   readonly draft?: boolean;
+  readonly base?: { readonly ref: string };
+  readonly head?: { readonly ref: string };
   readonly user: { readonly login: string };
 }
 
@@ -61,6 +65,14 @@ export async function openTeam(repositories: Record<string, Record<string, strin
     /** Returns what the mesh wrote at a path below the organisation, like `shop/pulls`. */
     listOwn: async (path: string) =>
       (await alice.request<Item[]>(`GET /repos/acme/${path}`)).filter(({ user }) => user.login === BOT),
+    /** Returns the table of a campaign when no repository has work left. */
+    awaitCampaign: (id: string) => {
+      const load = async () => {
+        const table = (await connect(home).explain(id)).campaign;
+        return table?.rows.some(({ state }) => ['queued', 'running', 'building'].includes(state)) ? undefined : table;
+      };
+      return home.until('the campaign to rest', load, WAIT_MS);
+    },
     awaitEvents: () =>
       home.until(
         'all events to end',
