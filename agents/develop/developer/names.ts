@@ -112,7 +112,7 @@ export function stripDirectives(text: string, issue?: number): string {
   return stripClosingKeywords(visible, issue).replaceAll(/(^|[^\w`])@(?=[A-Za-z0-9])/g, '$1');
 }
 
-export function stripClosingKeywords(text: string, issue?: number): string {
+function stripClosingKeywords(text: string, issue?: number): string {
   return text.replaceAll(CLOSING_KEYWORD, (whole, verb: string, reference: string) =>
     reference === `#${issue}` ? whole : `${verb} issue ${reference.replace(/^#/, '')}`,
   );
