@@ -66,7 +66,7 @@ describe('a review with fixes, a wish and a mistake', () => {
   before(async () => {
     scriptCheck(model, ({ title }) =>
       title === MISTAKE.title
-        ? { verdict: 'rejected', reason: 'Line 2 handles it.' }
+        ? { verdict: 'false-alarm', reason: 'Line 2 handles it.' }
         : { isFixWrong: title.includes('vetoed') },
     );
     const answer = { summary: 'Read.', findings: [MISTAKE, WISH, ...FINDINGS], recommendations: [], confidence: 0.9 };

@@ -17,7 +17,12 @@ export function answerCheck(prompt: string, decide: Decide = () => undefined) {
   const findings = parse(CHECK_PROMPT);
   const all = [...parse(/^<<<EARLIER \w+\n(.*?)\nEARLIER \w+>>>/ms), ...findings];
   return {
-    verdicts: findings.map((each) => ({ id: each.id, reason: 'It does.', verdict: 'stands', ...decide(each, all) })),
+    verdicts: findings.map((each) => ({
+      id: each.id,
+      reason: 'It does.',
+      verdict: 'real-problem',
+      ...decide(each, all),
+    })),
   };
 }
 

@@ -52,12 +52,21 @@ const BYTES_PER_TOKEN = 3;
 const FORM_BYTES = 1_500;
 const NOT_SHOWN = 'they exceed the context window or their files are excluded';
 
+/** Small models take "rejected" for a verdict on the code. compat: 0.3.0's template, and copies of it, use these words. */
+const OLD_VERDICTS = new Map<unknown, string>([
+  ['stands', 'real-problem'],
+  ['rejected', 'false-alarm'],
+]);
+
 const CheckAnswerSchema = z.object({
   verdicts: z.array(
     z.object({
       id: z.string(),
       reason: z.string(),
-      verdict: z.enum(['stands', 'rejected', 'duplicate']),
+      verdict: z.preprocess(
+        (word) => OLD_VERDICTS.get(word) ?? word,
+        z.enum(['real-problem', 'false-alarm', 'duplicate']),
+      ),
       duplicateOf: z.string().optional(),
       isFixWrong: z.boolean().optional(),
     }),
@@ -191,7 +200,7 @@ function selectAnswers(
       if (answer === undefined || more.length > 0) return [];
       const isShown = isJudgedByCode(finding) && files.some((file) => file.path === path);
       const isFounded = answer.reason.trim() !== '' && isShown;
-      return answer.verdict === 'rejected' && !isFounded ? [] : [[id, answer] as const];
+      return answer.verdict === 'false-alarm' && !isFounded ? [] : [[id, answer] as const];
     }),
   );
 }
@@ -202,7 +211,7 @@ function toVerdicts(
   { findings, earlier }: Evidence,
   wrongFixes: readonly FindingAnswer[],
 ): Verdict[] {
-  const isRejected = (id: string) => answers.get(id)?.verdict === 'rejected';
+  const isRejected = (id: string) => answers.get(id)?.verdict === 'false-alarm';
   return findings.flatMap((finding): Verdict[] => {
     const { id, title, isWish, fix } = finding;
     const wrongFix = wrongFixes.find((each) => each.id === id);

@@ -98,7 +98,11 @@ export function combineStates(generals: readonly LocalGeneralReview[]): LocalRev
 export function formatVerdict(
   findings: readonly ReviewFinding[],
   generals: readonly LocalGeneralReview[],
-  { hidden, isUnread }: { readonly hidden: number; readonly isUnread: boolean },
+  {
+    hidden,
+    isUnread,
+    hasRejected,
+  }: { readonly hidden: number; readonly isUnread: boolean; readonly hasRejected: boolean },
 ): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');
   const count = countDefects(defects);
@@ -110,7 +114,9 @@ export function formatVerdict(
   if (defects.length === 0 && hidden > 0) return 'No defects at or above this repository’s severity threshold.';
   if (defects.length === 0 && isUnread) return 'Nothing was read: every changed file is skipped or excluded.';
   if (!isByModel) return `Fixed rules found ${defects.length === 0 ? 'nothing' : count}; no model was used.`;
-  return defects.length === 0 ? 'No defects found.' : `Found ${count}.`;
+  if (defects.length > 0) return `Found ${count}.`;
+  // A weak model also rejects findings that are right.
+  return hasRejected ? 'No defect was confirmed, but the verification rejected a finding.' : 'No defects found.';
 }
 
 function countDefects(defects: readonly ReviewFinding[]): string {

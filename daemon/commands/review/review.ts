@@ -216,8 +216,9 @@ async function reviewIn(
   notes.push(...mismatches, ...target.notes, ...listNotes(outcomes), ...contextLimits);
   if (hidden > 0)
     notes.push(`Findings hidden by reviews.severity in .mindmesh.yaml, and ignored by --fail-on: ${hidden}.`);
-  const isUnread = hasOnlyUnreadFiles(outcomes);
-  const verdict = formatVerdict(findings, generals, { hidden, isUnread });
+  const hasRejected = check.verdicts.some(({ outcome }) => outcome === 'rejected');
+  const omissions = { hidden, isUnread: hasOnlyUnreadFiles(outcomes), hasRejected };
+  const verdict = formatVerdict(findings, generals, omissions);
   const checkFailure = findCheckFailure(check);
   const texts = { advice, ...(checkFailure && { checkFailure }), ...(contextLimits.length > 0 && { contextLimits }) };
   const state = combineStates(generals);
@@ -266,7 +267,7 @@ async function reviewIn(
     }
     const proofUsage = sumUsage(log.records.slice(reviewRecords), providers);
     return toView({
-      verdict: formatVerdict(proved.findings, generals, { hidden, isUnread }),
+      verdict: formatVerdict(proved.findings, generals, omissions),
       findings: proved.findings,
       proofUsage,
     });

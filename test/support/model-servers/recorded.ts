@@ -1,9 +1,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { askedByChat } from './chat.ts';
 import type { Dialect } from './model-server.ts';
 
 /** Unedited replies of HuggingFaceTB/SmolLM3-3B (Q4_0, thinking off) on llama.cpp with `--jinja`. */
 const REPLIES = join(import.meta.dirname, '../../fixtures/smollm3');
+
+const FINDING_ID = /"id": "[0-9a-f]{6}"/;
 
 /** A server that repeats what that model said in one task, whatever it is asked. */
 export function replaySmallModel(task: 'automation' | 'review'): Dialect {
@@ -11,7 +14,9 @@ export function replaySmallModel(task: 'automation' | 'review'): Dialect {
     .filter((name) => name.startsWith(task))
     .sort();
   return async ({ body }) => {
-    const content = readFileSync(join(REPLIES, files.shift() ?? 'no further reply'), 'utf8');
+    const reply = readFileSync(join(REPLIES, files.shift() ?? 'no further reply'), 'utf8');
+    // The id of a finding depends on its commit.
+    const content = reply.replace(FINDING_ID, (recorded) => FINDING_ID.exec(askedByChat(body).text)?.[0] ?? recorded);
     const choices = [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content } }];
     return {
       id: 'chat-1',
