@@ -10,6 +10,7 @@ import { getConversation } from '../../../roles/replica/queries/conversation.ts'
 import { loadEventCost } from '../../../roles/replica/queries/event-cost.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { getSessionOrders } from '../../../roles/replica/queries/session-orders.ts';
+import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure } from '../../../roles/replica/tables/event-history.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { hasFindingAtLeast } from '../../runtime/outputs/output.ts';
@@ -111,9 +112,17 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
   return { state: 'nothing-to-do', detail: reason || passed };
 }
 
-function withManualWork(row: Outcome, { manual, subject, url }: ProposalNote, { tables }: EventHistoryParts): Outcome {
+async function withManualWork(row: Outcome, proposal: ProposalNote, { tables }: EventHistoryParts): Promise<Outcome> {
+  const { manual, subject, url } = proposal;
   if (manual === undefined) return row;
-  if (manual === 'all') return { ...row, needsPerson: true };
+  if (manual === 'all') {
+    // No general follows an issue that has nothing to build, so only its events show its state.
+    const events = await loadDecidedEvents(subject, tables);
+    const last = events.find(({ kind, type }) => kind === 'issue_closed' || type.endsWith('.reopened'));
+    return last?.kind === 'issue_closed'
+      ? { state: 'closed', url, detail: 'the issue was closed' }
+      : { ...row, needsPerson: true };
+  }
   // The merge leaves the issue open, until a person has done the rest.
   const isLeft = row.state === 'merged' && getConversation(subject, tables)?.status === 'ready_for_dev';
   if (!isLeft && !OPEN_STATES.includes(row.state)) return row;

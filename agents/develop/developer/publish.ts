@@ -140,7 +140,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,
-    `Written by ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue.`,
+    `Written by the AI model ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue.`,
     formatWaiver(state, redact),
   ]);
 }

@@ -87,7 +87,13 @@ test('posts / developer', () => {
     Progress: [withAttempt(WRITING, 1), withAttempt(TESTING, 2), describeDraft(10), describeAnswer(10), STOPS.below],
     'A pull request': formatPullDescription({ ...STATE, tests: [runOf(PASSED)], added: ['decimal.js'] }, redact),
     'A pull request that nobody approved, with work left for a person': formatPullDescription(
-      { ...STATE, waivedBy: 'prod-1', hasManualWork: true, refused: ['.github/workflows/ci.yml'] },
+      {
+        ...STATE,
+        waivedBy: 'prod-1',
+        ruleFiles: [],
+        issue: { ...STATE.issue, body: 'Do A.\n\n### To do by hand\n\nDo B.' },
+        refused: ['.github/workflows/ci.yml'],
+      },
       redact,
     ),
     'Tests failed before too': formatTestResults([runOf(FAILED, FAILED)], [], redact),

@@ -141,6 +141,8 @@ test('goals / CI timeouts are a diff for a person, and the table links it', SLOW
   await post(`issues/${issue.number}/comments`, { body: '/mindmesh ok' });
   await awaitEvents();
   assert.equal(countPrompts('You write code'), 0);
+  await alice.request(`PATCH ${API}/issues/${issue.number}`, { state: 'closed' });
+  await home.until('the closed row', async () => (await listRows(id))[0]?.[0] === 'closed');
 });
 
 test('goals / the upgrade becomes a draft for `develop`, and its CI matrix stays for a person', SLOW, async () => {

@@ -142,7 +142,7 @@ test('definitions / errors / each names the line, the key and the fix', () => {
     ['when: issue\noutput: release-note', /deployment general/],
     ['when: issue\noutput: label', /labels: must list at least one label/],
     ['when: issue\noutput: label\nlabels: ready-for-dev', /:4: labels: ready-for-dev triggers/],
-    ['when: issue\nlabels: bug', /move it to when\.labels/],
+    ['when: pull_request\nlabels: bug', /move it to when\.labels/],
     ['when: issue\nwhere: all', /where: must be any, each-cluster/],
     ['when: issue\nwhere: each-clusters', /where: must be any, each-cluster/],
     ['when: issue\nwhere: [any, eu]', /where: must be any, each-cluster/],

@@ -25,7 +25,7 @@ async function startOne(rule?: string) {
 const RESULTS: readonly (readonly [string, Partial<Result>, RegExp])[] = [
   ['silence', {}, /^done . nothing to do . Already on Node 24/],
   ['an answer', { chat: { title: 'Upgrade' } }, /^done . answered . Already/],
-  ['a partial answer', { incomplete: PARTIAL }, /^incomplete . failed . the general reached a limit/],
+  ['a partial answer', { incomplete: PARTIAL }, /^incomplete . failed . the agent reached one of its limits/],
   ['rules only', { engine: 'offline-rules' }, /^incomplete . failed . no model/],
   ['a pause', { engine: 'offline-rules', leftOut: 'repository-paused' }, /^done . paused/],
   ['an exclusion', { engine: 'offline-rules', leftOut: 'generals' }, /^done . skipped/],
