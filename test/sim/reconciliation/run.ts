@@ -72,6 +72,7 @@ class Run {
   #count = 0;
   /** When the last node that was killed is back. */
   #upAt = 0;
+  #baseChangedAt = 0;
 
   constructor(plan: Plan, desk: ReviewDesk, facts: Facts) {
     this.#plan = plan;
@@ -117,6 +118,7 @@ class Run {
     else if (step.do === 'expire') await this.#pass(2 * KEEP_MS);
     else if (step.do === 'rescue') await this.#rescue();
     else if (!this.#act(step as Step & PersonAction)) return this.#pass(thenMs);
+    if (step.do === 'base') this.#baseChangedAt = mesh.now;
     this.#seen.add(step.do);
     await this.#pass(thenMs);
   }
@@ -166,8 +168,8 @@ class Run {
     const facts = this.#facts;
     const { failure } = habit;
     habit.failure = MODEL_FAILURES.unavailable;
-    // GitHub does not repeat a webhook that no node has accepted.
-    await this.#pass(Math.max(0, this.#upAt + 1_000 - mesh.now));
+    // GitHub does not repeat a webhook that no node has accepted. An override in the second of a new base is refused.
+    await this.#pass(Math.max(0, Math.max(this.#upAt, this.#baseChangedAt) + 1_000 - mesh.now));
     const held = [...facts.listOpenCommits()].filter(([sha]) => facts.checkAt(sha) && !isGreen(facts.checkAt(sha)));
     for (const [sha, views] of held) {
       const check = facts.checkAt(sha);
