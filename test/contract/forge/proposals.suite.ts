@@ -437,7 +437,7 @@ function failureSuite(lab: ForgeLab): void {
       const { boot, campaign, awaitEnd, name, list, last, comments } = createScene(lab);
       const model: Model = {
         turn: async (request) =>
-          new ScriptedModel(request.messages.length > 2 ? propose('Do A.') : call('read_comments')).turn(request),
+          new ScriptedModel(request.messages.length > 2 ? propose('Do A.') : call('list_issues')).turn(request),
       };
       const [event, first] = [campaign(), await boot({ model, death: { when: 'before', record } })];
       await offerAlert(first, event, 0, name);
@@ -452,7 +452,7 @@ function failureSuite(lab: ForgeLab): void {
           brief?.untrusted,
           (await comments((await last()).number)).length,
         ],
-        ['opened', [brief?.textHash], 'the results of read_comments', 0],
+        ['opened', [brief?.textHash], 'the results of list_issues', 0],
         `record ${record}`,
       );
     }
@@ -519,10 +519,10 @@ function gapSuite(lab: ForgeLab): void {
       turns: [call('list_paths'), NOTHING],
       gap: /^unchecked .*Raise/,
     },
-    { id: 'an unsure model', turns: [{ ...ANSWER, confidence: 0.2 }], gap: /^unchecked/ },
+    { id: 'an unsure model', turns: [LOOK, { ...ANSWER, confidence: 0.2 }], gap: /^unchecked/ },
     { id: 'a long text', turns: [propose('word '.repeat(3_000))], gap: /^proposal The text has/ },
   ];
-  for (const { id, turns = [NOTHING], options, more, suffix = '', gap } of cases) {
+  for (const { id, turns = [LOOK, NOTHING], options, more, suffix = '', gap } of cases) {
     test(`proposal / the result for ${id}`, async () => {
       const { run, campaign, list } = createScene(lab, 'issue', more);
       const { incomplete, proposal } = await run(
