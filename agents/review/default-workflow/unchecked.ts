@@ -6,7 +6,7 @@
 // 3. The model is unsure.
 // Any other refusal, such as that of an invalid pattern or a missing file, is only part of the conversation: the model
 // has seen it, and decides what it still needs.
-// The prompt of a campaign only names the repository, so there an answer without any valid call is not done at all.
+// The prompt of a campaign only names the repository, so there "nothing to do" without a valid call is not done at all.
 
 import { truncate } from '../../../lib/truncate.ts';
 import { isActivityTool } from '../../../protocols/manifest.ts';
@@ -15,7 +15,7 @@ import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { ToolCall } from '../../../roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
-import { findUsedCommand } from '../../context/prompts/reply.ts';
+import { findUsedCommand, isNoReply } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { CallResult } from '../../runtime/loop/act.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
@@ -90,12 +90,13 @@ export function findUnchecked(turn: LastTurn, step: StepContext): string | undef
   return problem && step.parts.redact(problem);
 }
 
-function isBlind({ proposed }: Analysis, turn: LastTurn, { task, allowed }: StepContext): boolean {
+function isBlind({ proposed, answer }: Analysis, turn: LastTurn, { task, manifest, allowed }: StepContext): boolean {
   if (task.event.type !== REPOSITORY_TASK_TYPE || allowed.length === 0 || turn.isContextFull) return false;
   // compat: 0.3.0 stores only `failedReads` after a call.
   const { failedReads, hasCalled = failedReads !== undefined } = turn.transcript;
-  // Some instructions need no reading, so a proposal stands unless the model has shown that it is struggling.
-  return !hasCalled && (proposed === undefined || failedReads !== undefined || turn.isRepaired === true);
+  const isSilent = isProposing(manifest, task.event) ? proposed === undefined : isNoReply(answer);
+  // Some instructions need no reading, so a text stands unless the model has shown that it is struggling.
+  return !hasCalled && (isSilent || failedReads !== undefined || turn.isRepaired === true);
 }
 
 function describeUnread({ transcript: { messages, failedReads = {} }, isContextFull }: LastTurn): string | undefined {
