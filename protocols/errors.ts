@@ -1,6 +1,7 @@
 import { CONFIGURATION_ERRORS } from './errors/configuration.ts';
 import { CREDENTIAL_ERRORS } from './errors/credentials.ts';
 import { DISCORD_ERRORS } from './errors/discord.ts';
+import { ENDPOINT_ERRORS } from './errors/endpoint.ts';
 import type { ErrorCategory, ErrorEntry, ForgeErrorEntry } from './errors/entry.ts';
 import { GITEA_ERRORS } from './errors/gitea.ts';
 import { GITHUB_ERRORS } from './errors/github.ts';
@@ -30,6 +31,7 @@ export const ERRORS = {
   ...WORK_ERRORS,
   ...ORG_ERRORS,
   ...MODEL_ERRORS,
+  ...ENDPOINT_ERRORS,
   ...REPOSITORY_ERRORS,
   ...KUBERNETES_ERRORS,
   ...GITHUB_ERRORS,

@@ -158,6 +158,11 @@ export const ManifestSchema = z
     labels: z.array(z.string().min(1).max(50)).max(50).default([]),
     /** JSON schema of the object `data` in its answer, for programs. */
     data: z.record(z.string(), z.unknown()).optional(),
+    /** The service that answers in place of a model. Each node's configuration has its URL. */
+    endpoint: z
+      .string()
+      .regex(GENERAL_NAME, 'must be the name of an entry in `endpoints` of mindmesh.yaml, not a URL')
+      .optional(),
     modelClass: ModelClassSchema.default('small'),
     budget: BudgetSchema.prefault({}),
   })

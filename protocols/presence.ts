@@ -20,6 +20,8 @@ const OfferedGeneralSchema = z.object({
   own: z.literal(true).optional(),
   /** Set if a custom manifest grants tools that see a cluster (W13). compat: 0.2.0 always omits this. */
   usesTools: z.literal(true).optional(),
+  /** The service that answers for it, so that it needs no model. */
+  endpoint: z.string().optional(),
   /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 0.2.0 always omits this. */
   source: z.enum(['local', 'applied']).optional(),
   /** The applied set no longer defines it. It is offered until the events of its earlier tasks have settled. */
@@ -30,6 +32,22 @@ export type OfferedGeneral = z.infer<typeof OfferedGeneralSchema>;
 /** Whether an applied set defines the general, rather than extending a built-in one. */
 export function isAppliedGeneral({ name, source }: OfferedGeneral): boolean {
   return source === 'applied' && findGeneralKind(name) === undefined;
+}
+
+const OfferedEndpointSchema = z.object({
+  name: z.string(),
+  /** The generals that may use it. */
+  generals: z.array(z.string()),
+  concurrency: z.int().positive(),
+});
+export type OfferedEndpoint = z.infer<typeof OfferedEndpointSchema>;
+
+/** Returns the endpoint that a general names, if the node has it and lets that general use it (T14). */
+export function findOfferedEndpoint(
+  { endpoints }: Pick<NodeCard, 'endpoints'>,
+  general: { readonly name: string; readonly endpoint?: string },
+): OfferedEndpoint | undefined {
+  return endpoints?.find(({ name, generals }) => name === general.endpoint && generals.includes(general.name));
 }
 
 /** Features that depend only on the version of a node, each with the `level` that introduced it. */
@@ -66,6 +84,8 @@ const FEATURE_LEVELS = {
   automations: 15,
   /** Sets labels beside a reply. compat: 0.3.0 cannot parse such a file. */
   replyLabels: 16,
+  /** Sends a general's tasks to a service. compat: 0.3.0 cannot parse such a file. */
+  endpoints: 17,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
 
@@ -139,6 +159,8 @@ export const NodeCardSchema = z.object({
   answersQuestions: z.literal(true).optional(),
   /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
+  /** The services that may answer for the node's generals. Omitted if there are none. */
+  endpoints: z.array(OfferedEndpointSchema).optional(),
   /** The node can read and route the questions of operators and generals. compat: 0.1.0 cannot. */
   knowsAsking: z.literal(true).optional(),
   /** The node is an orchestrator that exchanges sign-ins with the others. compat: 0.1.0 always omits this. */

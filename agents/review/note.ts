@@ -9,6 +9,7 @@ import { allowedOutput } from '../../roles/policy/allowed-tools.ts';
 import { rankFinding } from '../../roles/policy/fit-answer.ts';
 import { isOwnWork } from '../../roles/replica/tables/developed-pulls.ts';
 import { formatIncompleteReason } from '../context/markdown/incomplete.ts';
+import { isNoReply } from '../context/prompts/reply.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 import { describeOtherFiles } from '../repository/diff/changed-files.ts';
@@ -87,7 +88,8 @@ function givesAdvice(analysis: Analysis, step: StepContext): boolean {
   const { name, output, approval } = step.manifest;
   // An answer without findings is not submitted for approval.
   const isApproved = approval.length === 0 || hasFindingAtLeast(analysis, minSeverityOf(step));
-  return analysis.engine === 'model' && isApproved && output !== 'label' && !hasTrait(name, 'reviews-commits');
+  const hasText = analysis.engine === 'model' && !isNoReply(analysis.answer);
+  return hasText && isApproved && output !== 'label' && !hasTrait(name, 'reviews-commits');
 }
 
 /**

@@ -19,6 +19,7 @@ export function isolateParts(parts: HandlerParts, onWithheld: OnWithheld): Handl
     templates: parts.templates,
     customisations: parts.customisations,
     model: parts.model,
+    findEndpoint: parts.findEndpoint,
     offline: parts.offline,
     redact: parts.redact,
     tables: parts.tables,

@@ -4,11 +4,12 @@ import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { readRepositoryName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
 import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
-import { buildOffer, getDefaultSettings, runsInCluster } from '../../roles/general/offers/card-offers.ts';
+import { buildOffer, canRunOn, getDefaultSettings } from '../../roles/general/offers/card-offers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
 import { listEnabledWrites } from './config/sections/effects.ts';
+import { listOfferedEndpoints } from './endpoints.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 
@@ -21,6 +22,7 @@ export type EquipmentFields = Pick<
   | 'writesIssues'
   | 'effects'
   | 'tools'
+  | 'endpoints'
   | 'models'
   | 'sandbox'
   | 'proofSandbox'
@@ -39,7 +41,8 @@ export async function inspectEquipment(
   const asksGitHub = github.token !== undefined || github.app !== undefined;
   const forges = gitea.url !== undefined && gitea.token !== undefined ? [toForgeHost(gitea.url)] : [];
   const readsCode = isGeneral && (asksGitHub || forges.length > 0);
-  const generals = isGeneral ? await listOffers(config) : [];
+  const endpoints = isGeneral ? listOfferedEndpoints(config) : [];
+  const generals = isGeneral ? await listOffers(config, endpoints) : [];
   const offersDeveloper = generals.some(({ name }) => hasTrait(name, 'develops'));
   const sandbox = readsCode ? await composeSandbox(config, log, offersDeveloper) : NO_SANDBOX;
   const hasSandbox = sandbox.sandboxes !== undefined;
@@ -58,6 +61,7 @@ export async function inspectEquipment(
     ...(readsCode && { effects: listEnabledWrites(config.effects) }),
     ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),
     ...(tools.length > 0 && { tools }),
+    ...(endpoints.length > 0 && { endpoints }),
     models: mayRunGenerals ? listModelIds(config.model) : [],
     sandbox: hasSandbox && pushes,
     ...(hasSandbox && !pushes && { proofSandbox: true as const }),
@@ -73,14 +77,18 @@ function toListedName(pattern: string, forges: readonly string[]): string {
   return forges.includes(parseForgeHost(name) ?? '') ? name : readRepositoryPattern(pattern);
 }
 
-/** Returns the generals in `generals`, and the Markdown generals of `node.generalsDir` that run in this cluster. */
-async function listOffers({ node, generals }: Config): Promise<NodeCard['generals']> {
+/** Returns the generals in `generals`, and the Markdown generals of `node.generalsDir` that can run here. */
+async function listOffers({ node, generals }: Config, endpoints: NodeCard['endpoints']): Promise<NodeCard['generals']> {
   if (node.generalsDir === undefined) return generals.map((each) => buildOffer(each));
   const { readGenerals } = await import('../adapters/templates/generals.ts');
   const { manifests, definitions, localNames } = readGenerals({ own: node.generalsDir });
   const unlisted = definitions.generals
-    .filter((each) => runsInCluster(each, node.cluster) && generals.every(({ name }) => name !== each.manifest.name))
-    .map(({ manifest }) => getDefaultSettings(manifest));
+    .filter(
+      (each) =>
+        canRunOn(each, { cluster: node.cluster, endpoints }) &&
+        generals.every(({ name }) => name !== each.manifest.name),
+    )
+    .map(({ manifest }) => getDefaultSettings(manifest, { endpoints }));
   return [...generals, ...unlisted].map((each) =>
     localNames.has(each.name) ? { ...buildOffer(each, manifests.get(each.name)), source: 'local' } : buildOffer(each),
   );

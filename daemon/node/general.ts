@@ -6,6 +6,7 @@ import { chooseHomeCluster } from '../../agents/runs/controller/home-cluster.ts'
 import { createSetHandlers } from '../../agents/set-handlers.ts';
 import type { RunSource } from '../../protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
+import { EndpointHealth } from '../../roles/general/offers/endpoint-health.ts';
 import { copyCheckpoints } from '../../roles/general/tasks/checkpoint-copies.ts';
 import type { Accounts } from '../../roles/models/accounts.ts';
 import { MaskingModel } from '../../roles/models/masking-model.ts';
@@ -18,6 +19,7 @@ import { composeAppliedGenerals } from './applied-generals.ts';
 import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
 import type { Core } from './core.ts';
+import { composeEndpoints } from './endpoints.ts';
 import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
 import { composeCodeSources } from './forges/code-sources.ts';
 import { type ComposedEffects, composeEffects } from './forges/effects.ts';
@@ -37,6 +39,7 @@ export interface ComposedGeneral {
   readonly effects?: ComposedEffects;
   /** Undefined if no tools are configured. */
   readonly nodeTools?: ComposedNodeTools;
+  readonly endpointHealth: EndpointHealth;
 }
 
 export interface GeneralDependencies {
@@ -71,6 +74,11 @@ export async function composeGeneral(
   const nodeTools = hasTools
     ? (await import('./node-tools.ts')).composeNodeTools(config.tools, card.version, { runtime, redact })
     : undefined;
+  const endpoints = await composeEndpoints(config);
+  const endpointHealth = new EndpointHealth(endpoints.all, {
+    runtime,
+    onChange: (name) => general.endpointChanged(name),
+  });
   const applied = composeAppliedGenerals(config, core, folders.localNames, () => general.offersChanged());
   const handlerParts: HandlerParts = {
     ...logs,
@@ -89,6 +97,7 @@ export async function composeGeneral(
     threads: await platform.client?.loadThreads(),
     ...access,
     nodeTools,
+    findEndpoint: endpoints.find,
     redact,
     isApprovalWanted: isWanted,
     isMergeWanted,
@@ -108,6 +117,7 @@ export async function composeGeneral(
       redundancy: skipRedundantReviews(card.generals, logs),
       borrowed,
       applied,
+      endpointOutages: endpointHealth.outages,
       dispatcher,
       redact,
       meter: metrics,
@@ -124,6 +134,7 @@ export async function composeGeneral(
     general,
     handlerParts,
     nodeTools,
+    endpointHealth,
     model,
     models: model && formatModelNames(config.model),
     effects,

@@ -7,6 +7,7 @@ import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { Sweeper } from '../../roles/aggregator/github/sweeper.ts';
 import type { Poller } from '../../roles/aggregator/poll/poller.ts';
 import type { General } from '../../roles/general/general.ts';
+import type { EndpointHealth } from '../../roles/general/offers/endpoint-health.ts';
 import { relayCodeRequests } from '../../roles/orchestrator/code-relay.ts';
 import { Orchestrator } from '../../roles/orchestrator/orchestrator.ts';
 import type { RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
@@ -82,7 +83,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const orchestrator = partnerServices && composeOrchestrator(config, core, { routes, people: approvals });
   const accounts = composeAccounts(config.model, core);
   const runs = partnerServices && (await composeRuns(config, core, { accounts, codes: partnerServices.codes }));
-  const { general, trials, model, models, effects, nodeTools } = has('general')
+  const { general, trials, model, models, effects, nodeTools, endpointHealth } = has('general')
     ? await loadGeneral(config, core, { accounts, approvals, borrowed: partnerServices?.borrowed })
     : {};
   return {
@@ -117,6 +118,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...(permissions ? [permissions] : []),
       ...(runs?.steps ?? []),
       ...(nodeTools ? [{ name: 'tools', stop: () => nodeTools.stop() }] : []),
+      ...toSteps('endpoints', endpointHealth),
       // Started before the generals and stopped after them, because they perform effects.
       ...(effects ? [{ name: 'effects', start: () => effects.start(), stop: () => effects.stop() }] : []),
       ...(general ? [{ name: 'general', start: () => general.start(), stop: () => general.stop() }] : []),
@@ -141,7 +143,7 @@ async function loadGeneral(config: Config, core: Core, parts: GeneralDependencie
   return { ...composed, trials: composeTrialServer(core, composed.handlerParts) };
 }
 
-function toSteps(name: string, service: Sweeper | Poller | Reconciler | undefined): LifecycleStep[] {
+function toSteps(name: string, service: Sweeper | Poller | Reconciler | EndpointHealth | undefined): LifecycleStep[] {
   return service ? [{ name, start: () => service.start(), stop: () => service.stop() }] : [];
 }
 

@@ -22,6 +22,7 @@ export function listRotatableSecrets(config: Config): readonly Secret[] {
     config.slack.token,
     discord.token,
     ...listToolSecrets(config.tools),
+    ...config.endpoints.map(({ token }) => token),
     github.token,
     github.app?.privateKey,
     config.gitea.token,

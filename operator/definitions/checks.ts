@@ -6,9 +6,10 @@ import {
   type GeneralDefinition,
   listDefinedRoutes,
 } from '../../protocols/definitions/definitions.ts';
+import { MeshError } from '../../protocols/errors.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import { hasFeature, isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
+import { findOfferedEndpoint, hasFeature, isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
 import { parseMatchers } from '../../protocols/settings/matchers.ts';
 import { deriveEquipment } from '../../protocols/work/capabilities.ts';
 import { isProposalOutput } from '../../protocols/work/proposal.ts';
@@ -124,19 +125,23 @@ export function checkGenerals(nodes: readonly NodeFacts[], target: RolloutTarget
 }
 
 function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
-  const { name } = general.manifest;
+  const { name, endpoint } = general.manifest;
   const isReviewer = isReviewing(general);
   const offering = nodes.filter((node) => willOffer(node, general, target));
   if (offering.length === 0) {
     const problem = `no node would run the ${isReviewer ? 'reviewer' : 'general'} ${name}`;
-    const fix = `It requires a node with the role general that accepts the set, is in a cluster that \`where\` allows, and whose credential allows ${name}.`;
+    const lacksEndpoint =
+      endpoint !== undefined && !nodes.some(({ card }) => findOfferedEndpoint(card, general.manifest));
+    const fix = lacksEndpoint
+      ? `${new MeshError('endpoint-missing', { endpoint, general: name }).fix} Then restart that node.`
+      : `It requires a node with the role general that accepts the set, is in a cluster that \`where\` allows, and whose credential allows ${name}.`;
     return [{ level: isReviewer ? 'error' : 'warning', problem, fix }];
   }
   if (!offering.some(({ isLive }) => isLive)) {
     const problem = `all nodes that would run ${name} are down, so its tasks will wait`;
     return [{ level: 'warning', problem, fix: `Start ${offering.map(({ card }) => card.name).join(' or ')}.` }];
   }
-  if (offering.some(({ card }) => deriveEquipment(card).hasModel)) return [];
+  if (endpoint !== undefined || offering.some(({ card }) => deriveEquipment(card).hasModel)) return [];
   const problem = `no node that would run ${name} has a model, so it cannot answer`;
   return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
 }

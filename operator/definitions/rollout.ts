@@ -4,6 +4,7 @@ import { listNeededFeatures } from '../../protocols/definitions/needed-features.
 import type { SetReport } from '../../protocols/definitions/set-report.ts';
 import { compareText, type PeerId } from '../../protocols/ids.ts';
 import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { canRunOn } from '../../roles/general/offers/card-offers.ts';
 import { coversGeneral, type WriterRights } from '../../roles/policy/record-rights.ts';
 
 /** What this node knows of a node of its org. */
@@ -145,8 +146,8 @@ function listDenied(node: NodeFacts, placed: readonly GeneralDefinition[]): Issu
   return [{ problem: `its credential does not allow ${names.join(', ')}`, fix }];
 }
 
-function isPlacedOn({ clusters }: GeneralDefinition, { roles, cluster }: NodeCard): boolean {
-  return roles.includes('general') && (clusters?.includes(cluster) ?? true);
+function isPlacedOn(general: GeneralDefinition, card: NodeCard): boolean {
+  return card.roles.includes('general') && canRunOn(general, card);
 }
 
 function isDenied(

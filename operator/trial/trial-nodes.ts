@@ -1,7 +1,7 @@
 import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { type Feature, hasFeature, type NodeCard } from '../../protocols/presence.ts';
+import { type Feature, findOfferedEndpoint, hasFeature, type NodeCard } from '../../protocols/presence.ts';
 import { deriveEquipment, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
 import { listAlertClusters } from '../../roles/policy/alerts.ts';
 import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
@@ -15,6 +15,7 @@ export interface TrialPlacement {
   readonly event?: MeshEvent;
   /** Absent: any cluster. */
   readonly clusters?: readonly string[];
+  readonly general?: { readonly name: string; readonly endpoint?: string };
   /** Nodes without it reject the file. */
   readonly feature?: Feature;
   readonly clusterLabel?: string;
@@ -47,13 +48,16 @@ export function rankTrialNodes(members: readonly Member[], placement: TrialPlace
 }
 
 function findProblem({ live, presence: { card, draining } }: Member, placement: TrialPlacement): string | undefined {
-  const { event, clusters, sampleRepository } = placement;
+  const { event, clusters, general, sampleRepository } = placement;
   if (clusters?.includes(card.cluster) === false) return `is in the cluster ${card.cluster}`;
   if (!live || draining) return 'is down';
   if (!hasFeature(card, placement.feature ?? 'definitions')) return 'runs an older version';
   const readsForge =
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
-  const needs: readonly Need[] = readsForge || placement.repository ? ['model', 'forge'] : ['model'];
+  if (general?.endpoint !== undefined && findOfferedEndpoint(card, general) === undefined)
+    return `has no endpoint ${general.endpoint} for the general ${general.name} in its mindmesh.yaml`;
+  const needs: Need[] = general?.endpoint === undefined ? ['model'] : [];
+  if (readsForge || placement.repository) needs.push('forge');
   const missing = needs.find((need) => !has(card, need, placement));
   return missing && `is missing ${NEED_LABELS[missing]}`;
 }

@@ -68,7 +68,8 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const clusters = cluster === undefined ? general.definition?.clusters : [cluster];
   const [event] = events;
   const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
-  const placement = { ...parts, event, clusters, feature: general.definition?.needs?.feature };
+  const { definition } = general;
+  const placement = { ...parts, event, clusters, general: definition?.manifest, feature: definition?.needs?.feature };
   const refusals: string[] = [];
   for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...placement, repository })) {
     control.signal.throwIfAborted();

@@ -88,7 +88,9 @@ export function deriveTitle(name: string): string {
   return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
-function chooseTools({ when, output }: FrontMatter): ToolName[] {
+function chooseTools({ when, output, endpoint }: FrontMatter): ToolName[] {
+  // A service calls no tool, but gets the diff like a general that may read it.
+  if (endpoint !== undefined) return ['read_diff'];
   if (isCampaign(when)) return [...REVIEW_TOOLS.filter((tool) => !isSubjectTool(tool)), ...ACTIVITY_TOOL_NAMES];
   if (isProposalOutput(output) || when.command !== undefined)
     return [...REVIEW_TOOLS, 'read_issue', ...ACTIVITY_TOOL_NAMES];

@@ -56,6 +56,11 @@ export function checkCombinations(name: string, settings: FrontMatter): Mistake[
     ...mistakeIf(isRenamed, ['name'], `must be ${name}, like the file: remove it, and use title for a display name`),
     ...mistakeIf(isUnbounded, ['data'], 'must not contain pattern or $ref: use enum, or repeat the definition'),
     ...(settings.when.schedule === undefined ? checkEvents(settings) : checkSchedule(settings, settings.when.schedule)),
+    ...mistakeIf(
+      settings.endpoint !== undefined && settings.tools !== undefined,
+      ['tools'],
+      'cannot be combined with endpoint, because a service gets no tools: remove it',
+    ),
     ...checkLabels(settings),
     ...checkCommand(settings),
     ...checkIncidents(settings),

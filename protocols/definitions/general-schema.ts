@@ -125,6 +125,7 @@ export const FrontMatterSchema = z.strictObject({
     .regex(/^[^\n@<>|`[\]]*$/, 'must be one line without @, <, >, |, `, [ and ], because it appears in comments')
     .optional(),
   tools: toolsSchema.optional().register(RESTRICTIONS),
+  endpoint: manifest.endpoint,
   modelClass: manifest.modelClass,
   budget: z
     .strictObject({

@@ -16,9 +16,10 @@ const AUTOMATION_SETTINGS: ReadonlySet<string> = new Set([
 
 /** Returns the newest feature that a general needs. Defaults do not count, because each node fills in its own. */
 export function findNeededFeature(
-  { when, output, labels, tools = [] }: FrontMatter,
+  { when, output, labels, endpoint, tools = [] }: FrontMatter,
   routes: readonly FileRule[],
 ): NeededFeature | undefined {
+  if (endpoint !== undefined) return { feature: 'endpoints', setting: '`endpoint`' };
   if (hasReplyLabels({ output: output ?? chooseOutput(listEvents(when)), labels, tools }))
     return { feature: 'replyLabels', setting: '`labels` beside a reply' };
   const written = [

@@ -44,6 +44,8 @@ const PROPOSAL_CAUSES = {
   edited: 'a person edited the open issue, which the automation does not overwrite',
   unchecked: 'the automation could not check everything that its instructions require',
 } as const;
+/** Only shown on a check while its task waits. */
+const ENDPOINT_CAUSES = { service: 'the service that does the review was not available' } as const;
 /** Derived from people's orders, and never recorded. */
 const ORDER_CAUSES = { cancelled: 'a person cancelled the work' } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
@@ -58,6 +60,7 @@ const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
     ...ALERT_CAUSES,
     ...QUESTION_CAUSES,
     ...PROPOSAL_CAUSES,
+    ...ENDPOINT_CAUSES,
     ...ORDER_CAUSES,
   }),
 );

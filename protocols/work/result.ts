@@ -156,6 +156,8 @@ export const ResultSchema = z.object({
   model: z.string().optional(),
   /** Name of the coding agent that did the work in a run. */
   agent: z.string().optional(),
+  /** Name of the service that answered. `engine` is then `model`, because its answer counts like a model's. */
+  endpoint: z.string().optional(),
   /** Why the rules answered instead of a model. */
   degraded: z.string().optional(),
   /** Absent: the result is complete. */

@@ -1,7 +1,13 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
-import { type GeneralLoad, isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
+import {
+  type CircuitStatus,
+  type GeneralLoad,
+  isAppliedGeneral,
+  type NodeCard,
+  type OfferedGeneral,
+} from '../../protocols/presence.ts';
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
 import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
 import type { Result } from '../../protocols/work/result.ts';
@@ -58,6 +64,8 @@ export interface GeneralParts extends SessionsParts {
   readonly borrowed?: BorrowedGenerals;
   /** Absent: this node has not opted in to applied definitions. */
   readonly applied?: AppliedGenerals;
+  /** The services that failed their last probe, by endpoint. Call `endpointChanged` after a change. */
+  readonly endpointOutages?: ReadonlyMap<string, { readonly since: number }>;
   /** False while this node is too low on resources for new work (I4). Default: always true. */
   readonly mayAccept?: () => boolean;
   /** False while the rest of the forge's rate limit is reserved: background tasks stay queued. Default: always true. */
@@ -70,8 +78,8 @@ export interface GeneralParts extends SessionsParts {
   readonly dispatcher: Dispatcher;
 }
 
-/** A quota may be raised at any time, so owners retry soon. */
-const QUOTA_RETRY_MS = 5_000;
+/** A quota may be raised, or a service started, at any time, so owners retry soon. */
+const PAUSE_RETRY_MS = 5_000;
 export const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
@@ -263,6 +271,14 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#onChange();
   }
 
+  /** A service that passes its probe again need not wait for the backoff of the tasks that failed meanwhile. */
+  endpointChanged(endpoint: string): void {
+    const isBack = this.#parts.endpointOutages?.has(endpoint) !== true;
+    for (const general of this.#options.generals)
+      if (isBack && general.endpoint === endpoint) this.#breaker.succeeded(general.name);
+    this.#onChange();
+  }
+
   /** Reports changes of the load. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
@@ -311,10 +327,23 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Why the general's circuit is open or half-open, if it is. */
   #circuitLoad(general: string): Pick<GeneralLoad, 'rest'> {
-    const pause = this.#parts.borrowed?.pauseOf?.(general);
-    if (pause !== undefined) return { rest: { since: pause.since, retryAt: pause.retryAt, service: 'quota' } };
-    const rest = this.#breaker.statusOf(general);
+    const rest = this.#findPause(general) ?? this.#breaker.statusOf(general);
     return rest === undefined ? {} : { rest };
+  }
+
+  /** Returns what is known to prevent the general's tasks, without any of them failing. */
+  #findPause(general: string): CircuitStatus | undefined {
+    const { borrowed, endpointOutages, runtime } = this.#parts;
+    const quota = borrowed?.pauseOf?.(general);
+    if (quota !== undefined) return { since: quota.since, retryAt: quota.retryAt, service: 'quota' };
+    const outage = endpointOutages?.get(this.#options.generals.find(({ name }) => name === general)?.endpoint ?? '');
+    return (
+      outage && {
+        since: Math.round(outage.since),
+        retryAt: Math.round(runtime.wall() + PAUSE_RETRY_MS),
+        service: 'endpoint',
+      }
+    );
   }
 
   /**
@@ -374,7 +403,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   }
 
   #circuitState(general: string): AdmissionState['circuit'] {
-    if (this.#parts.borrowed?.pauseOf?.(general) !== undefined) return { ms: QUOTA_RETRY_MS, away: 'quota' };
+    const pause = this.#findPause(general);
+    if (pause !== undefined) return { ms: PAUSE_RETRY_MS, away: pause.service };
     const ms = this.#breaker.msUntilProbe(general);
     return ms === undefined ? undefined : { ms, away: this.#breaker.statusOf(general)?.service };
   }

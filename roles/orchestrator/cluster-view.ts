@@ -266,6 +266,7 @@ export class ClusterView {
         own,
         usesTools,
         ...readAssets(card, tables),
+        ...(offered.endpoint !== undefined && { hasModel: true }),
         status: getRow(tables, 'generals', tableKey(cluster, general))?.status ?? 'active',
         state: deriveState(member),
         load: (reported?.running ?? 0) + (reported?.queued ?? 0),

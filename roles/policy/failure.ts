@@ -9,12 +9,13 @@ import { FORGES } from './forges/forges.ts';
  * which does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until
  * a person changes something.
  */
-type Service = Source | 'git' | 'model' | 'cluster' | 'discord' | 'slack' | 'org' | 'disk';
+type Service = Source | 'git' | 'model' | 'endpoint' | 'cluster' | 'discord' | 'slack' | 'org' | 'disk';
 
 const SERVICE_NAMES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
   git: 'the git server',
   model: 'the model',
+  endpoint: 'the general’s service',
   cluster: 'Kubernetes',
   discord: 'Discord',
   slack: 'Slack',
@@ -36,6 +37,7 @@ export interface ServiceOutage {
 
 const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
   'model-unavailable': 'model',
+  'endpoint-unavailable': 'endpoint',
   'cluster-unavailable': 'cluster',
   'discord-unavailable': 'discord',
   'slack-unavailable': 'slack',
@@ -167,6 +169,7 @@ const FINAL_CODES = [
   'workspace-full',
   'record-too-large',
   'run-failed',
+  'endpoint-question',
   'org-unshared',
   'org-refused',
   'org-result-invalid',

@@ -117,6 +117,17 @@ export const METRICS = {
     'outcome',
   ),
   mindmesh_effects_surplus_total: counter('Duplicate external writes, such as comments, that were removed.', 'kind'),
+  // services
+  mindmesh_endpoint_calls_total: counter(
+    'Tasks sent to a service, by outcome: answered, unavailable or failed.',
+    'endpoint',
+    'outcome',
+  ),
+  mindmesh_endpoint_call_duration_seconds: histogram(
+    'Time until a service answered a task, or failed.',
+    undefined,
+    'endpoint',
+  ),
   // the model
   mindmesh_model_calls_total: counter(
     'Model turns, including retries of invalid output, by outcome.',

@@ -11,6 +11,7 @@ export type Operation =
       readonly maxTokens?: number;
       readonly messages?: readonly Message[];
     }
+  | { readonly type: 'endpoint'; readonly endpoint: string }
   | { readonly type: 'tool'; readonly call: ToolCall }
   | { readonly type: 'effect'; readonly kind: string; readonly key: string };
 

@@ -14,6 +14,10 @@ export function describeOperation(
 ): Pick<Span, 'name' | 'kind' | 'attributes'> {
   if (operation.type === 'effect')
     return { name: `effect ${operation.kind}`, kind: 'CLIENT', attributes: { 'mindmesh.effect.key': operation.key } };
+  if (operation.type === 'endpoint') {
+    const attributes = { 'gen_ai.operation.name': 'invoke_agent', 'gen_ai.agent.name': operation.endpoint };
+    return { name: `invoke_agent ${operation.endpoint}`, kind: 'CLIENT', attributes };
+  }
   if (operation.type === 'tool') {
     const { name, id } = operation.call;
     const attributes = { 'gen_ai.operation.name': 'execute_tool', 'gen_ai.tool.name': name, 'gen_ai.tool.call.id': id };
@@ -43,7 +47,7 @@ export function describeContent(operation: Operation, result: OperationResult, r
       'gen_ai.tool.call.arguments': clean(operation.call.arguments),
       'gen_ai.tool.call.result': text && clean(text),
     };
-  if (operation.type === 'effect' || operation.messages === undefined) return {};
+  if (operation.type !== 'model' || operation.messages === undefined) return {};
   const { messages } = operation;
   const answer = text === undefined ? undefined : toParts({ role: 'assistant', text, calls }, clean);
   const reason = error === undefined ? (calls.length > 0 ? 'tool_call' : 'stop') : 'error';

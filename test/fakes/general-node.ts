@@ -48,6 +48,7 @@ export interface BootOptions {
   readonly forge?: Forge;
   readonly threads?: AgentParts['threads'];
   readonly nodeTools?: AgentParts['nodeTools'];
+  readonly findEndpoint?: AgentParts['findEndpoint'];
   /** Tools of a developer. */
   readonly workshop?: Pick<HandlerParts, 'workspaces' | 'syntax'>;
   /** Storage for states that are too large for a record. */
@@ -136,6 +137,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       forge: options.forge,
       threads: options.threads,
       nodeTools: options.nodeTools,
+      findEndpoint: options.findEndpoint,
       ...options.workshop,
       blobs: options.blobs,
       manifests: options.manifests ?? defaults.manifests,

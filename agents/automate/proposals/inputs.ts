@@ -35,6 +35,8 @@ const WAS_PARTIAL =
   ' It may be incomplete, because its task could not check everything. Check again, and this time propose the whole text even if nothing changes.';
 
 export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
+  // Nobody knows what a service has read.
+  if (step.manifest.endpoint !== undefined) return 'the answer of a service';
   if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
   return listShown(survey, step).every(({ isTrusted }) => isTrusted) ? undefined : 'an earlier proposal';
 }

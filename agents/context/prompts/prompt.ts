@@ -218,7 +218,7 @@ const TRUNCATION_LEVELS = [
   { chars: 500, items: 10 },
 ] as const;
 
-function selectFacts(event: MeshEvent): object {
+export function selectFacts(event: MeshEvent): { readonly data?: object; readonly [fact: string]: unknown } {
   const { type, subject, repository, actor, time, source } = event;
   // `lentTo` holds the encrypted copy of the text and its proof. A diff follows the event, page by page. The summary
   // of an alert describes its changes.

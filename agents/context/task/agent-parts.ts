@@ -4,6 +4,7 @@ import type { AppliedDefinitions, SetHistory } from '../../../roles/ports/applie
 import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
+import type { FindEndpoint } from '../../../roles/ports/endpoints.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import type { ForgeAddresses } from '../../../roles/ports/forge/platform.ts';
 import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
@@ -49,6 +50,8 @@ export interface AgentParts extends AgentCapabilities {
 interface AgentCapabilities {
   /** Absent: fixed rules answer. */
   readonly model?: Model;
+  /** Absent: no general can use a service. */
+  readonly findEndpoint?: FindEndpoint;
   /** Absent: answers stay inside the mesh. */
   readonly effects?: EffectService;
   /** Absent: a general sees only the event. */

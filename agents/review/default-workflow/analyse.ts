@@ -81,7 +81,7 @@ export async function analyseWithoutModel(before: AnalysisState, step: StepConte
 }
 
 /** `judged` is the change that decides whether the general is needed. */
-async function loadChanges(before: AnalysisState, step: StepContext) {
+export async function loadChanges(before: AnalysisState, step: StepContext) {
   const isReview = shouldReadDiff(step, before);
   const scope = isReview
     ? await loadReviewScope(step.toolContext, before.reviewing?.since)

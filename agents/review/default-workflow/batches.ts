@@ -91,12 +91,16 @@ export function assessCompleteness(
   if (unread.length === 0 && !scope.isCut)
     return unchecked === undefined ? undefined : { state: 'partial', cause: 'unchecked', problem: unchecked };
   const of = scope.files.filter((file) => findSkipReason(file) === undefined).length;
-  const paths = unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300));
   return {
     state: of > 0 && Object.keys(cursor).length === 0 ? 'not-done' : 'partial',
     cause: cause ?? (unread.every(lacksPatch) ? 'diff' : 'size'),
-    unread: { files: unread.length, of, paths },
+    unread: describeUnread(unread, of),
   };
+}
+
+/** @param of the number of files that were to be read */
+export function describeUnread(unread: readonly { readonly path: string }[], of: number): Incomplete['unread'] {
+  return { files: unread.length, of, paths: unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300)) };
 }
 
 function pathOf({ path = '', pathNow = path }: EarlierRemark): string {

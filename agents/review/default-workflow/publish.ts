@@ -47,15 +47,16 @@ export async function planEffects(
 }
 
 /**
- * Sets the general's check to in progress while its review waits for the model. The task itself fails with the model's
- * error.
+ * Sets the general's check to in progress while its review waits for the model or its service. The task itself fails
+ * with that error.
  */
 export async function markCheckPending(reviewing: ReviewSession | undefined, step: StepContext): Promise<void> {
   if (reviewing === undefined || step.manifest.output !== 'check-run') return;
   const { runtime } = step.parts;
-  const incomplete = { state: 'not-done', cause: 'model', retryAt: timestamp(runtime) } as const;
+  const cause = step.manifest.endpoint === undefined ? 'model' : 'service';
+  const incomplete = { state: 'not-done', cause, retryAt: timestamp(runtime) } as const;
   const plan = await planEffects(
-    { ...createNoteAnalysis('The review is waiting for the model.'), incomplete },
+    { ...createNoteAnalysis(`The review is waiting for the ${cause}.`), incomplete },
     step,
     reviewing,
   );

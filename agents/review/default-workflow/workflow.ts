@@ -28,13 +28,14 @@ import { withShownCode } from '../check/shown-code.ts';
 import { buildReviewResult } from '../note.ts';
 import { withRetry } from '../retry.ts';
 import { isHeadCurrent, isReview, pinToPull, startReview } from '../reviewing.ts';
-import { analyse, analyseWithoutModel } from './analyse.ts';
+import { analyse, analyseWithoutModel, type ThinkResult } from './analyse.ts';
 import { requestWriteApproval, requiresApproval } from './approval.ts';
 import { consult } from './asking/consult.ts';
 import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
+import { askService } from './service/ask-service.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
@@ -67,7 +68,6 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   }
   const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
   const step = await pinToPull(initial, transcript.reviewing);
-  const { parts } = step;
   // A model has read the same lines at an earlier commit.
   if (start?.skip !== undefined)
     return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
@@ -79,17 +79,24 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
     const full = await withRuleFindings(answered, reviewing, step);
     return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
   };
-  if (parts.model === undefined) return conclude(transcript, await analyseWithoutModel(transcript, step));
-  const opened =
-    transcript.turns === 0
-      ? await openTranscript(transcript, step)
-      : resumeTranscript(transcript, parts.runtime.wall());
-  const thought = await analyse(opened, withInheritedBudget(step, opened), parts.model);
+  const thought = await produceAnswer(transcript, step);
   const next =
     'analysis' in thought
       ? await conclude(thought.transcript, thought.analysis)
       : { to: thought.to, state: thought.transcript };
   return { ...next, actions: thought.actions };
+}
+
+/** Asks the general's service, or else the model, or else the fixed rules. */
+async function produceAnswer(transcript: AnalysisState, step: StepContext): Promise<ThinkResult> {
+  const { manifest, parts } = step;
+  if (manifest.endpoint !== undefined) return askService(transcript, manifest.endpoint, step);
+  if (parts.model === undefined) return { transcript, analysis: await analyseWithoutModel(transcript, step) };
+  const opened =
+    transcript.turns === 0
+      ? await openTranscript(transcript, step)
+      : resumeTranscript(transcript, parts.runtime.wall());
+  return analyse(opened, withInheritedBudget(step, opened), parts.model);
 }
 
 /** Returns the result of a review that may read no file, because the repository's exclusions are unknown. */

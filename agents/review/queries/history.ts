@@ -116,7 +116,8 @@ export function extractReviews(history: EventHistory): RecordedReview[] {
     const { general, engine, model, answer, review: note, degraded, passed, joined, read, caveats } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
     const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, read, caveats };
-    return [{ at: done.at, review: { ...review, passed, joined, skipped: done.result.skipped } }];
+    const { skipped, endpoint } = done.result;
+    return [{ at: done.at, review: { ...review, passed, joined, skipped, endpoint } }];
   });
   return [...done, ...filterReviewTasks(history).flatMap((task) => toDeadReview(task, history))];
 }

@@ -22,6 +22,7 @@ export interface Review {
   readonly general: string;
   readonly engine: Result['engine'];
   readonly model?: string;
+  readonly endpoint?: string;
   readonly answer: Answer;
   readonly note: ReviewNote;
   readonly incomplete?: Incomplete;
@@ -74,8 +75,8 @@ export interface Remark {
   /** Whether it may be shown on its line. */
   readonly isOnLine: boolean;
   readonly isByRules: boolean;
-  /** Set if both rules and a model found it. */
-  readonly isAlsoByRules?: true;
+  /** Set if a service found it, or rules did as well as a model. No model may then reject it. */
+  readonly isByProgram?: true;
   /**
    * Whether it is a failed check of another tool, and not a general's judgement: `path` is then the name of the check.
    */
@@ -229,8 +230,8 @@ function hasOutcome(remark: DraftRemark, wanted: Decision['outcome'], verdicts: 
 }
 
 /** A model cannot reject what rules found, or another tool's failed check. */
-export function isFact({ isByRules, isAlsoByRules, isOfChecks }: DraftRemark): boolean {
-  return isByRules || isAlsoByRules === true || isOfChecks === true;
+export function isFact({ isByRules, isByProgram, isOfChecks }: DraftRemark): boolean {
+  return isByRules || isByProgram === true || isOfChecks === true;
 }
 
 /**
@@ -264,7 +265,7 @@ function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Re
   }
 }
 
-function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omit<DraftRemark, 'id'> {
+function toRemarkFields(finding: Finding, { engine, endpoint, answer, note }: Review): Omit<DraftRemark, 'id'> {
   const isByRules = engine === 'offline-rules' || finding.isByRules === true;
   const { severity, title, detail, where, line } = isByRules ? withCurrentTitle(finding) : finding;
   const fix = toFix(finding);
@@ -280,6 +281,7 @@ function toRemarkFields(finding: Finding, { engine, answer, note }: Review): Omi
     isBlocking: isConfident && note.onLines && !isTestSuggestion(finding) && isAtLeast(severity, 'high'),
     isOnLine: note.onLines,
     isByRules,
+    ...(endpoint !== undefined && { isByProgram: true }),
     ...(note.ofChecks === true && { isOfChecks: true }),
   };
 }
@@ -318,7 +320,7 @@ function absorb(remark: DraftRemark, duplicate: DraftRemark): DraftRemark {
   return {
     ...remark,
     ...(!hasId(remark, duplicate.id) && { aliases: listAliases(remark, duplicate) }),
-    ...(remark.isByRules !== duplicate.isByRules && { isAlsoByRules: true }),
+    ...((remark.isByRules !== duplicate.isByRules || duplicate.isByProgram) && { isByProgram: true }),
     severity: isAtLeast(remark.severity, duplicate.severity) ? remark.severity : duplicate.severity,
     isBlocking: remark.isBlocking || duplicate.isBlocking,
     isOnLine: remark.isOnLine && duplicate.isOnLine,

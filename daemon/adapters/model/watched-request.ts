@@ -1,3 +1,4 @@
+import { NO_TIMEOUT_DISPATCHER } from '../network/no-timeout.ts';
 /** An answer of 128 000 tokens takes about 40 MiB as a stream of chat completions. */
 export const MAX_RESPONSE_BYTES = 64 * 2 ** 20;
 /** Node's timers fire immediately for delays above this (24 days). */
@@ -64,16 +65,3 @@ export class WatchedRequest {
     return pending.finally(() => clearTimeout(timer));
   }
 }
-
-type Dispatcher = NonNullable<RequestInit['dispatcher']>;
-
-/** Where Node's fetch finds the global dispatcher, which has the proxy settings. */
-const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.2');
-
-/** The dispatcher of the process, without its 300 s timeouts for headers and body. */
-const NO_TIMEOUT_DISPATCHER = {
-  dispatch: (options, handler) => {
-    const dispatcher: Dispatcher = Reflect.get(globalThis, GLOBAL_DISPATCHER);
-    return dispatcher.dispatch({ ...options, headersTimeout: 0, bodyTimeout: 0 }, handler);
-  },
-} as Dispatcher;

@@ -14,6 +14,7 @@ import { createRedactor, redactJson } from '../../../roles/text/secrets/redact.t
 import { createRuntime } from '../../adapters/runtime/runtime.ts';
 import { loadGenerals } from '../../adapters/templates/generals.ts';
 import type { Config } from '../../node/config/config.ts';
+import { composeEndpoints } from '../../node/endpoints.ts';
 import { composeCodeReaders } from '../../node/forges/repository-access.ts';
 import { buildModelPlan, listConfiguredProviders } from '../../node/models/model-plan.ts';
 import { collectSecrets } from '../../node/secrets.ts';
@@ -173,6 +174,7 @@ async function reviewIn(
     ...folders,
     ...readers,
     model,
+    findEndpoint: (await composeEndpoints(config)).find,
     offline,
     forge,
     threads: destination?.threads,
@@ -181,8 +183,10 @@ async function reviewIn(
   const mismatches = listMismatches(tried, opened, changed.items);
   for (const warning of target.warnings ?? []) onProgress(warning);
   const inputs = { request, config, tried, pull, event, manifests, team, files: changed.items, signal, onProgress };
+  // A service may have changed since an earlier result.
+  const hasEndpoint = ({ endpoint }: Manifest) => endpoint !== undefined;
   const earlier =
-    resultsDir !== undefined && model !== undefined && !changed.cut
+    resultsDir !== undefined && model !== undefined && !changed.cut && !manifests.some(hasEndpoint)
       ? await (await import('./reuse/earlier-results.ts')).openEarlierResults({ ...inputs, dir: resultsDir }, parts)
       : undefined;
   const reused = earlier?.reused;
@@ -210,7 +214,7 @@ async function reviewIn(
   const advice = collected.advice.map(({ title, text }) => `${title}: ${text}`);
   // After an interruption or a reuse, the records blame the missing check on a missing model.
   const check = checked && checkParts.model ? recorded : { judgements: [], verdicts: reused ? recorded.verdicts : [] };
-  const notes = model === undefined ? [NO_MODEL_NOTE] : listCheckNotes(check);
+  const notes = model === undefined && !manifests.every(hasEndpoint) ? [NO_MODEL_NOTE] : listCheckNotes(check);
   if (reused) notes.unshift(formatReusedNote(reused.head));
   const contextLimits = reused?.contextLimits ?? listContextLimits(model?.assumedContexts ?? [], log.records);
   notes.push(...mismatches, ...target.notes, ...listNotes(outcomes), ...contextLimits);

@@ -9,6 +9,7 @@ import { borderSection } from './sections/border.ts';
 import { definitionsSection } from './sections/definitions.ts';
 import { effectsSection } from './sections/effects.ts';
 import { embeddingsSection } from './sections/embeddings.ts';
+import { endpointsSection } from './sections/endpoints.ts';
 import { generalsSection } from './sections/generals.ts';
 import { giteaSection } from './sections/gitea.ts';
 import { githubSection } from './sections/github.ts';
@@ -44,6 +45,7 @@ export const SECTIONS: readonly Section[] = [
   modelSection,
   embeddingsSection,
   toolsSection,
+  endpointsSection,
   noticesSection,
   slackSection,
   discordSection,
@@ -74,6 +76,7 @@ export const SettingsSchema = z.strictObject({
   model: modelSection.schema,
   embeddings: embeddingsSection.schema,
   tools: toolsSection.schema,
+  endpoints: endpointsSection.schema,
   notices: noticesSection.schema,
   slack: slackSection.schema,
   discord: discordSection.schema,
@@ -106,7 +109,17 @@ export interface Settings extends Omit<ValidatedSettings, 'node' | 'org' | 'http
 export interface Config
   extends Omit<
     Settings,
-    'mesh' | 'overlay' | 'ingest' | 'model' | 'embeddings' | 'tools' | 'slack' | 'discord' | 'github' | 'gitea'
+    | 'mesh'
+    | 'overlay'
+    | 'ingest'
+    | 'model'
+    | 'embeddings'
+    | 'tools'
+    | 'endpoints'
+    | 'slack'
+    | 'discord'
+    | 'github'
+    | 'gitea'
   > {
   readonly mesh: Omit<Settings['mesh'], 'secret'> & { readonly secret?: Secret };
   readonly overlay: Omit<Settings['overlay'], 'apiKey'> & { readonly apiKey?: Secret };
@@ -122,6 +135,7 @@ export interface Config
   readonly embeddings: Omit<Settings['embeddings'], 'apiKey'> & { readonly apiKey?: Secret };
   readonly slack: Omit<Settings['slack'], 'token'> & { readonly token?: Secret };
   readonly tools: ToolsConfig;
+  readonly endpoints: readonly (Omit<Settings['endpoints'][number], 'token'> & { readonly token?: Secret })[];
   readonly discord: Omit<Settings['discord'], 'token'> & { readonly token?: Secret };
   readonly gitea: Omit<Settings['gitea'], 'token'> & { readonly token?: Secret };
   readonly github: Omit<Settings['github'], 'token' | 'app'> & {

@@ -219,12 +219,22 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
     slack: { ...slackRest, ...(slackToken && { token: await read('slack.token', slackToken, 'token') }) },
     discord: { ...discordRest, ...(token && { token: await read('discord.token', token, 'token') }) },
     tools: await readToolSecrets(settings.tools, read),
+    endpoints: await readEndpoints(settings.endpoints, read),
     github: await readGithub(github, read),
     gitea: { ...giteaRest, ...(giteaToken && { token: await read('gitea.token', giteaToken, 'token') }) },
   };
 }
 
 type SecretReader = (name: string, ref: SecretRef, form?: SecretForm) => Promise<Secret>;
+
+function readEndpoints(endpoints: Settings['endpoints'], read: SecretReader): Promise<Config['endpoints']> {
+  return Promise.all(
+    endpoints.map(async ({ token, ...endpoint }, index) => ({
+      ...endpoint,
+      ...(token && { token: await read(`endpoints[${index}].token`, token, 'token') }),
+    })),
+  );
+}
 
 async function readIngest(ingest: Settings['ingest'], read: SecretReader): Promise<Config['ingest']> {
   const readSender = async <S extends Source>(source: S) => ({

@@ -88,6 +88,7 @@ export function resolveSettings(
     slack: { ...validated.slack, ...(validated.slack.token && { token: absolute(validated.slack.token) }) },
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
     tools: resolveToolPaths(validated.tools, absolute),
+    endpoints: validated.endpoints.map((each) => ({ ...each, ...(each.token && { token: absolute(each.token) }) })),
     github: withAbsoluteSecrets(validated.github, absolute),
     gitea: { ...validated.gitea, ...(validated.gitea.token && { token: absolute(validated.gitea.token) }) },
     jobs: {

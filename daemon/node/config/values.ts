@@ -71,6 +71,11 @@ export const webUrl = z
   .url({ protocol: /^https?$/, error: 'is not an http:// or https:// URL' })
   .register(TYPE_HINTS, { takes: 'URL' });
 
+/** URLs appear in errors and in `config view`, so they must not contain credentials. */
+export const serviceUrl = webUrl
+  .refine((url) => !URL.parse(url)?.password && !URL.parse(url)?.username, 'must not contain credentials: use token')
+  .register(TYPE_HINTS, { takes: 'URL' });
+
 /** Parsers of variables and flags; lists are separated by commas. */
 export const asText: ParseText = (text) => text;
 export const asPath: ParseText = resolveArgPath;

@@ -8,7 +8,7 @@ import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
 import { isEventPaused } from '../../policy/definitions/pause.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import type { AppliedDefinitions, AppliedSet } from '../../ports/applied-definitions.ts';
-import { buildOffer, getDefaultSettings, replaceOffers, runsInCluster } from './card-offers.ts';
+import { buildOffer, canRunOn, getDefaultSettings, replaceOffers } from './card-offers.ts';
 import { OpenTasks, type OpenTasksParts } from './open-tasks.ts';
 
 export interface AppliedGeneralsParts extends Omit<OpenTasksParts, 'onChange'> {
@@ -121,7 +121,7 @@ export class AppliedGenerals {
   }
 
   #belongsHere(general: GeneralDefinition): boolean {
-    return this.#isApplicable(general.manifest.name) && runsInCluster(general, this.#card.cluster);
+    return this.#isApplicable(general.manifest.name) && canRunOn(general, this.#card);
   }
 
   /** Returns the generals that the current set has removed from this node, and that open events still need. */
@@ -141,7 +141,8 @@ export class AppliedGenerals {
     const { generals = [], extensions = [] }: Partial<Definitions> = sets.current()?.definitions ?? {};
     const offers = new Map(this.#configured.map((offer) => [offer.name, offer]));
     const add = ({ manifest }: GeneralDefinition, marks: Pick<OfferedGeneral, 'retired'> = {}) => {
-      const settings = this.#configured.find(({ name }) => name === manifest.name) ?? getDefaultSettings(manifest);
+      const settings =
+        this.#configured.find(({ name }) => name === manifest.name) ?? getDefaultSettings(manifest, this.#card);
       offers.set(manifest.name, { ...buildOffer(settings, manifest), source: 'applied', ...marks });
     };
     const wanted = generals.filter((general) => this.#belongsHere(general));

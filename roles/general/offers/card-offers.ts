@@ -1,7 +1,7 @@
 import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
 import { DEFAULT_CAPACITY, DEFAULT_CONCURRENCY, findGeneralKind } from '../../../protocols/generals.ts';
 import { isNodeTool, type Manifest } from '../../../protocols/manifest.ts';
-import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
+import { findOfferedEndpoint, type NodeCard, type OfferedGeneral } from '../../../protocols/presence.ts';
 import { isAmbiguousName } from '../../../protocols/reserved-names.ts';
 
 type OfferSettings = Pick<OfferedGeneral, 'name' | 'specialisations' | 'concurrency' | 'capacity'>;
@@ -22,17 +22,24 @@ export function buildOffer(
     ...(isAmbiguousName(name) && { own: true }),
     ...(reviews && { reviews }),
     ...(usesTools && { usesTools }),
+    ...(manifest?.endpoint && { endpoint: manifest.endpoint }),
   };
 }
 
 /** Returns the settings of a Markdown general that has no entry in `generals`. */
-export function getDefaultSettings({ name, specialisations }: Manifest): OfferSettings {
-  return { name, specialisations, concurrency: DEFAULT_CONCURRENCY, capacity: DEFAULT_CAPACITY };
+export function getDefaultSettings(manifest: Manifest, node: Pick<NodeCard, 'endpoints'>): OfferSettings {
+  const { name, specialisations } = manifest;
+  const concurrency = findOfferedEndpoint(node, manifest)?.concurrency ?? DEFAULT_CONCURRENCY;
+  return { name, specialisations, concurrency, capacity: Math.max(DEFAULT_CAPACITY, 2 * concurrency) };
 }
 
-/** Whether the `where` of a Markdown general includes the cluster. */
-export function runsInCluster({ clusters }: GeneralDefinition, cluster: string): boolean {
-  return clusters?.includes(cluster) ?? true;
+/** Whether a node is in a cluster that the `where` of a Markdown general includes, and has the endpoint that it names. */
+export function canRunOn(
+  { clusters, manifest }: GeneralDefinition,
+  node: Pick<NodeCard, 'cluster' | 'endpoints'>,
+): boolean {
+  const hasEndpoint = manifest.endpoint === undefined || findOfferedEndpoint(node, manifest) !== undefined;
+  return hasEndpoint && (clusters?.includes(node.cluster) ?? true);
 }
 
 /**

@@ -26,7 +26,7 @@ interface OpenCircuit extends CircuitStatus {
 /**
  * Circuit breaker for each general. Opens while a service that the general needs is unavailable, and after several
  * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds
- * or, after an outage of the model, until `MODEL_PROBE_MS` have passed without a failure.
+ * or, after an outage of the model or the endpoint, until `MODEL_PROBE_MS` have passed without a failure.
  */
 export class CircuitBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
@@ -68,7 +68,8 @@ export class CircuitBreaker {
     if (open === undefined) return undefined;
     const remainingMs = open.until - this.#runtime.monotonic();
     // The entry stays, so that the backoff keeps growing if the model fails again.
-    return open.service === 'model' && remainingMs <= -MODEL_PROBE_MS ? undefined : Math.max(0, remainingMs);
+    const mayTakeLong = open.service === 'model' || open.service === 'endpoint';
+    return mayTakeLong && remainingMs <= -MODEL_PROBE_MS ? undefined : Math.max(0, remainingMs);
   }
 
   /** The circuit's state as advertised to other nodes. */

@@ -20,6 +20,7 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   answer: true,
   engine: true,
   model: true,
+  endpoint: true,
   degraded: true,
   incomplete: true,
   read: true,

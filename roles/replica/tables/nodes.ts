@@ -69,9 +69,9 @@ export const NODES: Projection = {
       if (isGoodbye) return raiseMark('goodbye', position, rows, { at });
       return card.models?.length ? raiseMark('model', position, rows) : [];
     },
-    // The card may be below the floor, or of a release that lists no models. Partners and coding agents use other models.
+    // The card may be below the floor, or of a release that lists no models. Partners, coding agents and services need none here.
     done: ({ record: { result }, position }, rows) =>
-      result.engine === 'model' && result.lentBy === undefined && result.agent === undefined
+      result.engine === 'model' && (result.lentBy ?? result.agent ?? result.endpoint) === undefined
         ? raiseMark('model', position, rows)
         : [],
     'node-forgotten': ({ record }, rows) => raiseMark('forgotten', record.through, rows),

@@ -206,6 +206,7 @@ export const LAYER_RULES: LayerRules = {
   pure: ['lib/', 'protocols/', 'roles/', 'agents/', 'operator/'],
   pureBuiltins: ['node:buffer', 'node:crypto'],
   homes: {
+    '@a2a-js/sdk': ['daemon/adapters/endpoints/', 'daemon/web/http/'],
     '@discordjs/rest': ['daemon/adapters/chat/discord/'],
     '@fastify/*': ['daemon/web/http/'],
     '@kubernetes/*': ['daemon/adapters/kube/'],

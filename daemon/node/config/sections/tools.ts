@@ -4,12 +4,7 @@ import { listOf, TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts
 import { duration, slug } from '../../../../protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
-import { asText, webUrl } from '../values.ts';
-
-/** URLs appear in errors and in `config view`, so they must not contain credentials. */
-const serviceUrl = webUrl
-  .refine((url) => !URL.parse(url)?.password && !URL.parse(url)?.username, 'must not contain credentials: use token')
-  .register(TYPE_HINTS, { takes: 'URL' });
+import { asText, serviceUrl } from '../values.ts';
 
 /** Every tool's description is sent to the model in every turn. */
 const MAX_TOOLS = 40;

@@ -30,7 +30,7 @@ function folderWith(t: TestContext, files: Readonly<Record<string, string | Buff
 
 function listOffered(own: string, flag: 'reviews' | 'usesTools'): string[] {
   const offers = [...readGenerals({ own }).manifests.values()].map((each) =>
-    buildOffer(getDefaultSettings(each), each),
+    buildOffer(getDefaultSettings(each, {}), each),
   );
   return offers.flatMap((offer) => (offer[flag] ? [offer.name] : [])).sort();
 }
@@ -322,7 +322,7 @@ test('generals / Markdown / a reviewer and an extended specialist share the pref
       hasDiff: true,
       redact: maskSecrets,
     };
-    return renderReviewPrompts(getDefaultSettings(manifest), pullRequestEvent(), options);
+    return renderReviewPrompts(getDefaultSettings(manifest, {}), pullRequestEvent(), options);
   };
   const [first, billing, security] = await Promise.all(
     ['code-review-general', 'billing', 'security-general'].map(render),

@@ -7,7 +7,7 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** Pods get the secrets that their settings name, so each part gets only the keys that its roles read. */
 const ONLY_OPS = ['ingest', 'notices', 'slack', 'discord', 'git', 'jobs', 'org', 'border', 'mesh.expose'];
-const ONLY_AGENTS = ['tools', 'sandbox', 'alerts.repositories'];
+const ONLY_AGENTS = ['tools', 'endpoints', 'sandbox', 'alerts.repositories'];
 
 /**
  * Splits one `mindmesh.yaml` into those of a cluster: `ops` for orchestrators and aggregators, `agents` for generals.

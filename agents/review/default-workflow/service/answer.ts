@@ -1,0 +1,91 @@
+import { truncate } from '../../../../lib/truncate.ts';
+import { type ServiceAnswer, ServiceAnswerSchema } from '../../../../protocols/api/service.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
+import { omitNulls } from '../../../../protocols/omit-nulls.ts';
+import { compileDataSchema } from '../../../../protocols/work/answer-data.ts';
+import type { Finding, Incomplete } from '../../../../protocols/work/result.ts';
+import { describeZodError } from '../../../../protocols/zod-error.ts';
+import { type Analysis, NO_USAGE } from '../../../../roles/general/workflow/analysis.ts';
+import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
+import { redactJson } from '../../../../roles/text/secrets/redact.ts';
+import { isProposing } from '../../../context/prompts/proposing.ts';
+import { isLabelling, isNoReply } from '../../../context/prompts/reply.ts';
+import type { StepContext } from '../../../context/task/step-context.ts';
+import { listSkippedFiles } from '../../../repository/diff/changed-files.ts';
+import { locateFinding } from '../../../repository/diff/locate.ts';
+import type { ReviewScope } from '../../../repository/diff/scope.ts';
+import { type EarlierRemark, isOwnOpen } from '../../remarks/earlier-remarks.ts';
+import type { ReviewSession } from '../../reviewing.ts';
+
+const MAX_PROBLEM_CHARS = 500;
+
+export interface AnswerContext {
+  readonly endpoint: string;
+  /** The change that the service was sent. */
+  readonly change?: ReviewScope;
+  readonly reviewing?: ReviewSession;
+  /** What the request omitted. */
+  readonly gap?: Incomplete;
+}
+
+/**
+ * Turns the answer of a service into an analysis. It is as untrusted as a model's, and has the same limits.
+ * @throws MeshError `endpoint-failed` if it is invalid
+ */
+export function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Analysis {
+  const { endpoint, change, reviewing, gap } = context;
+  const { manifest, task, parts } = step;
+  // Masked before it is truncated: a partial secret is not recognised.
+  const given = redactJson(parseAnswer(raw, endpoint, step), parts.redact) as ServiceAnswer;
+  const { analysis: text, recommendations, confidence, degraded, labels, proposal, data } = given;
+  const findings = given.findings.map((each) => (change ? locateFinding(each, change.change, []) : each));
+  const problem = degraded && truncate(degraded, MAX_PROBLEM_CHARS);
+  const incomplete = gap ?? (problem ? { state: 'partial' as const, cause: 'unchecked', problem } : undefined);
+  const summary = text.trim() || 'NO_REPLY';
+  const answer = fitAnswer({
+    summary,
+    findings,
+    recommendations,
+    confidence,
+    labels: isLabelling(manifest, parts) ? labels : undefined,
+    data: manifest.data && data,
+    settled: incomplete === undefined ? listFixed(reviewing?.earlier ?? [], findings) : undefined,
+  });
+  const proposed = proposal ?? (isNoReply(answer) ? undefined : { title: manifest.title, text });
+  const skipped = listSkippedFiles(change?.change ?? []);
+  return {
+    answer,
+    engine: 'model',
+    endpoint,
+    usage: NO_USAGE,
+    incomplete,
+    ...(reviewing && change && { read: 'model' }),
+    ...(skipped.length > 0 && { skipped }),
+    ...(isProposing(manifest, task.event) && { proposed }),
+  };
+}
+
+function parseAnswer(raw: unknown, endpoint: string, { manifest, parts }: StepContext): ServiceAnswer {
+  const refuse = (problem: string) =>
+    new MeshError('endpoint-failed', {
+      endpoint,
+      problem: `its answer is invalid: ${truncate(parts.redact(problem), MAX_PROBLEM_CHARS)}`,
+    });
+  const schema = manifest.data
+    ? ServiceAnswerSchema.extend({ data: compileDataSchema(manifest.data) })
+    : ServiceAnswerSchema;
+  const { data: answer, error } = schema.safeParse(omitNulls(raw, schema));
+  if (answer === undefined) throw refuse(describeZodError(error));
+  const unlisted = answer.labels.find((label) => !manifest.labels.includes(label));
+  if (unlisted !== undefined)
+    throw refuse(`the label ${JSON.stringify(unlisted)} is not among the \`labels\` in the general’s file`);
+  return answer;
+}
+
+/** A service always gets the whole change, so an earlier finding that it no longer reports is fixed. */
+function listFixed(earlier: readonly EarlierRemark[], findings: readonly Finding[]): string[] | undefined {
+  const isReported = ({ title, path, pathNow = path }: EarlierRemark) =>
+    findings.some((finding) => finding.title === title && finding.where === pathNow);
+  const fixed = earlier.filter((each) => isOwnOpen(each) && !isReported(each));
+  return fixed.length === 0 ? undefined : fixed.map(({ id }) => id);
+}

@@ -1,0 +1,95 @@
+import { truncate } from '../../../lib/truncate.ts';
+import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import type { Config } from '../../node/config/config.ts';
+import { NO_TIMEOUT_DISPATCHER } from '../network/no-timeout.ts';
+
+export type EndpointOptions = Pick<Config['endpoints'][number], 'name' | 'url' | 'token'>;
+
+/** A whole response, with a status that is no error of the connection, the load or the token. */
+export interface ServiceResponse {
+  readonly status: number;
+  readonly type: string;
+  readonly text: string;
+}
+
+export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
+const MAX_RETRY_AFTER_SECONDS = 300;
+/** Of a service's own words in an error. */
+const MAX_QUOTE_CHARS = 300;
+
+/**
+ * Sends a request to a service, and reads its response. It always goes to the configured origin, and follows no
+ * redirect, so that a service cannot make the node call another address (T14).
+ */
+export async function fetchService(
+  { name, url, token }: EndpointOptions,
+  target: URL,
+  init: RequestInit,
+): Promise<ServiceResponse> {
+  const headers = new Headers(init.headers);
+  if (token !== undefined) headers.set('authorization', `Bearer ${token.reveal()}`);
+  const pinned = `${new URL(url).origin}${target.pathname}${target.search}`;
+  try {
+    const response = await fetch(pinned, { ...init, headers, redirect: 'manual', dispatcher: NO_TIMEOUT_DISPATCHER });
+    const refusal = classifyStatus(name, response);
+    if (refusal === undefined) {
+      const { status } = response;
+      return { status, type: response.headers.get('content-type') ?? '', text: await readBody(name, response) };
+    }
+    await response.body?.cancel();
+    throw refusal;
+  } catch (cause) {
+    // The error of fetch only says that it failed.
+    throw cause instanceof MeshError
+      ? cause
+      : unavailable(name, cause instanceof TypeError ? (cause.cause ?? cause) : cause);
+  }
+}
+
+function classifyStatus(endpoint: string, { status, headers }: Response): MeshError | undefined {
+  if ([429, 502, 503, 504].includes(status)) {
+    const seconds = Math.min(Number(headers.get('retry-after')), MAX_RETRY_AFTER_SECONDS);
+    const facts = { endpoint, problem: `it responded with HTTP ${status}` };
+    const fix =
+      'Its tasks wait, and resume automatically. If it is overloaded, lower its concurrency under `endpoints`.';
+    return new MeshError('endpoint-unavailable', facts, {
+      fix,
+      retryAt: seconds > 0 ? Date.now() + seconds * 1_000 : undefined,
+    });
+  }
+  if (status === 401 || status === 403)
+    return failed(
+      endpoint,
+      `it denied access with HTTP ${status}`,
+      'Correct its token under `endpoints` in mindmesh.yaml.',
+    );
+  if (status < 300 || status >= 400) return undefined;
+  return failed(endpoint, `it redirected with HTTP ${status}`, 'Set its url under `endpoints` to the final URL.');
+}
+
+async function readBody(endpoint: string, { body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length;
+    if (bytes > MAX_ANSWER_BYTES)
+      throw failed(endpoint, `its answer exceeds ${MAX_ANSWER_BYTES / 2 ** 20} MiB`, 'Send less.');
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks).toString();
+}
+
+export function failed(endpoint: string, problem: string, fix?: string): MeshError {
+  return new MeshError('endpoint-failed', { endpoint, problem }, { fix });
+}
+
+export function unavailable(endpoint: string, cause: unknown): MeshError {
+  // A connection to a name with several addresses fails with an error that has no message.
+  const first = cause instanceof AggregateError ? cause.errors[0] : cause;
+  return new MeshError('endpoint-unavailable', { endpoint, problem: errorMessage(first) }, { cause });
+}
+
+/** Quotes a service's own words in one of our sentences. */
+export function quote(text: string): string {
+  return JSON.stringify(truncate(text.trim(), MAX_QUOTE_CHARS));
+}

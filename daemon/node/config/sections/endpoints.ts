@@ -1,0 +1,44 @@
+import * as z from 'zod';
+import { DEFAULT_CONCURRENCY } from '../../../../protocols/generals.ts';
+import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
+import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
+import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { SecretRefSchema } from '../secret.ts';
+import type { Section } from '../section.ts';
+import { serviceUrl } from '../values.ts';
+
+/** The card of a node lists them, and has a size limit. */
+const MAX_ENDPOINTS = 16;
+const MAX_GENERALS = 8;
+const MAX_CONCURRENCY = 256;
+
+const name = z.string().regex(GENERAL_NAME, 'must consist of lower-case letters, digits and -');
+
+const EndpointSchema = z.strictObject({
+  name: name.describe('The name that a general’s file gives as `endpoint`.'),
+  url: serviceUrl.describe('URL of the service. Tasks go to `URL/process`; with A2A, the agent card is below it.'),
+  protocol: z.enum(['http', 'a2a']).default('http').describe('Plain HTTP, or the Agent2Agent protocol.'),
+  token: SecretRefSchema.optional().describe('Bearer token for the service.'),
+  generals: listOf(name)
+    .refine(({ length }) => length <= MAX_GENERALS, `has more than ${MAX_GENERALS} items`)
+    .optional()
+    .describe('The generals that may send their events to it. Default: only the general with its name.')
+    .register(RESTRICTIONS),
+  concurrency: z
+    .int()
+    .min(1)
+    .max(MAX_CONCURRENCY)
+    .default(DEFAULT_CONCURRENCY)
+    .describe('Maximum number of tasks that this node sends at once, for each general.'),
+});
+
+export const endpointsSection = {
+  name: 'endpoints',
+  about: 'Services that answer for generals, in place of a model (docs/services.md). Each is {name, url}.',
+  schema: listOf(EndpointSchema)
+    .refine(({ length }) => length <= MAX_ENDPOINTS, `has more than ${MAX_ENDPOINTS} items`)
+    .refine((all) => new Set(all.map((each) => each.name)).size === all.length, 'has two items with the same name')
+    .default([]),
+  variables: [],
+  flags: [],
+} as const satisfies Section;

@@ -1,0 +1,46 @@
+import * as z from 'zod';
+import type { OutputKind } from '../manifest.ts';
+import { ProposalTextSchema } from '../work/proposal.ts';
+import { FindingSchema } from '../work/result.ts';
+import type { ProcessRequest } from './mindos.ts';
+
+/** A changed file. A removed file, a symbolic link and a submodule have no `content`. */
+export interface ServiceFile {
+  readonly path: string;
+  readonly previous_path?: string;
+  readonly status: string;
+  /** Unified diff without file headers. */
+  readonly patch?: string;
+  /** The whole file after the change. */
+  readonly content?: string;
+}
+
+/** What a service gets: the request of `POST /process`, with additions. */
+export interface ServiceRequest extends ProcessRequest {
+  /** The same in every repetition of the call, on any node. */
+  readonly key: string;
+  /** The body of the general's file. */
+  readonly instructions: string;
+  readonly output: OutputKind;
+  /** The labels that the answer may set. */
+  readonly labels?: readonly string[];
+  readonly files?: readonly ServiceFile[];
+  /** Further texts, such as the log of a failed job, or the general's open proposal. */
+  readonly documents?: readonly { readonly about: string; readonly text: string }[];
+}
+
+const ServiceFindingSchema = FindingSchema.omit({ isByRules: true }).extend({ detail: z.string().default('') });
+
+/** What a service answers: the response of `POST /process`, with additions. Only the text is required. */
+export const ServiceAnswerSchema = z.object({
+  analysis: z.string(),
+  findings: z.array(ServiceFindingSchema).default([]),
+  recommendations: z.array(z.string()).default([]),
+  confidence: z.number().min(0).max(1).default(1),
+  /** Why the service could not do all of the work. */
+  degraded: z.string().optional(),
+  labels: z.array(z.string()).default([]),
+  proposal: ProposalTextSchema.optional(),
+  data: z.unknown().optional(),
+});
+export type ServiceAnswer = z.infer<typeof ServiceAnswerSchema>;

@@ -1,0 +1,21 @@
+import type { ServiceRequest } from '../../protocols/api/service.ts';
+
+/** An answer that is not validated yet, or the id of a task that the service is still working on. */
+export type ServiceReply = { readonly answer: unknown } | { readonly remoteId: string };
+
+/**
+ * A service that answers for a general, in place of a model. Its methods throw MeshError `endpoint-unavailable`,
+ * `endpoint-failed` or `endpoint-question`.
+ */
+export interface Endpoint {
+  /** Resolves if the service can be reached. Starts no work. */
+  probe(signal: AbortSignal): Promise<void>;
+  send(request: ServiceRequest, signal: AbortSignal): Promise<ServiceReply>;
+  /** Reads the state of a task once. Absent if the protocol has no tasks. */
+  poll?(remoteId: string, signal: AbortSignal): Promise<ServiceReply>;
+  /** Asks the service to stop a task. Never throws. */
+  cancel?(remoteId: string): Promise<void>;
+}
+
+/** Returns the endpoint of that name, if the node's configuration lets the general use it (T14). */
+export type FindEndpoint = (name: string, general: string) => Endpoint | undefined;
