@@ -8,6 +8,7 @@ import { type Authenticate, createSocketAuth } from '../web/http/auth/auth.ts';
 import { createTailnetAuth } from '../web/http/auth/tailnet-auth.ts';
 import type { DashboardPort } from '../web/http/dashboard-port.ts';
 import type { FrontHandler } from '../web/http/node-server.ts';
+import { a2aRoute, cardRoute } from '../web/http/routes/a2a.ts';
 import { aggregatorRoutes } from '../web/http/routes/aggregator.ts';
 import { backupRoutes } from '../web/http/routes/backup.ts';
 import { editorRoutes } from '../web/http/routes/editor.ts';
@@ -18,6 +19,7 @@ import { type OpsApi, opsRoutes } from '../web/http/routes/ops.ts';
 import { orchestratorRoutes } from '../web/http/routes/orchestrator.ts';
 import { HttpServer } from '../web/http/server.ts';
 import { composeAccess } from './access.ts';
+import { composeA2a } from './api/a2a.ts';
 import { composeBackup } from './api/backup.ts';
 import { composeMcp } from './api/mcp.ts';
 import { withResolvedNames } from './api/names.ts';
@@ -91,6 +93,7 @@ export async function composeServers(
     const routes = aggregatorRoutes(composeAggregatorApi(core, roles.aggregator), resolveWebhookPaths(config));
     serve('aggregator', [routes], webhooks?.front);
   }
+  const a2a = composeA2a(api, core);
   let dashboardPort: DashboardPort | undefined;
   const exposed: HttpServer[] = [];
   if (roles.orchestrator) {
@@ -101,12 +104,18 @@ export async function composeServers(
       orchestratorRoutes(composeOrchestratorApi(core, { config, orchestrator, queries, operator: api })),
       enrolment,
       mcpRoutes(composeMcp(api, card.version)),
+      cardRoute(a2a),
+      a2aRoute(a2a),
       dashboard.page,
       dashboard.signIn,
     ]);
     dashboardPort = dashboard.openPort(server);
   }
-  if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general))]);
+  if (roles.general) {
+    // Only an orchestrator may both store a question and cancel it (T2).
+    const asking = roles.orchestrator ? [a2aRoute(a2a)] : [];
+    serve('general', [generalRoutes(composeGeneralApi(core, roles.general)), ...asking]);
+  }
   const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
     learn: (secret) => core.secrets.add(secret),

@@ -24,9 +24,15 @@ export interface AskParts extends DirectoryParts {
 
 /**
  * Records an operator's question for the generals that can take it now.
+ * @param unique makes the id of the event
  * @throws MeshError `nobody-to-ask`
  */
-export async function ask(request: AskRequest, self: NodeCard, parts: AskParts): Promise<AskResult> {
+export async function ask(
+  request: AskRequest,
+  self: NodeCard,
+  parts: AskParts,
+  unique: string = parts.runtime.ulid(),
+): Promise<AskResult> {
   const { journal, runtime } = parts;
   // Where credentials are required, events of other nodes do not count (T2).
   if (self.roles.every((role) => role === 'general')) {
@@ -40,7 +46,7 @@ export async function ask(request: AskRequest, self: NodeCard, parts: AskParts):
   }
   const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
   const at = timestamp(runtime);
-  const event = createQuestionEvent(request, asked, { org: self.org, at, unique: runtime.ulid() });
+  const event = createQuestionEvent(request, asked, { org: self.org, at, unique });
   await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
   return { eventId: event.id, asked: asked.map(formatAddressee), notAsked: absent.map(describeAbsence) };
 }

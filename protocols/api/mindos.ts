@@ -149,18 +149,38 @@ export const ProcessReplySchema = z.object({
 });
 export type ProcessReply = z.infer<typeof ProcessReplySchema>;
 
-/** Describes a general's node to other agents, using the applicable fields of the A2A agent card. */
+export const A2A_PATH = '/a2a';
+
+const strings = z.array(z.string());
+
+/** Describes a node to other agents, as an A2A agent card. Only a node that takes messages has the optional fields. */
 export const AgentCardSchema = z.object({
   name: z.string(),
   description: z.string(),
   version: z.string(),
   url: z.string(),
-  provider: z.object({ organization: z.string() }),
+  provider: z.object({ organization: z.string(), url: z.string().optional() }),
   capabilities: z.object({ streaming: z.boolean(), pushNotifications: z.boolean() }),
   defaultInputModes: z.array(z.string()),
   defaultOutputModes: z.array(z.string()),
   securitySchemes: z.record(z.string(), z.object({ type: z.literal('http'), scheme: z.literal('bearer') })),
-  skills: z.array(z.object({ id: z.string(), name: z.string(), description: z.string(), tags: z.array(z.string()) })),
+  skills: z.array(
+    z.object({
+      id: z.string(),
+      name: z.string(),
+      description: z.string(),
+      tags: strings,
+      inputModes: strings.optional(),
+      outputModes: strings.optional(),
+    }),
+  ),
+  supportedInterfaces: z
+    .array(z.object({ url: z.string(), protocolBinding: z.string(), protocolVersion: z.string() }))
+    .optional(),
+  securityRequirements: z.array(z.object({ schemes: z.record(z.string(), z.object({ list: strings })) })).optional(),
+  /** For clients of A2A 0.3, which send their messages to `url`. */
+  protocolVersion: z.string().optional(),
+  security: z.array(z.record(z.string(), strings)).optional(),
   /** Peer id of the node. */
   peer: PeerIdSchema,
 });

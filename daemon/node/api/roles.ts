@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { buildAgentCard } from '../../../operator/agent-card.ts';
+import { addA2aInterface, buildAgentCard } from '../../../operator/agent-card.ts';
 import {
   type ApiEventContext,
   eventFromDistributeRequest,
@@ -72,7 +72,10 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
 
 export function composeGeneralApi(core: Core, general: General): GeneralApi {
   return {
-    card: (url) => buildAgentCard(core.card, url),
+    card: (url, clientUrl) => {
+      const card = buildAgentCard(core.card, url);
+      return core.card.roles.includes('orchestrator') ? addA2aInterface(card, clientUrl) : card;
+    },
     process: async (request) => {
       const offered = core.card.generals.filter(({ retired }) => !retired).map(({ name }) => name);
       const name = chooseGeneral(request, offered);

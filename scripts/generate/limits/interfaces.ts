@@ -3,6 +3,7 @@ import { MAX_ASK_SECONDS } from '../../../daemon/adapters/mcp/tools.ts';
 import { BAN_MS } from '../../../daemon/adapters/mesh/gossip/repair.ts';
 import { REQUEST_TIMEOUT_MS } from '../../../daemon/commands/cli/client/connection.ts';
 import { CATCH_UP_TIMEOUT_MS } from '../../../daemon/node/access.ts';
+import { A2A_WAIT_MS } from '../../../daemon/web/http/a2a/handler.ts';
 import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
 import { HTTP_LIMITS } from '../../../daemon/web/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
@@ -26,6 +27,7 @@ export const INTERFACE_LIMITS: Limits = {
     ['Connections per port', count(HTTP_LIMITS.connections), 'Further connections are closed.'],
     ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected.'],
     ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],
+    ['Wait of an A2A message', duration(A2A_WAIT_MS), 'The open task is returned.'],
     ['Wait of most commands for the node', duration(REQUEST_TIMEOUT_MS), 'The command fails with `request-timeout`.'],
   ],
   'Trust checks': [

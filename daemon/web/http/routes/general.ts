@@ -1,19 +1,16 @@
 import {
-  type AgentCard,
-  AgentCardSchema,
   type ProcessReply,
   ProcessReplySchema,
   type ProcessRequest,
   ProcessRequestSchema,
 } from '../../../../protocols/api/mindos.ts';
 import type { Routes } from '../app.ts';
+import { type CardApi, cardRoute } from './a2a.ts';
 
 /** The API behind the general's port. */
-export interface GeneralApi {
+export interface GeneralApi extends CardApi {
   /** Processes an event at once and resolves with the result. @throws MeshError `general-not-here`, `queue-full` */
   process(request: ProcessRequest): Promise<ProcessReply>;
-  /** @param url the URL at which this node was reached */
-  card(url: string): AgentCard;
 }
 
 export function generalRoutes(api: GeneralApi): Routes {
@@ -26,12 +23,6 @@ export function generalRoutes(api: GeneralApi): Routes {
     app.post('/process', { schema: process, config: { access: 'operator', isFrequent: true } }, (request) =>
       api.process(request.body),
     );
-    const card = {
-      summary: 'Names and specialisations of this node’s generals, as an A2A agent card',
-      response: { 200: AgentCardSchema },
-    };
-    app.get('/.well-known/agent-card.json', { schema: card, config: { access: 'viewer' } }, (request) =>
-      api.card(`${request.protocol}://${request.host}`),
-    );
+    cardRoute(api)(app);
   };
 }

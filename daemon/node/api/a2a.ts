@@ -1,0 +1,53 @@
+import { buildMeshCard } from '../../../operator/agent-card.ts';
+import { ask } from '../../../operator/asking/ask.ts';
+import { hasCode } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
+import { buildQuestionId, isQuestionSubject } from '../../../protocols/work/question.ts';
+import { listAddressees } from '../../../roles/policy/asking/directory.ts';
+import { loadDirectoryFacts } from '../../../roles/replica/queries/questions.ts';
+import { assertRole } from '../../web/http/auth/caller.ts';
+import type { A2aApi } from '../../web/http/routes/a2a.ts';
+import type { OperatorApi } from '../../web/http/routes/operator.ts';
+import type { Core } from '../core.ts';
+
+/** As long as the id of any other question. */
+const ID_CHARS = 26;
+
+/** Exposes questions over A2A, with the roles and the audit of the operator API. */
+export function composeA2a(api: OperatorApi, core: Core): A2aApi {
+  const parts = { journal: core.replica, tables: core.store.tables, roster: core.roster, runtime: core.runtime };
+  const find = async (id: string) => {
+    const view = isQuestionSubject(id) ? await api.explain(id).catch(ignoreNotFound) : undefined;
+    // `explain` also accepts abbreviations.
+    return view?.eventId === id ? view : undefined;
+  };
+  return {
+    card: async (_, url) =>
+      buildMeshCard(core.card, listAddressees(await loadDirectoryFacts(core.card.org, parts)), url),
+    questions: (caller) => ({
+      find,
+      ask: async (given, key) => {
+        assertRole(caller, 'operator');
+        core.store.damage.assertNone();
+        const request = { ...given, by: caller.name };
+        const unique = computeDigest([JSON.stringify([key, request])], ID_CHARS);
+        if ((await find(buildQuestionId(unique))) === undefined) {
+          const answer = await ask(request, core.card, parts, unique);
+          await api.onAction?.({ name: 'ask', by: caller.name, request, answer });
+        }
+        return buildQuestionId(unique);
+      },
+      cancel: async (id) => {
+        assertRole(caller, 'operator');
+        const request = { id, order: 'cancel', by: caller.name } as const;
+        const answer = await api.orderSession(request).catch(ignoreNotFound);
+        if (answer !== undefined) await api.onAction?.({ name: 'orderSession', by: caller.name, request, answer });
+        return answer !== undefined;
+      },
+    }),
+  };
+}
+
+function ignoreNotFound(error: unknown): undefined {
+  if (!hasCode(error, 'not-found')) throw error;
+}

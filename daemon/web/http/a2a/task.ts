@@ -1,0 +1,42 @@
+import { Task } from '@a2a-js/sdk';
+import { type AnswersView, buildAnswersView } from '../../../../protocols/api/answers.ts';
+import type { ExplainView } from '../../../../protocols/api/operator.ts';
+import type { Answer } from '../../../../protocols/work/result.ts';
+
+export function hasEnded(view: ExplainView): boolean {
+  return readAnswers(view).state !== 'open';
+}
+
+/** Shows a question as an A2A task, with an artifact for each answer, including partial ones. */
+export function toTask(view: ExplainView): Task {
+  const { eventId: id, state, answers } = readAnswers(view);
+  const problems = answers.flatMap(({ from, problem }) => (problem === undefined ? [] : `${from}: ${problem}`));
+  const ids = { messageId: `${id}/status`, taskId: id, contextId: id };
+  const message = { ...ids, role: 'ROLE_AGENT', parts: [{ text: problems.join('\n') }] };
+  return Task.fromJSON({
+    id,
+    contextId: id,
+    status: { state: toState(state, view), message: problems.length > 0 ? message : undefined },
+    artifacts: answers.flatMap(({ from, answer }) =>
+      answer === undefined
+        ? []
+        : { artifactId: from, name: from, parts: [{ text: formatAnswer(answer) }, { data: answer }] },
+    ),
+  });
+}
+
+function readAnswers(view: ExplainView): AnswersView {
+  return buildAnswersView({ eventId: view.eventId, asked: [], notAsked: [] }, view);
+}
+
+function toState(state: AnswersView['state'], { tasks }: ExplainView): string {
+  if (state === 'complete') return 'TASK_STATE_COMPLETED';
+  if (state !== 'open') return tasks.some((task) => task.isCancelled) ? 'TASK_STATE_CANCELED' : 'TASK_STATE_FAILED';
+  return tasks.some(({ attempts }) => attempts.length > 0) ? 'TASK_STATE_WORKING' : 'TASK_STATE_SUBMITTED';
+}
+
+/** Many clients read only text. */
+function formatAnswer({ summary, findings, recommendations }: Answer): string {
+  const items = [...findings.map(({ title, detail }) => `${title}: ${detail}`), ...recommendations];
+  return [summary, ...items.map((item) => `- ${item}`)].join('\n');
+}
