@@ -8,11 +8,11 @@ import { blocksOf, fillIn, readPage, type Tutorial } from './manual.ts';
 import { connect } from './services.ts';
 import type { Shell } from './shell.ts';
 
-const [PEERS, ROUTES, EXPLAIN, JOIN, FULL, SHARED, STATUS, TASKS, MOVED] = blocksOf(
+const [PEERS, ROUTES, EXPLAIN, FULL, SHARED, STATUS, TASKS, MOVED] = blocksOf(
   readPage('docs/tutorials/build-a-mesh.md'),
   'text',
 );
-const ANSWER = 'A question about setup.';
+const ANSWER = 'Hello ada. Please read INSTALL.md.';
 const TAKEOVER_MS = LEASE_MS + 25_000;
 
 /** The shell in which the reader types for each node. On one machine, they are all the same. */
@@ -21,17 +21,17 @@ export type Shells = Readonly<Record<'orchestrator-1' | 'aggregator' | 'worker-1
 export interface MeshTutorial {
   readonly tutorial: Tutorial;
   readonly shells: Shells;
-  readonly modelPort: number;
+  readonly servicePort: number;
 }
 
-/** Starts the page's model beside the workers. It answers at once, and `signalModels` makes it slow. */
-export async function startModels({ tutorial, shells, modelPort }: MeshTutorial): Promise<void> {
-  const block = fillIn(tutorial.take('model.mjs'), { 8000: String(modelPort), '20_000': '0' });
+/** Starts the page's service beside the workers. It answers at once, and `signalServices` makes it slow. */
+export async function startServices({ tutorial, shells, servicePort }: MeshTutorial): Promise<void> {
+  const block = fillIn(tutorial.take('helpdesk.mjs'), { 8000: String(servicePort), '20_000': '0' });
   for (const shell of listWorkerShells(shells)) await shell.type(block);
 }
 
 /** Follows the page from the point where four nodes are starting. */
-export async function followSteps({ tutorial, shells, modelPort }: MeshTutorial): Promise<void> {
+export async function followSteps({ tutorial, shells, servicePort }: MeshTutorial): Promise<void> {
   const { 'orchestrator-1': home, aggregator } = shells;
   const { terminal } = home;
   const client = connect(terminal);
@@ -58,21 +58,20 @@ export async function followSteps({ tutorial, shells, modelPort }: MeshTutorial)
 
   // An invited node takes the tasks that a full node cannot accept.
   const [, invite = ''] = /mindmesh join (\S+)/.exec(await home.type(tutorial.take('org invite'))) ?? [];
-  const joined = await shells['worker-2'].type(fillIn(tutorial.take('mindmesh join'), { INVITE: invite }));
-  assert.deepEqual(missingLines(JOIN ?? assert.fail('the page has no output of join'), joined), [], joined);
+  await shells['worker-2'].type(fillIn(tutorial.take('mindmesh join'), { 8000: String(servicePort), INVITE: invite }));
 
-  signalModels(shells, 'SIGSTOP');
+  signalServices(shells, 'SIGSTOP');
   await aggregator.type(tutorial.take('discuss 2'));
   await terminal.until('worker-1 to be full', async () => (await countTasks('worker-1')) === 10);
   await awaitOutput(tutorial.take('mindmesh generals'), FULL);
-  await shells['worker-2'].type(fillIn(tutorial.take('start worker-2'), { 8000: String(modelPort) }));
+  await shells['worker-2'].type(tutorial.take('start worker-2'));
   await terminal.until('worker-2 to take the rest', async () => (await countTasks('worker-2')) === 6);
   await awaitOutput(tutorial.take('mindmesh peers'), SHARED);
 
   // The tasks of a killed node finish on the other one.
   const held = (await client.tasks({})).filter(({ nodeName }) => nodeName === 'worker-1');
   await shells['worker-1'].type(tutorial.take('kill -9'));
-  signalModels(shells, 'SIGCONT');
+  signalServices(shells, 'SIGCONT');
   await terminal.until('worker-1 to be missed', async () => (await client.peers()).some(({ live }) => !live));
   await awaitOutput(tutorial.take('mindmesh status'), STATUS);
   await awaitOutput(tutorial.take('mindmesh tasks'), TASKS);
@@ -94,10 +93,10 @@ export async function followSteps({ tutorial, shells, modelPort }: MeshTutorial)
   for (const shell of new Set(Object.values(shells))) await shell.type(`${cleanUp}\nwait`);
 }
 
-/** A stopped model keeps tasks running for as long as the journey needs, however slow the machine is. */
-function signalModels(shells: Shells, signal: NodeJS.Signals): void {
+/** A stopped service keeps tasks running for as long as the journey needs, however slow the machine is. */
+function signalServices(shells: Shells, signal: NodeJS.Signals): void {
   for (const { terminal } of listWorkerShells(shells))
-    process.kill(Number(readFileSync(join(terminal.dir, 'model.pid'), 'utf8')), signal);
+    process.kill(Number(readFileSync(join(terminal.dir, 'helpdesk.pid'), 'utf8')), signal);
 }
 
 function listWorkerShells(shells: Shells): Set<Shell> {

@@ -7,7 +7,7 @@ import { parse, stringify } from 'yaml';
 import { SERVER_URL } from '../../scripts/rigs/tailnet/headscale-files.ts';
 import { listLoginFlags, Tailnet, tailnetPrograms } from '../../scripts/rigs/tailnet/tailnet.ts';
 import { fillIn, openTutorial } from '../journeys/manual.ts';
-import { followSteps, startModels } from '../journeys/mesh-tutorial.ts';
+import { followSteps, startServices } from '../journeys/mesh-tutorial.ts';
 import { Shell } from '../journeys/shell.ts';
 import { Terminal } from '../journeys/terminal.ts';
 
@@ -55,20 +55,20 @@ test('tailnet / build a mesh', { timeout: 480_000 }, async (t) => {
     'worker-1': configured['worker-1'].shell,
     'worker-2': (await connectMachine(t, 'general', login)).shell,
   };
-  const mesh = { tutorial, shells, modelPort: 8_000 };
+  const mesh = { tutorial, shells, servicePort: 8_000 };
 
   const first = shells['orchestrator-1'];
   await first.type(tutorial.take('openssl rand'));
-  const [base, overlay] = [tutorial.take('routes:'), tutorial.take('overlay:')];
+  const [base, overlay] = [tutorial.take('ingest:'), tutorial.take('overlay:')];
   for (const { shell, socket } of Object.values(configured)) {
     const own = fillIn(overlay, { '/var/run/tailscale/tailscaled.sock': socket });
     shell.terminal.write('mindmesh.yaml', stringify({ ...parse(base), ...parse(own) }));
     for (const file of ['mesh-secret', 'webhook-secret'])
       if (shell !== first) copyFileSync(join(first.terminal.dir, file), join(shell.terminal.dir, file));
   }
-  await startModels(mesh);
-  const start = tutorial.take('start()');
-  for (const shell of Object.values(shells)) await shell.type(start);
+  await startServices(mesh);
+  const everywhere = [tutorial.take('helpdesk.md'), tutorial.take('start()')].join('\n');
+  for (const shell of Object.values(shells)) await shell.type(everywhere);
   const lines = tutorial.take('start orchestrator-1').split('\n');
   for (const [name, { shell }] of Object.entries(configured))
     await shell.type(lines.find((line) => line.startsWith(`start ${name} `)) ?? assert.fail(`no line starts ${name}`));

@@ -2,7 +2,7 @@
 import { test } from 'node:test';
 import { pickPort } from '../../../daemon/commands/dev/ports.ts';
 import { fillIn, openTutorial } from '../../journeys/manual.ts';
-import { followSteps, startModels } from '../../journeys/mesh-tutorial.ts';
+import { followSteps, startServices } from '../../journeys/mesh-tutorial.ts';
 import { Shell } from '../../journeys/shell.ts';
 import { Terminal } from '../../journeys/terminal.ts';
 
@@ -11,12 +11,13 @@ test('journey / build a mesh on one machine', { timeout: 300_000 }, async (t) =>
   const terminal = await Terminal.open(t);
   const shell = new Shell(terminal);
   const shells = { 'orchestrator-1': shell, aggregator: shell, 'worker-1': shell, 'worker-2': shell };
-  const mesh = { tutorial, shells, modelPort: await pickPort() };
+  const mesh = { tutorial, shells, servicePort: await pickPort() };
   const meshPort = { 7946: String(terminal.ports.mesh) };
 
   await shell.type(tutorial.take('openssl rand'));
-  terminal.write('mindmesh.yaml', fillIn(tutorial.take('routes:'), { ...meshPort, 8000: String(mesh.modelPort) }));
-  await startModels(mesh);
+  terminal.write('mindmesh.yaml', fillIn(tutorial.take('ingest:'), { ...meshPort, 8000: String(mesh.servicePort) }));
+  await shell.type(tutorial.take('helpdesk.md'));
+  await startServices(mesh);
   await shell.type(tutorial.take('start()'));
   await shell.type(fillIn(tutorial.take('start orchestrator-1'), meshPort));
   await followSteps(mesh);
