@@ -11,6 +11,7 @@ import { installGitea } from '../rigs/gitea/install.ts';
 import { installMcpGrafana } from '../rigs/grafana/install-mcp.ts';
 import { installLlamaServer } from '../rigs/llama-server/install.ts';
 import { installPreCommit } from '../rigs/pre-commit/install.ts';
+import { installPythonAgents } from '../rigs/python-agents/install.ts';
 import { installReviewdog } from '../rigs/reviewdog/install.ts';
 import { daemonOfRelease } from '../rigs/surface/daemon-of-release.ts';
 import { NEWEST_RELEASE, RELEASES } from '../rigs/surface/releases.ts';
@@ -25,6 +26,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   gitea: [installGitea],
   developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
+  services: [installGitea, installPythonAgents],
   packages: [installCompose, daemonImage, agentImage, installTestBase],
   recipes: [
     installAct,

@@ -83,6 +83,11 @@ const TABLE = {
     tests: inHost('run-', 'runs', 'launcher', 'default-model', 'overloaded-model', 'llama-server'),
     tools: ['bwrap', 'make', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
+  services: {
+    about: 'generals that are services: the Python SDK of A2A, Pydantic AI, and a linter on Gitea',
+    tests: ['host/services/'],
+    tools: ['python3', '/usr/share/doc/python3-venv'],
+  },
   packages: {
     about: 'packages, images and compose; the README and the server manual as typed',
     tests: inHost('packages', 'images', 'dockerfile', 'compose', 'readme', 'running'),
