@@ -129,7 +129,9 @@ function listTexts(parts: readonly Part[]): string[] {
 function toAnswer(parts: readonly Part[]): unknown {
   const texts = listTexts(parts);
   const text = texts.join('');
-  const data = parts.findLast(({ content }) => content?.$case === 'data')?.content?.value;
+  const given = parts.findLast(({ content }) => content?.$case === 'data')?.content?.value;
+  // Pydantic AI wraps a typed output.
+  const data = isObject(given?.result) && !('analysis' in given) ? given.result : given;
   if (isObject(data)) return texts.length > 0 ? { analysis: text, ...data } : data;
   const json = text.trim().replace(/^```(?:json)?\n(.*)\n```$/s, '$1');
   // Broken JSON, or no part at all, must not pass for a text without findings.
