@@ -72,8 +72,10 @@ export async function summarizeForPrompt(
   parts: InvestigatorParts,
   hasRunbook = false,
 ): Promise<IncidentSummary | undefined> {
+  const step = createStepContext(context, parts);
+  if (step.manifest.endpoint !== undefined) return summarizeIncident(context, parts);
   if (parts.model === undefined) return undefined;
-  const { tokens } = await measureContext(createStepContext(context, parts), parts.model);
+  const { tokens } = await measureContext(step, parts.model);
   const maxChars = Math.floor(getDocumentChars(tokens) * (hasRunbook ? 0.35 : 0.75));
   return summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
 }

@@ -1,9 +1,10 @@
 import { truncate } from '../../../../lib/truncate.ts';
 import { type ServiceAnswer, ServiceAnswerSchema } from '../../../../protocols/api/service.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
 import { omitNulls } from '../../../../protocols/omit-nulls.ts';
 import { compileDataSchema } from '../../../../protocols/work/answer-data.ts';
-import type { Finding, Incomplete } from '../../../../protocols/work/result.ts';
+import type { Answer, Incomplete } from '../../../../protocols/work/result.ts';
 import { describeZodError } from '../../../../protocols/zod-error.ts';
 import { type Analysis, NO_USAGE } from '../../../../roles/general/workflow/analysis.ts';
 import { fitAnswer } from '../../../../roles/policy/fit-answer.ts';
@@ -14,7 +15,9 @@ import type { StepContext } from '../../../context/task/step-context.ts';
 import { listSkippedFiles } from '../../../repository/diff/changed-files.ts';
 import { locateFinding } from '../../../repository/diff/locate.ts';
 import type { ReviewScope } from '../../../repository/diff/scope.ts';
+import { createFileReader } from '../../note.ts';
 import { type EarlierRemark, isOwnOpen } from '../../remarks/earlier-remarks.ts';
+import { findRepeats } from '../../remarks/repeats.ts';
 import type { ReviewSession } from '../../reviewing.ts';
 
 const MAX_PROBLEM_CHARS = 500;
@@ -32,7 +35,7 @@ export interface AnswerContext {
  * Turns the answer of a service into an analysis. It is as untrusted as a model's, and has the same limits.
  * @throws MeshError `endpoint-failed` if it is invalid
  */
-export function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Analysis {
+export async function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Promise<Analysis> {
   const { endpoint, change, reviewing, gap } = context;
   const { manifest, task, parts } = step;
   // Masked before it is truncated: a partial secret is not recognised.
@@ -49,17 +52,19 @@ export function toServiceAnalysis(raw: unknown, context: AnswerContext, step: St
     confidence,
     labels: isLabelling(manifest, parts) ? labels : undefined,
     data: manifest.data && data,
-    settled: incomplete === undefined ? listFixed(reviewing?.earlier ?? [], findings) : undefined,
   });
   const proposed = proposal ?? (isNoReply(answer) ? undefined : { title: manifest.title, text });
   const skipped = listSkippedFiles(change?.change ?? []);
+  const caveats = task.documents?.flatMap((each) => each.caveats ?? []) ?? [];
+  const settled = reviewing && incomplete === undefined ? await listFixed(answer, reviewing, step) : [];
   return {
-    answer,
+    answer: settled.length === 0 ? answer : fitAnswer({ ...answer, settled }),
     engine: 'model',
     endpoint,
     usage: NO_USAGE,
     incomplete,
     ...(reviewing && change && { read: 'model' }),
+    ...(caveats.length > 0 && { caveats }),
     ...(skipped.length > 0 && { skipped }),
     ...(isProposing(manifest, task.event) && { proposed }),
   };
@@ -82,10 +87,12 @@ function parseAnswer(raw: unknown, endpoint: string, { manifest, parts }: StepCo
   return answer;
 }
 
-/** A service always gets the whole change, so an earlier finding that it no longer reports is fixed. */
-function listFixed(earlier: readonly EarlierRemark[], findings: readonly Finding[]): string[] | undefined {
-  const isReported = ({ title, path, pathNow = path }: EarlierRemark) =>
-    findings.some((finding) => finding.title === title && finding.where === pathNow);
-  const fixed = earlier.filter((each) => isOwnOpen(each) && !isReported(each));
-  return fixed.length === 0 ? undefined : fixed.map(({ id }) => id);
+/** A service always gets the whole change, so an earlier finding that it does not repeat is fixed. */
+async function listFixed(answer: Answer, reviewing: ReviewSession, { toolContext }: StepContext): Promise<string[]> {
+  const earlier = reviewing.earlier.filter(isOwnOpen);
+  const repeats = await findRepeats(answer, { head: reviewing.head, earlier }, createFileReader(toolContext));
+  // The least severe findings of a long answer are omitted first.
+  const mayBeOmitted = ({ severity }: EarlierRemark) =>
+    answer.omitted !== undefined && answer.findings.every((finding) => isAtLeast(finding.severity, severity));
+  return earlier.filter((each) => !Object.values(repeats).includes(each.id) && !mayBeOmitted(each)).map(({ id }) => id);
 }

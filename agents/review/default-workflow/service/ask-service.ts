@@ -57,7 +57,7 @@ export async function askService(before: AnalysisState, name: string, step: Step
       return { to: 'think', transcript: { ...before, turns: 1, remote: started } };
     }
     const unread = change === undefined && shouldReadDiff(step, before) ? NO_DIFF : gap;
-    const analysis = toServiceAnalysis(reply.answer, { endpoint: name, change, reviewing, gap: unread }, step);
+    const analysis = await toServiceAnalysis(reply.answer, { endpoint: name, change, reviewing, gap: unread }, step);
     record('answered');
     return { transcript: { ...before, turns: 1 }, analysis };
   } catch (error) {

@@ -30,6 +30,7 @@ export async function buildServiceRequest(
   const { event, general, assignment, documents = [] } = task;
   const { data, ...facts } = selectFacts(event);
   const { files, gap } = change === undefined ? {} : await readFiles(change, step);
+  const texts = documents.map(({ heading, text }) => ({ about: heading, text: parts.redact(text) }));
   const request = {
     event_type: event.kind,
     timestamp: event.time,
@@ -42,7 +43,7 @@ export async function buildServiceRequest(
     ...omitUndefined({
       labels: isLabelling(manifest, parts) ? manifest.labels : undefined,
       files,
-      documents: documents.length > 0 ? documents.map(({ heading, text }) => ({ about: heading, text })) : undefined,
+      documents: texts.length > 0 ? texts : undefined,
     }),
   };
   return { request, gap };
