@@ -18,6 +18,7 @@ jobs:
           - gitea
           - developer
           - agents
+          - services
           - packages
           - newcomer
           - recipes

@@ -18,6 +18,7 @@ const never = () => new Promise<Ending>(() => undefined);
 for (const [id, parts] of Object.entries({
   text: [{ text: 'Looks ' }, { text: 'fine.' }],
   data: [{ data: { analysis: 'Looks fine.', confidence: 0.7 } }],
+  'wrapped data': [{ data: { result: { analysis: 'Looks fine.' } } }],
   'JSON in a code fence': [{ text: '```json\n{"analysis": "Looks fine."}\n```' }],
 })) {
   test(`endpoint / a2a / an answer as ${id}, from the configured address and not that of the card`, async (t) => {
@@ -67,7 +68,7 @@ test('endpoint / a2a / a task that the agent has lost is sent again, with the sa
   const second = await bootWithService(restarted.service, undefined, { disk: first.kill() });
   assert.equal((await awaitEnd(second)).error?.code, 'endpoint-failed');
   await waitFor('the node is idle', () => second.general.load().every(({ running }) => running === 0));
-  await offer(second);
+  await offer(second, ISSUE, 1);
   assert.equal((await awaitEnd(second, 1)).result?.answer.summary, 'Done.');
   assert.deepEqual(
     restarted.messages.map(({ messageId }) => messageId),

@@ -1,38 +1,14 @@
 import assert from 'node:assert/strict';
-import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { json } from 'node:stream/consumers';
-import { type TestContext, test } from 'node:test';
+import { test } from 'node:test';
 import { Secret } from '../../../daemon/node/config/secret.ts';
 import { ProcessRequestSchema } from '../../../protocols/api/mindos.ts';
-import type { ServiceRequest } from '../../../protocols/api/service.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
 import { MemoryForge } from '../../fakes/memory-forge.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { type Respond, send, startService } from './http-service.ts';
 import { awaitEnd, bootWithService, offer } from './scene.ts';
 
 const TOKEN = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
-
-type Respond = (response: ServerResponse) => unknown;
-
-const send =
-  (body: unknown, status = 200, headers = {}): Respond =>
-  (response) =>
-    response
-      .writeHead(status, { 'content-type': 'application/json', ...headers })
-      .end(typeof body === 'string' ? body : JSON.stringify(body));
-
-async function startService(t: TestContext, respond: Respond) {
-  const calls: { path?: string; headers: IncomingHttpHeaders; body: ServiceRequest }[] = [];
-  const server = createServer(async (request, response) => {
-    calls.push({ path: request.url, headers: request.headers, body: (await json(request)) as ServiceRequest });
-    respond(response);
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const close = () => server.close().closeAllConnections();
-  t.after(close);
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, calls, close };
-}
 
 test('endpoint / http / the service gets the masked event and its own token, and its text is posted as text', async (t) => {
   const { url, calls } = await startService(

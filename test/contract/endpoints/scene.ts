@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { SETTLE_MS } from '../../../agents/automate/proposals/issue.ts';
 import { withDefinitions } from '../../../agents/context/prompts/definitions.ts';
 import type { Config } from '../../../daemon/node/config/config.ts';
 import { composeEndpoints } from '../../../daemon/node/endpoints.ts';
@@ -23,10 +24,10 @@ import { waitFor } from '../../support/wait-for.ts';
 export const GENERAL = 'helper';
 export const ISSUE = issueEvent();
 
-/** The pauses between polls take real time. Deadlines need `advance`. */
+/** The pauses between polls, and the wait for a concurrent edit, take real time. Deadlines need `advance`. */
 class PollingClock extends ManualClock {
   override after(ms: number, run: () => void): () => void {
-    if (ms > 2_000) return super.after(ms, run);
+    if (ms > SETTLE_MS) return super.after(ms, run);
     const timer = setTimeout(run, ms).unref();
     return () => clearTimeout(timer);
   }
@@ -57,8 +58,9 @@ export async function bootWithService(service: Service, frontMatter = 'when: iss
   return { ...node, world, clock };
 }
 
-export function offer(node: GeneralNode, event: MeshEvent = ISSUE) {
-  return node.general.offer(OWNER, offerOf({ general: GENERAL, event, eventId: event.id, subject: event.subject }));
+export function offer(node: GeneralNode, event: MeshEvent = ISSUE, attempts = 0) {
+  const { id: eventId, subject } = event;
+  return node.general.offer(OWNER, offerOf({ general: GENERAL, event, eventId, subject, attempts }));
 }
 
 /** Returns the result or the failure of the first execution that ends after `skipped` others. */

@@ -70,9 +70,19 @@ export class Shop {
 
   /** Runs `mindmesh init` with the answers that it would ask for on a terminal, and these options. */
   async init(options: string, command = `mindmesh init ${this.giteaUrl}/acme/shop`): Promise<void> {
-    const forge = '--forge gitea --token-file gitea-token';
     const model = `--model-url ${this.model.url} --model scripted --model-key-file model-key`;
-    await this.terminal.type(`${command} ${forge} ${model} ${options}`);
+    await this.#init(command, `${model} ${options}`);
+  }
+
+  /** Sets up a node without a model, and adds the service at this port to its endpoints. */
+  async initWithService(name: string, port: number): Promise<void> {
+    const options = `--provider none --webhook-url ${this.webhookUrl} --no-wait`;
+    await this.#init(`mindmesh init ${this.giteaUrl}/acme/shop`, options);
+    this.configure(`endpoints: [{ name: ${name}, url: "http://127.0.0.1:${port}" }]`);
+  }
+
+  async #init(command: string, options: string): Promise<void> {
+    await this.terminal.type(`${command} --forge gitea --token-file gitea-token ${options}`);
     // No mistake of the node may lead to the real GitHub.
     this.configure(`github: { baseUrl: "${this.giteaUrl}/no-github" }`);
   }
