@@ -6,11 +6,14 @@ import { startBeside } from './start-beside.ts';
 
 const QUEUE = 'bench';
 
-/** Starts BullMQ on Redis with `appendfsync always`. Submitter, worker and Redis are one process each. */
-export async function startBullmq(concurrency: number): Promise<Contender> {
+/**
+ * Starts BullMQ on Redis with `appendfsync always`. Submitter, worker and Redis are one process each.
+ * @param serviceUrl where the worker gets each result. Default: it answers at once
+ */
+export async function startBullmq(concurrency: number, serviceUrl = ''): Promise<Contender> {
   const redis = await startRedis();
   const file = (name: string) => join(import.meta.dirname, 'processes', `bullmq-${name}.ts`);
-  const args = [String(redis.port), QUEUE, String(concurrency)];
+  const args = [String(redis.port), QUEUE, String(concurrency), serviceUrl];
   const [worker, submitter] = await startBeside(redis, [file('worker'), file('submitter')], args);
   return {
     name: 'bullmq',

@@ -1,11 +1,13 @@
-// Processes the tasks of a BullMQ queue: bullmq-worker.ts PORT QUEUE CONCURRENCY
-import { Worker } from 'bullmq';
+// Processes the tasks of a BullMQ queue: bullmq-worker.ts PORT QUEUE CONCURRENCY [SERVICE_URL]
+import { type Job, Worker } from 'bullmq';
 import { RESULT_BYTES } from '../load.ts';
 import { redisConnection } from './redis-connection.ts';
 
-const [port = '', name = '', concurrency = ''] = process.argv.slice(2);
+const [port = '', name = '', concurrency = '', serviceUrl] = process.argv.slice(2);
 const result = { summary: 'x'.repeat(RESULT_BYTES) };
-const worker = new Worker(name, async () => result, {
+const work = async ({ data }: Job) =>
+  serviceUrl ? (await fetch(serviceUrl, { method: 'POST', body: JSON.stringify(data) })).json() : result;
+const worker = new Worker(name, work, {
   connection: redisConnection(port),
   concurrency: Number(concurrency),
 });
