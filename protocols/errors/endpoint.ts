@@ -5,7 +5,7 @@ export const ENDPOINT_ERRORS = {
     retryable: true,
     http: 422,
     text: 'this node has no endpoint {endpoint} that the general {general} may use',
-    fix: 'In mindmesh.yaml, add an entry to `endpoints` with the name {endpoint}, its url, and `generals: [{general}]`.',
+    fix: 'In mindmesh.yaml, list {endpoint} under `endpoints`, with its url, and with {general} among its `generals`.',
   },
   'endpoint-unavailable': {
     retryable: true,
