@@ -10,7 +10,7 @@ import { MeshError } from '../protocols/errors.ts';
 import type { MeshEvent } from '../protocols/events/event.ts';
 import type { EventId, PeerId, SlotId } from '../protocols/ids.ts';
 import { EventIdSchema, resolveShortId } from '../protocols/ids.ts';
-import type { CircuitStatus } from '../protocols/presence.ts';
+import { findAwaitedEndpoint } from '../protocols/presence.ts';
 import { parseForge } from '../protocols/work/capabilities.ts';
 import { canReplaceAwaited, describeAwaitedNodes } from '../roles/policy/awaited-nodes.ts';
 import type { Member, Roster } from '../roles/ports/mesh/roster.ts';
@@ -27,7 +27,7 @@ import { COUNTERS, readCount } from '../roles/replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '../roles/replica/tables/rows.ts';
 import { loadAskedTrees } from './asking/tree.ts';
 import { loadContextFull } from './events/context-full.ts';
-import { buildExplainView, type ExplainFacts, type OfferNote } from './events/explain-view.ts';
+import { buildExplainView, type Circuit, type ExplainFacts, type OfferNote } from './events/explain-view.ts';
 import { type EventsFilter, listEvents } from './events/list.ts';
 import { EventWatch } from './events/watch.ts';
 import { paginate } from './paging.ts';
@@ -176,10 +176,12 @@ export class Queries {
     return awaited;
   }
 
-  #listCircuits(general: string): (CircuitStatus | undefined)[] {
+  #listCircuits(general: string): (Circuit | undefined)[] {
     const live = this.#parts.roster.members().filter((member) => member.live);
-    return live.flatMap(({ presence: { load } }) =>
-      load.filter(({ name }) => name === general).map(({ rest }) => rest),
+    return live.flatMap(({ presence }) =>
+      presence.load
+        .filter(({ name }) => name === general)
+        .map(({ rest }) => rest && { ...rest, endpoint: findAwaitedEndpoint(presence, general) }),
     );
   }
 

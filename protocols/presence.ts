@@ -50,6 +50,12 @@ export function findOfferedEndpoint(
   return endpoints?.find(({ name, generals }) => name === general.endpoint && generals.includes(general.name));
 }
 
+/** Returns the endpoint of a general, if the node backs off because that service is unavailable. */
+export function findAwaitedEndpoint({ card, load }: Presence, general: string): string | undefined {
+  const isAwaited = load.some(({ name, rest }) => name === general && rest?.service === 'endpoint');
+  return isAwaited ? card.generals.find(({ name }) => name === general)?.endpoint : undefined;
+}
+
 /** Features that depend only on the version of a node, each with the `level` that introduced it. */
 const FEATURE_LEVELS = {
   /** Answers a mention of the mesh's account. compat: 0.2.0 would treat it as a request for a review. */

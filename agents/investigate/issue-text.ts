@@ -24,7 +24,7 @@ export function formatIssue(
   repository: string,
   step: StepContext,
 ): { title: string; text: string } {
-  const { incomplete, caveats = [] } = analysis;
+  const { incomplete, endpoint, caveats = [] } = analysis;
   const { task, toolContext, parts } = step;
   const { redact } = toolContext;
   const { id, time, data } = task.event;
@@ -35,7 +35,8 @@ export function formatIssue(
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatDiagnosis(analysis, repository, redact);
   const runbook = toSafeUrl(redact(data.alert?.labels.runbook ?? ''));
-  const source = `Written by a model in cluster ${renderCode(parts.self.cluster, redact)}. ${redact(formatDetailsHint(id))}`;
+  const writer = endpoint === undefined ? 'a model' : `the service ${renderCode(endpoint, redact)}`;
+  const source = `Written by ${writer} in cluster ${renderCode(parts.self.cluster, redact)}. ${redact(formatDetailsHint(id))}`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

@@ -124,7 +124,7 @@ export class Trial {
   #toView(event: MeshEvent, analysis: Analysis, matches: boolean): TrialView {
     const { self, redact } = this.#parts;
     const { id, kind, subject } = event;
-    const { answer, engine, incomplete, model, usage } = analysis;
+    const { answer, engine, incomplete, model, endpoint, usage } = analysis;
     const withheld = [...this.#withheld, ...listSharedWrites(event, analysis, this.#manifest.name)];
     const view: TrialView = {
       id: this.#id,
@@ -139,6 +139,7 @@ export class Trial {
       withheld,
       notes: [...this.#listNotes(analysis), ...(withheld.length === 0 ? [this.#explainSilence(event, analysis)] : [])],
       model,
+      endpoint,
       usage,
     };
     return redactJson(view, redact) as TrialView;

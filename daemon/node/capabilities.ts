@@ -1,15 +1,16 @@
+import { canRunOn } from '../../protocols/definitions/can-run-on.ts';
 import { describeGap, formatEquipment, NEED_FIXES } from '../../protocols/display/capability-text.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '../../protocols/repositories/repository-name.ts';
 import { readRepositoryName, readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
 import { assessNode, type NodeAssessment } from '../../protocols/work/capabilities.ts';
-import { buildOffer, canRunOn, getDefaultSettings } from '../../roles/general/offers/card-offers.ts';
+import { buildOffer, getDefaultSettings } from '../../roles/general/offers/card-offers.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
+import { listOfferedEndpoints } from './config/offered-endpoints.ts';
 import { listEnabledWrites } from './config/sections/effects.ts';
-import { listOfferedEndpoints } from './endpoints.ts';
 import { listModelIds } from './models/model-plan.ts';
 import { type ComposedSandbox, composeSandbox, NO_SANDBOX } from './sandbox.ts';
 

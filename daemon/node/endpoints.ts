@@ -1,15 +1,11 @@
-import { findOfferedEndpoint, type OfferedEndpoint } from '../../protocols/presence.ts';
+import { findOfferedEndpoint } from '../../protocols/presence.ts';
 import type { Endpoint, FindEndpoint } from '../../roles/ports/endpoints.ts';
 import type { Config } from './config/config.ts';
+import { listOfferedEndpoints } from './config/offered-endpoints.ts';
 
 export interface ComposedEndpoints {
   readonly all: ReadonlyMap<string, Endpoint>;
   readonly find: FindEndpoint;
-}
-
-/** Returns what other nodes may know of this node's endpoints: no URL, and no token. */
-export function listOfferedEndpoints({ endpoints }: Pick<Config, 'endpoints'>): OfferedEndpoint[] {
-  return endpoints.map(({ name, generals = [name], concurrency }) => ({ name, generals, concurrency }));
 }
 
 /** Connects to nothing yet: a service that is down must not keep the node from starting. */

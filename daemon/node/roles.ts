@@ -54,6 +54,7 @@ export interface Roles {
   readonly trials?: TrialServer;
   /** Checks of the cluster, Prometheus and MCP servers that the generals read. */
   readonly toolChecks?: readonly DoctorCheck[];
+  readonly endpointHealth?: EndpointHealth;
   /** Undefined if the generals use only the fixed rules. */
   readonly model?: Model;
   /** Human-readable names of the models. */
@@ -99,6 +100,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     general,
     trials,
     toolChecks: nodeTools?.checks,
+    endpointHealth,
     model,
     models,
     publishProblem: effects && (() => effects.problem()),

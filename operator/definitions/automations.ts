@@ -28,7 +28,9 @@ async function planGeneral(
   definitions: Definitions,
   listConnected: ListConnected,
 ): Promise<{ automation: Automation; issues?: PlanIssue[]; connected?: string[] }> {
-  const automation = { general: manifest.name, digest: manifest.output === 'pull-request' ? digest : undefined };
+  // No waiver covers the proposal of a service, because nobody knows what it has read.
+  const isWaivable = manifest.output === 'pull-request' && manifest.endpoint === undefined;
+  const automation = { general: manifest.name, digest: isWaivable ? digest : undefined };
   if (repositories === undefined || !(isManual || routes.some(({ schedule }) => schedule))) return { automation };
   const { names, caveat } = await listConnected(repositories);
   const exclusions = repositories.flatMap((pattern) => (pattern.startsWith('!') ? pattern.slice(1) : []));

@@ -27,6 +27,11 @@ export interface OfferNote {
   readonly answer: string;
 }
 
+export interface Circuit extends CircuitStatus {
+  /** Set if the general's own service is unavailable. */
+  readonly endpoint?: string;
+}
+
 export interface ExplainFacts {
   /** Names of the nodes that this one knows. */
   readonly names: ReadonlyMap<string, string>;
@@ -35,7 +40,7 @@ export interface ExplainFacts {
   /** Current and earlier runs of coding agents for the tasks. */
   readonly runs?: readonly RunLine[];
   /** Returns, for each node with this general, its open circuit, or undefined if it accepts work. */
-  readonly circuitsOf?: (general: string) => readonly (CircuitStatus | undefined)[];
+  readonly circuitsOf?: (general: string) => readonly (Circuit | undefined)[];
   /** Says which nodes a task waits for, if all that can do it are down, or which task it is queued behind. */
   readonly describeWait?: (task: Task) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
@@ -131,17 +136,19 @@ function findWaitReason({ state, general }: Task, { circuitsOf }: ExplainFacts):
   const openCircuits = all.filter((circuit) => circuit !== undefined);
   const [first] = openCircuits.toSorted((a, b) => a.retryAt - b.retryAt);
   if (first === undefined || openCircuits.length < all.length) return undefined;
-  return { until: first.retryAt, service: first.service };
+  return { until: first.retryAt, service: first.service, ...(first.endpoint && { endpoint: first.endpoint }) };
 }
+
+const SERVICE_FIX = 'The task resumes automatically. Run `mindmesh status` to see why the service is unavailable.';
 
 function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const { offers, runs = [] } = facts;
   const { slot, general, state, plan, accepted, attempts, effects, done, dead, superseded, handedBack, round } = task;
   const { rule, strategy, priority } = plan;
-  const wait = facts.describeWait?.(task);
-  const fix = wait === undefined ? findFix(task) : `The task is ${wait}.`;
   const postponedUntil = getRetryTime(task);
   const waits = findWaitReason(task, facts);
+  const wait = waits?.endpoint ? undefined : facts.describeWait?.(task);
+  const fix = wait === undefined ? (findFix(task) ?? (waits?.endpoint && SERVICE_FIX)) : `The task is ${wait}.`;
   const run = runs.find((each) => each.slot === slot);
   const awaits = facts.awaited?.get(slot);
   const contextFull = facts.contextFull?.get(slot);

@@ -30,7 +30,7 @@ export async function loadAutomations(
 ): Promise<AutomationLine[]> {
   const all = [...generals.values()].sort((a, b) => compareText(a.manifest.name, b.manifest.name));
   const newest = await findNewestEvents(all, parts.tables);
-  return Array.fromAsync(all, async ({ manifest: { name, title }, repositories, isManual, routes: own }) => {
+  return Array.fromAsync(all, async ({ manifest: { name, title, endpoint }, repositories, isManual, routes: own }) => {
     // The routes in force, because a local route may replace the schedule of the file.
     const { schedule } = routes.find((route) => route.name === `${name}.md`) ?? {};
     const eventId = newest.get(name);
@@ -41,6 +41,7 @@ export async function loadAutomations(
       matches: own.flatMap(({ match }) => (match ? [{ ...match } as AutomationLine['matches'][number]] : [])),
       repositories,
       isManual,
+      service: endpoint,
       last: eventId && (await loadRun(name, eventId, now - keepMs, parts)),
     };
   });

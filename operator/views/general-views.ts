@@ -54,6 +54,7 @@ function listReplicas(member: Member): GeneralReplica[] {
     .filter(({ retired }) => !retired)
     .map((offer) => {
       const reported = load.find(({ name }) => name === offer.name);
+      const isServiceDown = reported?.rest?.service === 'endpoint' && reported.rest.trial !== true;
       return {
         member,
         cluster: card.cluster,
@@ -61,7 +62,7 @@ function listReplicas(member: Member): GeneralReplica[] {
         running: reported?.running ?? 0,
         queued: reported?.queued ?? 0,
         capacity: reported?.capacity ?? offer.capacity,
-        isAvailable: member.live && ready && !draining,
+        isAvailable: member.live && ready && !draining && !isServiceDown,
       };
     });
 }
@@ -82,6 +83,7 @@ function toGeneralView(
     cluster,
     namespace: NAMESPACE,
     endpoint: `http://${name}.${NAMESPACE}.svc:${PORT}`,
+    ...(offer.endpoint && { service: offer.endpoint }),
     status: deriveStatus(replicas, recorded),
     ...(recorded === 'inactive' && { isSwitchedOff: true }),
     specialization: [...new Set(replicas.flatMap((replica) => replica.offer.specialisations))],

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
+import { findAwaitedEndpoint, type NodeCard } from '../../protocols/presence.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
@@ -8,7 +8,7 @@ import { findLastNode, type Task } from '../../roles/replica/tables/event-histor
 import { listRecordRefs, type RecordRef } from '../../roles/replica/tables/record-positions.ts';
 import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
 
-/** Returns `queued behind EVENT (SUBJECT) on NODE`; undefined if no other task is in the way. */
+/** Returns `queued behind EVENT (SUBJECT) on NODE` or `waiting for the service NAME`; undefined if neither is in the way. */
 export type DescribeQueue = (task: Task, subject: string) => string | undefined;
 
 interface HeldTask {
@@ -22,14 +22,22 @@ const INBOX_EXITS = ['done', 'failed', 'handed-back', 'superseded'];
 
 /** Reads the inboxes of the generals. Call it once for a request: if any is busy, it passes over all open events. */
 export async function loadQueues(members: readonly Member[], parts: EventHistoryParts): Promise<DescribeQueue> {
-  const generals = members.flatMap(({ live, presence: { card, load } }) =>
-    live ? load.map((each) => ({ ...each, card, isFull: each.running + each.queued >= each.capacity })) : [],
+  const generals = members.flatMap(({ live, presence }) =>
+    (live ? presence.load : []).map((each) => ({
+      ...each,
+      card: presence.card,
+      isFull: each.running + each.queued >= each.capacity,
+      awaited: findAwaitedEndpoint(presence, each.name),
+    })),
   );
   const inboxes = generals.some(({ isFull, queued }) => isFull || queued > 0) ? await loadInboxes(parts) : undefined;
   return (task, subject) => {
     const isAccepted = task.state === 'accepted';
-    if (inboxes === undefined || (!isAccepted && task.state !== 'offered')) return undefined;
+    if (!isAccepted && task.state !== 'offered') return undefined;
     const nodes = generals.filter(({ name, card }) => name === task.general && mayRun(task, card));
+    if (nodes.length > 0 && nodes.every(({ awaited }) => awaited))
+      return `waiting for the service ${nodes[0]?.awaited}`;
+    if (inboxes === undefined) return undefined;
     const busy = nodes.filter(({ isFull, queued }) => isFull || (isAccepted && queued > 0));
     const ahead = busy.flatMap(({ card, name, running }) => {
       const inbox = inboxes.get(tableKey(card.peer, name)) ?? [];

@@ -30,6 +30,8 @@ const AutomationLineSchema = z.object({
   repositories: z.array(z.string()).optional(),
   /** Only `mindmesh generals run` starts it. */
   isManual: z.boolean().optional(),
+  /** The entry of `endpoints` that answers for it, in place of a model. */
+  service: z.string().optional(),
   /** Absent if it is not among the recent events. */
   last: LastRunSchema.optional(),
 });

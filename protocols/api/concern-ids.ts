@@ -25,7 +25,7 @@ const PROBED = [
   ...['github', 'gitea'].map((forge) => `${CONCERN_IDS.refusedKey}/${forge}`),
   ...['expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
   ...['absent-nodes', 'absent-partners', 'isolation', 'clock-drift', 'missing-orchestrator', 'unoffered-generals'],
-  ...['disk-space', CONCERN_IDS.diskStall, 'polls'],
+  ...['disk-space', CONCERN_IDS.diskStall, 'polls', 'endpoints'],
 ];
 
 /** Whether the end of a problem in `status` shows that it was repaired. */

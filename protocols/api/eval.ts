@@ -14,6 +14,8 @@ export interface EvalCaseView {
 /** Result of a general for all its cases. */
 export interface EvalView {
   readonly general: string;
+  /** The service that was asked in place of a model. */
+  readonly endpoint?: string;
   readonly passed: number;
   /** Share of cases that must pass, 0–1. If any answer came from the rules, their pass mark applies. */
   readonly passMark: number;

@@ -258,6 +258,8 @@ export const GeneralViewSchema = z.object({
   cluster: z.string(),
   namespace: z.string(),
   endpoint: z.string(),
+  /** The entry of `endpoints` that answers for it, in place of a model. */
+  service: z.string().optional(),
   status: z.enum(['active', 'inactive', 'busy']),
   /** A person has disabled it. Otherwise `inactive` means that no node is available. */
   isSwitchedOff: z.literal(true).optional(),
@@ -283,7 +285,7 @@ export const GeneralViewSchema = z.object({
       unavailable: z.string().optional(),
       /** Absent when there are none. */
       exclusions: z.array(ExclusionSchema).optional(),
-      /** The node is excluded from all usual tasks of this general. */
+      /** The node is excluded from all usual tasks of this general, or its service is down. */
       isUnfit: z.literal(true).optional(),
     }),
   ),
@@ -434,7 +436,7 @@ const TaskViewSchema = z.object({
    * No node accepts the task now, because a service is unavailable or, if none is named, because the general keeps
    * failing. Retried at `until`.
    */
-  waitsFor: z.object({ service: z.string().optional(), until: z.int() }).optional(),
+  waitsFor: z.object({ service: z.string().optional(), endpoint: z.string().optional(), until: z.int() }).optional(),
   offline: OfflineHolderSchema.optional(),
   /** Awaits a person's approval: in another org, or here for the text with this hash. */
   awaits: z

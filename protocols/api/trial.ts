@@ -43,12 +43,14 @@ export const TrialViewSchema = z.object({
   matches: z.boolean(),
   /** `outcome`: `done`, `refused` or `failed`. */
   toolCalls: z.array(z.object({ tool: z.string(), arguments: z.string(), outcome: z.string() })),
-  /** Whether a model gave a complete answer. */
+  /** Whether a model or a service gave a complete answer. */
   isComplete: z.boolean(),
   answer: AnswerSchema,
   withheld: z.array(WithheldWriteSchema),
   notes: z.array(z.string()),
   model: z.string().optional(),
+  /** The service that answered. */
+  endpoint: z.string().optional(),
   usage: UsageSchema,
 });
 export type TrialView = z.infer<typeof TrialViewSchema>;

@@ -149,6 +149,11 @@ export function describeUnservedGenerals(generals: readonly GeneralView[]): stri
   return names.length === 0 ? [] : [`No node can take tasks for ${abbreviate(names, 'or')} now, so they wait.`];
 }
 
+/** Continues "waiting for". */
+export function describeAwaited({ service, endpoint }: NonNullable<TaskView['waitsFor']>): string {
+  return endpoint === undefined ? (service ?? 'its general to recover') : `the service ${endpoint}`;
+}
+
 /** Returns a line for each reason why nodes with generals were no candidates for a task. */
 export function describeOtherNodes({ otherNodes = [] }: TaskView, nameOf: (peer: string) => string): string[] {
   return groupBy(otherNodes, ({ reason }) => reason).map((group) => {

@@ -75,6 +75,8 @@ export const REVIEW_ROWS = {
         carried: z.array(z.string()).optional(),
         /** Who read the change, if the review is complete. compat: 0.2.0 omits it in its rows. */
         read: z.enum(['model', 'rules', 'nothing']).optional(),
+        /** A service read it, which counts like a model. */
+        isByService: z.literal(true).optional(),
         /** Why the change has no relevant files. */
         passed: z.string().optional(),
         /** Digest of the `reviews.paths` that applied. */

@@ -169,16 +169,24 @@ export interface NodeAssessment {
   readonly gaps: readonly Gap[];
 }
 
+function listWorkOf(offers: readonly OfferedGeneral[]): UsualWork[] {
+  const offered = offers.flatMap((offer) => listUsualWork(offer.name, deriveGeneralFacts(offer.name, [offer])));
+  return UsualWorkSchema.options.filter((kind) => offered.includes(kind));
+}
+
 /** Compares what a node has with what its generals need, without regard to other nodes. */
 export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals'>): NodeAssessment {
   const capabilities = deriveEquipment(card);
-  const offered = card.generals.flatMap((offer) => listUsualWork(offer.name, deriveGeneralFacts(offer.name, [offer])));
-  const all = UsualWorkSchema.options.filter((kind) => offered.includes(kind));
+  const all = listWorkOf(card.generals);
+  const byModel = listWorkOf(card.generals.filter(({ endpoint }) => endpoint === undefined));
   // A node writes to all of its forges or to none.
   const forge = capabilities.forgeAccess?.[0]?.forge ?? GITHUB;
   const gaps = NeedSchema.options
     .filter((need) => meetsNeed(capabilities, need, forge) === false)
-    .map((need) => ({ need, work: all.filter((kind) => WORK_NEEDS[kind].some((each) => each === need)) }))
+    .map((need) => ({
+      need,
+      work: (need === 'model' ? byModel : all).filter((kind) => WORK_NEEDS[kind].some((each) => each === need)),
+    }))
     .filter(({ work }) => work.length > 0);
   return { capabilities, gaps, work: all.filter((kind) => !gaps.some(({ work }) => work.includes(kind))) };
 }

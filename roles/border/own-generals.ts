@@ -9,7 +9,7 @@ type GeneralSummary = Extract<BorderReply, { type: 'generals' }>['generals'][num
 
 /**
  * Sums the capacity and load of this org's nodes, by cluster and general. Omits generals that only forward to other
- * orgs, because work is never forwarded twice, and applied generals, which are never lent (T12).
+ * orgs, because work is never forwarded twice, and applied generals and services, which are never lent (T12, T14).
  */
 export function summarizeOwnGenerals(
   members: readonly Member[],
@@ -31,8 +31,8 @@ export function summarizeOwnGenerals(
     if (!live || draining || card.org !== org) continue;
     // compat: 0.1.0. Older nodes cannot read what other orgs send.
     if (card.opensTexts !== true) continue;
-    for (const { name, capacity, own } of card.generals.filter((each) => !isAppliedGeneral(each))) {
-      if (name === APPROVAL_GENERAL || (own !== true && isForwarded(name))) continue;
+    for (const { name, capacity, own, endpoint } of card.generals.filter((each) => !isAppliedGeneral(each))) {
+      if (name === APPROVAL_GENERAL || endpoint !== undefined || (own !== true && isForwarded(name))) continue;
       const key = `${card.cluster}\n${name}`;
       const known = sums.get(key) ?? { name, cluster: card.cluster, capacity: 0, load: 0 };
       const { running = 0, queued = 0 } = load.find((each) => each.name === name) ?? {};

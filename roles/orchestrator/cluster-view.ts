@@ -1,6 +1,12 @@
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName } from '../../protocols/orgs/lent-work.ts';
-import { type Feature, hasFeature, type NodeCard, type OfferedGeneral } from '../../protocols/presence.ts';
+import {
+  type Feature,
+  findAwaitedEndpoint,
+  hasFeature,
+  type NodeCard,
+  type OfferedGeneral,
+} from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
@@ -275,6 +281,7 @@ export class ClusterView {
         latencyMs: reported?.latencyMs,
         failureRate: reported?.failureRate ?? 0,
         isCircuitOpen: reported?.rest !== undefined && reported.rest.trial !== true,
+        awaitedEndpoint: member && findAwaitedEndpoint(member.presence, general),
         heardAt: member?.heardAt ?? 0,
       },
     ];

@@ -11,6 +11,7 @@ import {
   hasClusterTools,
   listUsualWork,
   meetsNeed,
+  type Need,
   type UsualWork,
   WORK_NEEDS,
 } from '../../protocols/work/capabilities.ts';
@@ -80,7 +81,10 @@ export class PlacementReport {
     const outlooks = this.#listOutlooks(generals.map(({ name }) => name));
     return generals.map((view) => ({
       ...view,
-      needs: [...new Set(this.#listUsualWork(view.name).flatMap((work) => WORK_NEEDS[work]))],
+      needs: this.#listShownNeeds(
+        view.name,
+        this.#listUsualWork(view.name).flatMap((work) => WORK_NEEDS[work]),
+      ),
       replicas: view.replicas.map((replica) => ({
         ...replica,
         capabilities: this.#readEquipment(replica.peer),
@@ -95,7 +99,11 @@ export class PlacementReport {
       const context = { ...this.#view.describeGeneral(task.general), clusterLabel };
       const needs = deriveNeeds(event, task.general, context, this.#parts.tables);
       const otherNodes = this.#listOtherNodes(task, view.tasks, event, needs);
-      return { ...task, needs: [...needs.needs], ...(otherNodes.length > 0 && { otherNodes }) };
+      return {
+        ...task,
+        needs: this.#listShownNeeds(task.general, needs.needs),
+        ...(otherNodes.length > 0 && { otherNodes }),
+      };
     });
     const others = tasks.flatMap(({ otherNodes = [] }) => otherNodes.map(({ peer }) => peer));
     const candidates = tasks.flatMap((task) => task.candidates.map(({ peer }) => peer));
@@ -103,6 +111,12 @@ export class PlacementReport {
     // A node whose card has not arrived has announced nothing.
     const capabilities = Object.fromEntries(candidates.map((peer) => [peer, this.#readEquipment(peer) ?? {}]));
     return { ...view, tasks, names: { ...names, ...view.names }, capabilities };
+  }
+
+  /** Placement counts a general's service as its model. */
+  #listShownNeeds(general: string, needs: readonly Need[]): Need[] {
+    const hasService = this.#view.listOffers(general).some(({ endpoint }) => endpoint !== undefined);
+    return [...new Set(needs)].filter((need) => need !== 'model' || !hasService);
   }
 
   #readEquipment(peer: PeerId): Equipment | undefined {
@@ -150,10 +164,11 @@ export class PlacementReport {
     const offering = { ...own[0].offering, missing: undefined };
     const full = hasCapacity(offering) ? undefined : formatFull(offering);
     const exclusions = listExclusions(outlooks, general);
+    const isServiceDown = offering.isCircuitOpen === true && offering.awaitedEndpoint !== undefined;
     return {
       unavailable: this.#describeDeparture(offering.peer) ?? findUnavailableReason(offering, this.#view.org) ?? full,
       ...(exclusions.length > 0 && { exclusions }),
-      ...(own.every((each) => each.offering.missing !== undefined) && { isUnfit: true }),
+      ...((isServiceDown || own.every((each) => each.offering.missing !== undefined)) && { isUnfit: true }),
     };
   }
 

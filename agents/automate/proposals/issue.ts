@@ -30,7 +30,13 @@ export function planIssue(
   const isBuilt = manifest.output === 'pull-request' && manual !== 'all';
   const build = isBuilt ? { code, branch, after: frozen.map(({ number }) => number) } : undefined;
   const full = parts.redact(
-    formatIssueBody(proposal, { general: manifest.name, origin: task.event, build, isPartial }),
+    formatIssueBody(proposal, {
+      general: manifest.name,
+      endpoint: manifest.endpoint,
+      origin: task.event,
+      build,
+      isPartial,
+    }),
   );
   const declined = new Set([open, ...frozen, closed].flatMap(listDeclined));
   const stamp = formatStamp({

@@ -24,6 +24,8 @@ const MANUAL_NOTE = 'mindmesh cannot make these changes, so a person has to.';
 /** What an issue says below the model's text. */
 interface Footer {
   readonly general: string;
+  /** The service that wrote the text. */
+  readonly endpoint?: string;
   /** The event that the text answers. */
   readonly origin?: MeshEvent;
   /** Absent if there is nothing to build. */
@@ -65,8 +67,10 @@ export function formatContent({ text, manual }: ProposalText): string {
   return manual ? joinBlocks([text, MANUAL_HEADING, MANUAL_NOTE, manual]) : text;
 }
 
-export function formatIssueBody(proposal: ProposalText, { general, origin, build, isPartial }: Footer): string {
-  const author = `the mindmesh automation \`${general}\`${origin ? formatOrigin(origin) : ''} and written by AI.`;
+export function formatIssueBody(proposal: ProposalText, footer: Footer): string {
+  const { general, endpoint, origin, build, isPartial } = footer;
+  const writer = endpoint === undefined ? 'AI' : `the service \`${endpoint}\``;
+  const author = `the mindmesh automation \`${general}\`${origin ? formatOrigin(origin) : ''} and written by ${writer}.`;
   return joinBlocks([
     `${formatContent(proposal)}${FOOTER_START}${author} Later runs may update this issue, unless you edit it.`,
     isPartial ? '**It may be incomplete**, because the automation could not check everything.' : '',

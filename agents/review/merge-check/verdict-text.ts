@@ -92,6 +92,7 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
 function describeReaders(readers: readonly GeneralProgress[]): string {
   const models = readers.filter(({ read }) => read === 'model');
   if (models.length === 0) return 'No model is configured, so fixed rules checked the change.';
+  if (models.every(({ end }) => end?.isByService)) return 'A service got every line to review.';
   return models.every(({ isAssumed }) => isAssumed)
     ? 'An older version completed this review, and did not record whether a model read the change.'
     : 'A model read every line to review.';

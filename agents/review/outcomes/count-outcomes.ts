@@ -102,14 +102,17 @@ function describeRemark(
   { subject, repository, reviews }: PullFacts,
   now: number,
 ): RemarkOutcomes {
-  const review = reviews.find((each) => each.general === general && each.note.head === head && each.model);
+  const review = reviews.find(
+    (each) => each.general === general && each.note.head === head && (each.model ?? each.endpoint),
+  );
+  const service = review?.endpoint && `service ${review.endpoint}`;
   return {
     subject,
     // Once the reviews have expired, the remark is known by the id in its thread.
     id: thread?.remark ?? id,
     since: now,
     general,
-    model: isByRules ? 'offline-rules' : (review?.model ?? ''),
+    model: isByRules ? 'offline-rules' : (review?.model ?? service ?? ''),
     language: (path && detectLanguage(path)) ?? '',
     repository,
     outcomes: [],

@@ -21,7 +21,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 4,
+  version: 5,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: true,
@@ -81,6 +81,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(review?.base && { base: review.base.ref }),
     ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
     ...(isSerious && { isSerious }),
+    ...(result.endpoint !== undefined && { isByService: true as const }),
     ...(result.definitions && { definitions: result.definitions }),
     ...(review?.carried && { carried: review.carried }),
     ...(review?.narrowed && { narrowed: review.narrowed }),

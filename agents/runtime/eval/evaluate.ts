@@ -33,9 +33,18 @@ export async function evaluate(
     }
   }
   const passed = cases.filter((each) => each.passed).length;
-  const isByModel = cases.every(({ engine }) => engine === 'model');
+  const { name, endpoint } = manifest;
+  // No rules answer in place of a service that fails.
+  const isByModel = endpoint !== undefined || cases.every(({ engine }) => engine === 'model');
   const passMark = isByModel ? set.pass.model : set.pass.offlineRules;
-  return { general: manifest.name, passed, passMark, ok: passed >= passMark * cases.length, cases };
+  return {
+    general: name,
+    ...(endpoint && { endpoint }),
+    passed,
+    passMark,
+    ok: passed >= passMark * cases.length,
+    cases,
+  };
 }
 
 const NO_ANSWER = {

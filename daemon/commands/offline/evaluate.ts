@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import * as z from 'zod';
-import { createAgentHandler, createDefaultParts } from '../../../agents/handlers.ts';
+import { createAgentHandler, createDefaultParts, type HandlerParts } from '../../../agents/handlers.ts';
 import { EvalEventSchema, type EvalSet, EvalSetSchema } from '../../../agents/runtime/eval/cases.ts';
 import { evaluate } from '../../../agents/runtime/eval/evaluate.ts';
 import type { EvalView } from '../../../protocols/api/eval.ts';
@@ -18,11 +18,12 @@ import { GovernedModel } from '../../../roles/models/governed-model.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { createRedactor, maskSecrets, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { createRedactor, maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { createLog } from '../../adapters/runtime/log.ts';
 import { createRuntime } from '../../adapters/runtime/runtime.ts';
 import { type LoadedGenerals, loadGenerals } from '../../adapters/templates/generals.ts';
 import type { Config } from '../../node/config/config.ts';
+import { composeEndpoints } from '../../node/endpoints.ts';
 import { openProviders } from '../../node/models/model.ts';
 import { buildModelPlan, listConfiguredProviders } from '../../node/models/model-plan.ts';
 import { collectSecrets } from '../../node/secrets.ts';
@@ -54,16 +55,17 @@ export async function evaluateGenerals(options: EvaluationOptions): Promise<read
   const folders = await loadGenerals({ own });
   const model = isRulesOnly ? undefined : createModel(config, runtime);
   const sets = loadEvalSets(names, folders, own);
+  const { find: findEndpoint } = await composeEndpoints(config);
   const views: EvalView[] = [];
   for (const { manifest, set } of sets) {
-    const answer = createAnswerer(manifest, { ...folders, model, runtime, redact }, config, signal);
+    const answer = createAnswerer(manifest, { ...folders, model, findEndpoint, runtime, redact }, config, signal);
     views.push(await evaluate({ manifest, set }, { events: readSharedEvents(), answer }));
     onProgress(views.length, sets.length);
   }
   return views;
 }
 
-type AnswerParts = LoadedGenerals & { readonly model?: Model; readonly runtime: Runtime; readonly redact: Redact };
+type AnswerParts = LoadedGenerals & Pick<HandlerParts, 'model' | 'findEndpoint' | 'runtime' | 'redact'>;
 
 /** Answers events like a node without access to anything outside: no tools, nothing recorded, nothing published. */
 function createAnswerer(

@@ -32,6 +32,8 @@ const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
     'Check the API key (OPENAI_API_KEY, ANTHROPIC_API_KEY or AI_API_KEY), the model (--model) and the provider’s account.',
   'model-nonsense': USE_OTHER_MODEL,
   'model-cut': 'Raise the output token limit (AI_MAX_TOKENS), or review fewer commits at a time.',
+  'endpoint-missing': 'Pass --config FILE, whose `endpoints` has an entry with that name that allows this general.',
+  'endpoint-unavailable': 'Start the service, or correct its url under `endpoints`, then run the command again.',
   'budget-exceeded': 'Raise model.budgets in mindmesh.yaml.',
   'budget-too-small': 'Raise model.budgets in mindmesh.yaml.',
 };

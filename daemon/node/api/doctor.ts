@@ -9,6 +9,7 @@ import type { Handlers } from '../../../protocols/api/endpoint.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import type { EndpointHealth } from '../../../roles/general/offers/endpoint-health.ts';
 import type { Platform } from '../../../roles/ports/forge/platform.ts';
 import { fetchModelIds } from '../../adapters/model/fetch-models.ts';
 import { detectEncryption } from '../../adapters/store/encryption.ts';
@@ -54,6 +55,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...buildWebhookChecks(config, core),
     ...(forges.length > 0 && config.node.roles.includes('general') ? [{ name: 'git', run: checkGits }] : []),
     ...(roles.toolChecks ?? []),
+    ...(roles.endpointHealth ? buildEndpointChecks(config, roles.endpointHealth) : []),
     { name: HEALTH, run: () => checkHealth(parts) },
   ];
   const partners = () => buildPartnerChecks(roles.partnerServices?.partners(), core.roster.members());
@@ -243,6 +245,18 @@ async function assertContextsKnown(config: Config['model'], providerName: string
   if (assumed === undefined) return;
   const { problem, fix } = describeAssumedContext(assumed);
   throw new CheckFailure(problem, fix, { isWarning: true });
+}
+
+function buildEndpointChecks({ endpoints }: Config, health: EndpointHealth): readonly DoctorCheck[] {
+  return endpoints.map(({ name, url, protocol }) => ({
+    name: `service ${name}`,
+    run: async () => {
+      const error = await health.probe(name);
+      if (error !== undefined) throw error;
+      // A probe starts no task, so it cannot show that the service accepts the token.
+      return `${protocol === 'a2a' ? 'serves its agent card' : 'accepts connections'} at ${new URL(url).origin}`;
+    },
+  }));
 }
 
 async function probeForge({ client }: Platform): Promise<string> {

@@ -57,6 +57,8 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     routed: roles.orchestrator
       ? [...listLocallyRouted(roles.routes.current().routes, roster.members()), config.routing.unrouted]
       : [],
+    defined: roles.routes.current().generals,
+    endpointOutages: roles.endpointHealth?.outages,
     model: {
       configured: roles.model !== undefined,
       problem: roles.model?.problem,

@@ -7,7 +7,7 @@ import type { Roles } from '../roles.ts';
 /** Registers the gauges that this node's roles can fill. They are read at each scrape. */
 export function registerGauges(
   { metrics, card, pressure, store }: Core,
-  { orchestrator, aggregator }: Roles,
+  { orchestrator, aggregator, endpointHealth }: Roles,
   queries: Queries,
 ): void {
   metrics.gauge('mindmesh_mesh_peers', () => {
@@ -32,6 +32,12 @@ export function registerGauges(
       Object.entries(aggregator.waiting).map(([reason, value]) => ({ labels: { for: reason }, value })),
     );
   }
+  metrics.gauge('mindmesh_endpoint_up', () =>
+    (card.endpoints ?? []).map(({ name }) => ({
+      labels: { endpoint: name },
+      value: endpointHealth?.outages.has(name) ? 0 : 1,
+    })),
+  );
   if (orchestrator === undefined) return;
   const countWithStatus = (status: string) => queries.generals().filter((general) => general.status === status).length;
   metrics.gauge('mindos_llm_generals_total', () => queries.generals().length);

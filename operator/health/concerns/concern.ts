@@ -1,4 +1,5 @@
 import type { Concern, Remedy } from '../../../protocols/api/operator.ts';
+import type { MeshError } from '../../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
 import type { QuotaState } from '../../../protocols/orgs/border.ts';
 import type { JoinRefusalReason } from '../../../protocols/orgs/enrolment.ts';
@@ -91,6 +92,10 @@ export interface ConcernFacts {
   readonly refusedInvitees?: readonly PeerId[];
   /** Generals that receive events, by a route or as the fallback; only an orchestrator knows them. */
   readonly routed: readonly string[];
+  /** The Markdown generals that the routes know. */
+  readonly defined?: ReadonlyMap<string, { readonly manifest: { readonly endpoint?: string } }>;
+  /** The services of this node that fail their probes, by endpoint. */
+  readonly endpointOutages?: ReadonlyMap<string, { readonly error: MeshError }>;
   readonly model: {
     readonly configured: boolean;
     /** Why the last call failed; absent while the model works. */

@@ -43,6 +43,7 @@ import { checkRevocations } from './revocations.ts';
 import { checkSandbox } from './sandbox.ts';
 import {
   checkDisabledEffects,
+  checkEndpoints,
   checkMissingModel,
   checkModel,
   checkNotices,
@@ -110,6 +111,7 @@ const NODE_CHECKS: Checks = {
   'missing-sweep': exceptInDemo(checkMissingSweep),
   'missing-model': exceptInDemo(checkMissingModel),
   model: checkModel,
+  endpoints: checkEndpoints,
   'disabled-effects': exceptInDemo(checkDisabledEffects),
   ingest: checkIngest,
   sweeps: checkSweeps,

@@ -1,6 +1,6 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
+import { hasTrait, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '../../../protocols/work/capabilities.ts';
 import { GITEA } from '../../../roles/policy/forges/gitea.ts';
@@ -15,12 +15,17 @@ import { type ConcernFacts, warning, withSubject } from './concern.ts';
 export function checkMissingModel(facts: ConcernFacts): Concern[] {
   const { self, model } = facts;
   if (!self.roles.includes('general') || model.configured) return [];
+  const thinking = self.generals.filter(({ endpoint }) => endpoint === undefined);
+  // A mesh of services still needs the general that takes unrouted events.
+  if (self.endpoints !== undefined && thinking.every(({ name }) => name === UNROUTED_GENERAL)) return [];
   const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
   const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveEquipment(card).hasModel);
-  if (others.length === 0)
-    return [warning('model', 'no model is configured: generals use only their fixed rules', fix)];
+  if (others.length === 0) {
+    const who = self.endpoints === undefined ? 'generals' : 'generals without a service';
+    return [warning('model', `no model is configured: ${who} use only their fixed rules`, fix)];
+  }
   const covered = new Set(others.flatMap(({ generals }) => generals.map(({ name }) => name)));
-  const names = self.generals.map(({ name }) => name).filter((name) => !covered.has(name));
+  const names = thinking.map(({ name }) => name).filter((name) => !covered.has(name));
   if (names.length === 0) return [];
   const problem = `no model is configured, and no node with a model runs ${formatNames(names)}: only fixed rules answer`;
   return [warning('model', problem, fix)];
@@ -29,7 +34,7 @@ export function checkMissingModel(facts: ConcernFacts): Concern[] {
 /** A review goes to a node with the credential, and its check waits for one with a model (W12). */
 export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
   const nodes = listGeneralNodes(facts)
-    .filter(({ generals }) => generals.some(({ name, reviews }) => reviews || hasTrait(name, 'reviews-commits')))
+    .filter(({ generals }) => generals.some(reviewsWithModel))
     .map((card) => ({ name: card.name, ...deriveEquipment(card) }));
   const nameNodes = (some: typeof nodes) => formatNames([...new Set(some.map(({ name }) => name))].sort());
   const withModel = nameNodes(nodes.filter(({ hasModel }) => hasModel));
@@ -45,6 +50,10 @@ export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
       `Set ${keys} on a node with a model, or model.apiKey or model.baseUrl on a node with the credential, and restart that node. Pending reviews then start automatically.`,
     );
   });
+}
+
+function reviewsWithModel({ name, reviews, endpoint }: OfferedGeneral): boolean {
+  return endpoint === undefined && (reviews || hasTrait(name, 'reviews-commits'));
 }
 
 /** Includes nodes that are down, because work waits for them. */
@@ -78,6 +87,13 @@ function toRetirementWarning({ name, date, successor }: RetiringModel): Concern 
     `the provider retires the model ${name} on ${date}`,
     `Use ${other} instead, in model.name or model.classes.`,
   );
+}
+
+export function checkEndpoints({ endpointOutages }: ConcernFacts): Concern[] {
+  return [...(endpointOutages ?? [])].map(([name, { error }]) => ({
+    ...withSubject(name, warning('endpoint', error.message, error.fix)),
+    explains: [`unavailable-services/endpoint/${name}`],
+  }));
 }
 
 export function checkDisabledEffects({ unposted = [] }: ConcernFacts): Concern[] {

@@ -1,8 +1,9 @@
 import { plural } from '../../../lib/plural.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { CircuitStatus } from '../../../protocols/presence.ts';
+import { type CircuitStatus, findAwaitedEndpoint } from '../../../protocols/presence.ts';
 import { serviceName } from '../../../roles/policy/failure.ts';
 import { formatNames } from '../../../roles/policy/format-names.ts';
 import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
@@ -30,7 +31,8 @@ export function lacksOrchestrator({ members, self, uptimeMs }: ConcernFacts): bo
   return !isLive && !self.roles.includes('orchestrator') && uptimeMs >= STARTUP_GRACE_MS;
 }
 
-export function checkUnofferedGenerals({ self, members, routed, uptimeMs, known = [] }: ConcernFacts): Concern[] {
+export function checkUnofferedGenerals(facts: ConcernFacts): Concern[] {
+  const { self, members, routed, uptimeMs, known = [] } = facts;
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const offered = new Set(
     members
@@ -47,8 +49,15 @@ export function checkUnofferedGenerals({ self, members, routed, uptimeMs, known 
   const fix =
     stopped.length > 0
       ? `Start ${formatNames(stopped.sort())} again: in Kubernetes, scale up the workload.`
-      : 'Add them to `generals` of a node with the role general, or remove them from the routes.';
+      : [...new Set(missing.map((general) => suggestOffer(general, facts)))].join(' ');
   return [warning('work', problem, fix)];
+}
+
+function suggestOffer(general: string, { defined }: ConcernFacts): string {
+  const endpoint = defined?.get(general)?.manifest.endpoint;
+  return endpoint === undefined
+    ? 'Add them to `generals` of a node with the role general, or remove them from the routes.'
+    : new MeshError('endpoint-missing', { endpoint, general }).fix;
 }
 
 /** Returns the generals that this org has to offer itself, because no partner lends them for the same route. */
@@ -102,11 +111,16 @@ export function checkUnsandboxedAgents({ bareAgents: isBare = false }: ConcernFa
 interface PausedGeneral extends CircuitStatus {
   readonly general: string;
   readonly node: string;
+  readonly endpoint?: string;
 }
 
 function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
-  return members.flatMap(({ live, presence: { card, load } }) =>
-    live ? load.flatMap(({ name, rest }) => (rest ? [{ ...rest, general: name, node: card.name }] : [])) : [],
+  return members.flatMap(({ live, presence }) =>
+    presence.load.flatMap(({ name, rest }) =>
+      live && rest
+        ? { ...rest, general: name, node: presence.card.name, endpoint: findAwaitedEndpoint(presence, name) }
+        : [],
+    ),
   );
 }
 
@@ -114,12 +128,13 @@ function listPausedGenerals({ members }: ConcernFacts): PausedGeneral[] {
 export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
   // An exhausted quota of a partner has its own concern.
   const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined && service !== 'quota');
-  return [...Map.groupBy(unavailable, ({ service = '' }) => service)].map(([service, paused]) => {
-    const name = serviceName(service);
+  return [...Map.groupBy(unavailable, ({ service, endpoint }) => `${service} ${endpoint}`).values()].map((paused) => {
+    const { service = '', endpoint } = paused[0] ?? {};
+    const name = endpoint === undefined ? serviceName(service) : `the service ${endpoint}`;
     const since = formatTime(Math.min(...paused.map((each) => each.since)));
     const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
     const fix = 'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.';
-    return { ...warning(service, problem, fix), explains: ['oldest-open-event'] };
+    return { ...warning(service, problem, fix), id: endpoint, explains: ['oldest-open-event'] };
   });
 }
 

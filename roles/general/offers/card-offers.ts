@@ -1,4 +1,3 @@
-import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
 import { DEFAULT_CAPACITY, DEFAULT_CONCURRENCY, findGeneralKind } from '../../../protocols/generals.ts';
 import { isNodeTool, type Manifest } from '../../../protocols/manifest.ts';
 import { findOfferedEndpoint, type NodeCard, type OfferedGeneral } from '../../../protocols/presence.ts';
@@ -31,15 +30,6 @@ export function getDefaultSettings(manifest: Manifest, node: Pick<NodeCard, 'end
   const { name, specialisations } = manifest;
   const concurrency = findOfferedEndpoint(node, manifest)?.concurrency ?? DEFAULT_CONCURRENCY;
   return { name, specialisations, concurrency, capacity: Math.max(DEFAULT_CAPACITY, 2 * concurrency) };
-}
-
-/** Whether a node is in a cluster that the `where` of a Markdown general includes, and has the endpoint that it names. */
-export function canRunOn(
-  { clusters, manifest }: GeneralDefinition,
-  node: Pick<NodeCard, 'cluster' | 'endpoints'>,
-): boolean {
-  const hasEndpoint = manifest.endpoint === undefined || findOfferedEndpoint(node, manifest) !== undefined;
-  return hasEndpoint && (clusters?.includes(node.cluster) ?? true);
 }
 
 /**

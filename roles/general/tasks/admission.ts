@@ -2,6 +2,7 @@ import { buildSlotId, generalOfSlot } from '../../../protocols/ids.ts';
 import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
 import type { OfferedGeneral } from '../../../protocols/presence.ts';
 import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 
 /** State of a general when an offer arrives. */
 export interface AdmissionState {
@@ -32,7 +33,10 @@ export const DRAINING_RETRY_MS = 10_000;
 const FULL_RETRY_MS = { minMs: 500, defaultMs: 5_000, maxMs: 60_000 } as const;
 
 /** Accepts an offer or gives the reason to decline (W3). A refusal is final only if no later offer could change it. */
-export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state: AdmissionState): OfferReply {
+export function admit(
+  offer: Pick<Offer, 'general' | 'slot' | 'deadline' | 'event'>,
+  state: AdmissionState,
+): OfferReply {
   const general = state.generals.find(({ name }) => name === offer.general);
   if (general === undefined) {
     const offered = state.generals.map(({ name }) => name).join(', ');
@@ -40,6 +44,9 @@ export function admit(offer: Pick<Offer, 'general' | 'slot' | 'deadline'>, state
     // After a start, a node offers generals of another org again once that org has answered.
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
+  // An older orchestrator may lend it, or another node may run a general of this name with a model (T14).
+  if (general.endpoint !== undefined && isFromOtherOrg(offer.event))
+    return refuse(`${offer.general} uses a service, which is never lent`);
   if (generalOfSlot(offer.slot) !== offer.general)
     return refuse(`the task ${offer.slot} does not belong to ${offer.general}`);
   if (offer.slot !== offer.general && offer.slot !== buildSlotId(offer.general, state.cluster)) {

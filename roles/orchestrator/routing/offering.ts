@@ -27,6 +27,8 @@ export interface Offering extends Assets {
   readonly capacity: number;
   /** Its circuit breaker is open, because a service is unavailable or its tasks keep failing. */
   readonly isCircuitOpen?: boolean;
+  /** The service whose outage has opened it. */
+  readonly awaitedEndpoint?: string;
   /** The general belongs to this org, although its name looks like a partner's. */
   readonly own?: true;
   /** The model that the task needs, if the node does not have it. */
@@ -85,6 +87,7 @@ export function hasCapacity({ load, capacity, isCircuitOpen }: Offering): boolea
 }
 
 /** Says why a node has no capacity. */
-export function formatFull({ load, capacity, isCircuitOpen }: Offering): string {
+export function formatFull({ load, capacity, isCircuitOpen, awaitedEndpoint }: Offering): string {
+  if (awaitedEndpoint !== undefined) return `waiting for the service ${awaitedEndpoint}`;
   return isCircuitOpen === true ? 'backing off after failures' : `full: ${load}/${capacity}`;
 }

@@ -12,7 +12,7 @@ export interface Addressee {
   readonly specialisations: readonly string[];
   /** What its nodes can see, such as `kubernetes`. */
   readonly tools: readonly string[];
-  /** None of its nodes has a model. */
+  /** None of its nodes has a model, or a service for it. */
   readonly lacksModel?: boolean;
   /** Its manifest grants cluster tools, but none of its nodes has both those and a model. */
   readonly lacksTools?: boolean;
@@ -51,11 +51,11 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     .flatMap(({ card, live }) =>
       card.generals
         .filter(({ retired }) => !retired)
-        .map(({ name, specialisations, own, usesTools }) => {
+        .map(({ name, specialisations, own, usesTools, endpoint }) => {
           const partner = own !== true && isBorrowedName(name) ? parsePartner(name) : undefined;
           const place = partner === undefined ? { cluster: card.cluster } : { partner };
           const key = `${name} ${place.cluster ?? ''}`;
-          return { key, card, live, usesTools, addressee: { general: name, ...place, specialisations } };
+          return { key, card, live, usesTools, endpoint, addressee: { general: name, ...place, specialisations } };
         }),
     );
   const groups = [...Map.groupBy(offers, ({ key }) => key)].sort(([a], [b]) => compareText(a, b));
@@ -70,7 +70,7 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     if (addressee.partner !== undefined) return [{ ...addressee, tools: [], obstacle }];
     const tools = [...new Set(able.flatMap(({ card }) => card.tools ?? []))];
     // A question waits for a node of its cluster that is down (W13).
-    const thinking = group.filter(({ card }) => card.models?.length !== 0);
+    const thinking = group.filter(({ card, endpoint }) => endpoint !== undefined || card.models?.length !== 0);
     const usesTools = hasTrait(addressee.general, 'investigates-alerts') || group.some((each) => each.usesTools);
     const lacksTools = usesTools && !thinking.some(({ card }) => card.tools?.length);
     return [{ ...addressee, tools, lacksModel: thinking.length === 0, lacksTools, obstacle }];

@@ -3,14 +3,17 @@ import { PROPOSAL_LIMITS } from '../../../agents/automate/proposals/text.ts';
 import { MAX_CHARS as MAX_CHECK_CHARS, MAX_CHECKS } from '../../../agents/develop/checks/failed-checks.ts';
 import { MAX_EXPLANATIONS_PER_COMMIT } from '../../../agents/develop/ci/handler.ts';
 import { SMALL_DIFF_BYTES } from '../../../agents/review/default-workflow/prompt.ts';
+import { MAX_SERVICE_FILE_BYTES, MAX_SERVICE_FILES } from '../../../agents/review/default-workflow/service/request.ts';
 import { MAX_COMMITS } from '../../../agents/runtime/tools/files/line-history.ts';
 import { MAX_COMMENTS } from '../../../agents/runtime/tools/read-tools.ts';
 import { MAX_RUNNING_TRIALS } from '../../../agents/try/trial-server.ts';
+import { MAX_ANSWER_BYTES } from '../../../daemon/adapters/endpoints/service-fetch.ts';
 import { DEFAULT_MAX_CLONES } from '../../../daemon/adapters/git/reader/clone-cache.ts';
 import { DEFAULT_TIME_MS as GREP_TIME_MS } from '../../../daemon/adapters/git/reader/commit-reader.ts';
 import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../../daemon/adapters/git/reader/shared-fetch.ts';
 import { DEFAULT_BOUNDS as INDEX } from '../../../daemon/adapters/git/retrieval/retrieval-bounds.ts';
 import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../../daemon/adapters/git/workspace-bounds.ts';
+import { MAX_ENDPOINTS, MAX_GENERALS } from '../../../daemon/node/config/sections/endpoints.ts';
 import { MAX_FACTS } from '../../../operator/events/api-event.ts';
 import { INCIDENT_WAIT_MS } from '../../../operator/notices/alerts/incident-wait.ts';
 import { LOOKBACK_MS, MAX_NOTICE_AGE_MS } from '../../../operator/notices/message.ts';
@@ -61,6 +64,11 @@ export const GENERAL_LIMITS: Limits = {
       `${BACKGROUND_BUDGET.day * 100} % of the day’s, ${BACKGROUND_BUDGET.month * 100} % of the month’s`,
       'Their model calls are rejected.',
     ],
+  ],
+  Services: [
+    ['`endpoints` of a node', `${MAX_ENDPOINTS}, for ${MAX_GENERALS} generals each`, 'The node does not start.'],
+    ['Changed files in a request', filesAndSize(MAX_SERVICE_FILES, MAX_SERVICE_FILE_BYTES), 'The review is partial.'],
+    ['Answer of a service', size(MAX_ANSWER_BYTES), 'The attempt fails.'],
   ],
   Trials: [
     ['Concurrent trials per node', count(MAX_RUNNING_TRIALS), 'Another node is asked, or the trial is rejected.'],

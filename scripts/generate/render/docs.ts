@@ -3,6 +3,7 @@ import { inlineCode, renderTable, toMarkdown } from '../../../daemon/node/config
 import { CONFIGURATION_ERRORS } from '../../../protocols/errors/configuration.ts';
 import { CREDENTIAL_ERRORS } from '../../../protocols/errors/credentials.ts';
 import { DISCORD_ERRORS } from '../../../protocols/errors/discord.ts';
+import { ENDPOINT_ERRORS } from '../../../protocols/errors/endpoint.ts';
 import type { ErrorEntry } from '../../../protocols/errors/entry.ts';
 import { GITEA_ERRORS } from '../../../protocols/errors/gitea.ts';
 import { GITHUB_ERRORS } from '../../../protocols/errors/github.ts';
@@ -25,6 +26,7 @@ const ERROR_TOPICS: Readonly<Record<string, Readonly<Record<string, ErrorEntry>>
   Webhooks: INGEST_ERRORS,
   'Tasks and generals': WORK_ERRORS,
   Models: MODEL_ERRORS,
+  Services: ENDPOINT_ERRORS,
   'Repositories and external writes': REPOSITORY_ERRORS,
   GitHub: GITHUB_ERRORS,
   Gitea: GITEA_ERRORS,
@@ -48,6 +50,7 @@ const METRIC_HEADINGS: Readonly<Record<string, string>> = {
   mindmesh_mesh_peers: 'Peers and replication',
   mindmesh_border_connections: 'Other organisations',
   mindmesh_dispatch_answers_total: 'Tasks and external writes',
+  mindmesh_endpoint_up: 'Services',
   mindmesh_model_calls_total: 'Models',
   process_resident_memory_bytes: 'Process',
 } satisfies Partial<Record<keyof typeof METRICS, string>>;

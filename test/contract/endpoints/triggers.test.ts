@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { composeEndpoints, listOfferedEndpoints } from '../../../daemon/node/endpoints.ts';
+import { listOfferedEndpoints } from '../../../daemon/node/config/offered-endpoints.ts';
+import { composeEndpoints } from '../../../daemon/node/endpoints.ts';
 import { OPERATOR_QUESTION_TYPE } from '../../../protocols/node-tools.ts';
 import { buildCronEvent } from '../../../roles/orchestrator/schedules/cron-event.ts';
 import { cardOf } from '../../fakes/cards.ts';

@@ -2,7 +2,7 @@ import { plural } from '../../../../lib/plural.ts';
 import type { EffectView, TaskView } from '../../../../protocols/api/operator.ts';
 import type { RunLine } from '../../../../protocols/api/run.ts';
 import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
-import { describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
+import { describeAwaited, describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../../protocols/display/effect-text.ts';
 import { describeOfflineHolder } from '../../../../protocols/display/offline-text.ts';
@@ -117,9 +117,9 @@ function outlookLines({ putOffUntil = 0, waitsFor, fix }: TaskView, display: Dis
   const { now, paint } = display;
   const until = `until ${formatTimestamp(putOffUntil)}; run \`mindmesh dlq retry\` to resume it now`;
   const postponed = putOffUntil > now ? [`${paint.yellow('postponed')} ${until}`] : [];
-  const cause = waitsFor?.service === undefined ? 'for its general to recover' : `for ${waitsFor.service}`;
   const waits =
-    waitsFor && `${paint.yellow('waiting')} ${sanitize(cause)}, next retry at ${formatTimestamp(waitsFor.until)}`;
+    waitsFor &&
+    `${paint.yellow('waiting')} for ${sanitize(describeAwaited(waitsFor))}, next retry at ${formatTimestamp(waitsFor.until)}`;
   const lines = waits === undefined ? postponed : [...postponed, waits];
   return fix === undefined ? lines : [...lines, ...wrapHanging('fix: ', sanitize(fix), textWidth(display))];
 }
@@ -156,7 +156,8 @@ function resultLines(result: Result, display: Display): string[] {
   const width = textWidth(display);
   const model = `model ${result.model ?? ''}`.trim();
   const agent = result.agent && `the coding agent ${result.agent}${result.model === undefined ? '' : `, ${model},`}`;
-  const engine = agent ?? (result.engine === 'model' ? model : 'the fixed rules');
+  const service = result.endpoint && `the service ${result.endpoint}`;
+  const engine = agent ?? service ?? (result.engine === 'model' ? model : 'the fixed rules');
   const cost = [
     `in ${formatElapsed(result.durationMs)}`,
     ...(usage.promptTokens + usage.completionTokens === 0

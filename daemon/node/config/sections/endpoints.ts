@@ -8,8 +8,8 @@ import type { Section } from '../section.ts';
 import { serviceUrl } from '../values.ts';
 
 /** The card of a node lists them, and has a size limit. */
-const MAX_ENDPOINTS = 16;
-const MAX_GENERALS = 8;
+export const MAX_ENDPOINTS = 16;
+export const MAX_GENERALS = 8;
 const MAX_CONCURRENCY = 256;
 
 const name = z.string().regex(GENERAL_NAME, 'must consist of lower-case letters, digits and -');
@@ -38,7 +38,8 @@ export const endpointsSection = {
   schema: listOf(EndpointSchema)
     .refine(({ length }) => length <= MAX_ENDPOINTS, `has more than ${MAX_ENDPOINTS} items`)
     .refine((all) => new Set(all.map((each) => each.name)).size === all.length, 'has two items with the same name')
-    .default([]),
+    .default([])
+    .describe('Used by nodes with the role general.'),
   variables: [],
   flags: [],
 } as const satisfies Section;

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import type { Concern } from '../../../../../protocols/api/operator.ts';
 import { invalidDefinitionsError } from '../../../../../protocols/definitions/file-problems.ts';
-import type { RoleName } from '../../../../../protocols/names.ts';
 import { findSettingsConcerns } from '../../../../node/config/concerns.ts';
+import type { Config } from '../../../../node/config/config.ts';
+import { findMissingEndpoints } from '../../../../node/config/offered-endpoints.ts';
 import { assertNoBlankRestriction, findRiskyValues } from '../../../../node/config/risky-values.ts';
 import { findUnclearValues } from '../../../../node/config/unclear-values.ts';
 import { resolveConfigTarget, runAsServiceUser } from '../../client/service.ts';
@@ -31,7 +32,7 @@ export const run: CommandHandler = async (args, terminal) => {
     };
   });
   const { name, org, cluster, roles, generalsDir } = config.node;
-  const skipped = generalsDir === undefined ? [] : await checkGenerals(generalsDir, roles);
+  const skipped = generalsDir === undefined ? [] : await checkGenerals(generalsDir, config);
   warnAboutNetworkSettings(terminal);
   const { findPriceConcerns } = await import('../../../../node/models/model-concerns.ts');
   const concerns = [
@@ -47,13 +48,14 @@ export const run: CommandHandler = async (args, terminal) => {
 };
 
 /** An orchestrator reads only the Markdown files, for their routes. */
-async function checkGenerals(dir: string, roles: readonly RoleName[]): Promise<Concern[]> {
+async function checkGenerals(dir: string, config: Config): Promise<Concern[]> {
+  const { roles } = config.node;
   const { findSkippedFileConcerns, readLocalDefinitions } = await import('../../../../node/config/definition-files.ts');
   if (roles.includes('general')) {
     const { loadGenerals } = await import('../../../../adapters/templates/generals.ts');
     await loadGenerals({ own: dir });
   } else if (!roles.includes('orchestrator') || !existsSync(dir)) return [];
-  const { concerns, mistakes } = readLocalDefinitions(dir);
+  const { concerns, mistakes, definitions } = readLocalDefinitions(dir);
   if (mistakes.length > 0) throw invalidDefinitionsError(dir, mistakes);
-  return [...concerns, ...findSkippedFileConcerns(dir)];
+  return [...concerns, ...findSkippedFileConcerns(dir), ...findMissingEndpoints(definitions, config)];
 }

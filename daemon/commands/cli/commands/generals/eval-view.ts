@@ -15,7 +15,11 @@ const COLUMNS: readonly Column<EvalView>[] = [
     paint: ({ ok }, paint) => (ok ? paint.green : paint.red),
   },
   { head: 'THRESHOLD', right: true, cell: ({ passMark }) => formatPercent(passMark) },
-  { head: 'BY', cell: ({ cases }) => [...new Set(cases.map(({ engine }) => engine))].join(', ') },
+  {
+    head: 'BY',
+    cell: ({ cases, endpoint }) =>
+      endpoint ? `service ${endpoint}` : [...new Set(cases.map(({ engine }) => engine))].join(', '),
+  },
   { head: 'TOKENS', wide: true, right: true, cell: ({ cases }) => String(sumTokens(cases)) },
   { head: 'COST', wide: true, right: true, cell: ({ cases }) => formatUsd(sumCost(cases)) },
 ];

@@ -10,6 +10,7 @@ import { type Column, renderTable } from '../../output/table.ts';
 import { appendEquipment, type EquipmentRow } from '../../views/capabilities.ts';
 
 const SOURCE_COLUMN: Column<GeneralView> = { head: 'SOURCE', cell: formatGeneralSource };
+const SERVICE_COLUMN: Column<GeneralView> = { head: 'SERVICE', cell: ({ service }) => service ?? '' };
 
 const COLUMNS: readonly Column<GeneralView>[] = [
   { head: 'GENERAL', cell: ({ name }) => name },
@@ -27,6 +28,7 @@ const COLUMNS: readonly Column<GeneralView>[] = [
     paint: (general, paint) =>
       countUsableReplicas(general) === general.replicas.length ? (text) => text : paint.yellow,
   },
+  SERVICE_COLUMN,
   SOURCE_COLUMN,
   { head: 'SPECIALISATIONS', flexible: true, cell: ({ specialization }) => specialization.join(',') },
   { head: 'NEEDS', wide: true, cell: ({ needs = [] }) => needs.join(',') },
@@ -40,16 +42,20 @@ export const generalsRendering: Rendering<readonly GeneralView[]> = {
   names: (generals) => generals.map(({ cluster, name }) => `${cluster}/${name}`),
   table: (generals, display) =>
     appendEquipment(
-      renderTable(
-        generals,
-        hasOwnGenerals(generals) ? COLUMNS : COLUMNS.filter((each) => each !== SOURCE_COLUMN),
-        display,
-      ),
+      renderTable(generals, chooseColumns(generals), display),
       listNodes(generals),
       [...describeUnservedGenerals(generals), ...describeIdleReplicas(generals)],
       display,
     ),
 };
+
+function chooseColumns(generals: readonly GeneralView[]): Column<GeneralView>[] {
+  const unused = [
+    !hasOwnGenerals(generals) && SOURCE_COLUMN,
+    generals.every(({ service }) => service === undefined) && SERVICE_COLUMN,
+  ];
+  return COLUMNS.filter((each) => !unused.includes(each));
+}
 
 function listNodes(generals: readonly GeneralView[]): EquipmentRow[] {
   const replicas = new Map(generals.flatMap(({ replicas }) => replicas.map((each) => [each.peer, each] as const)));

@@ -30,7 +30,7 @@ function renderSection(title: string, lines: readonly string[], { paint }: Displ
 }
 
 function renderOutcome(view: TrialView, { paint }: Display): string {
-  const { event, matches, withheld, notes, toolCalls, usage } = view;
+  const { event, matches, withheld, notes, toolCalls, usage, endpoint } = view;
   const subject = sanitize(event?.subject ?? '');
   const match = matches
     ? `The general would run for ${/^(.*)@generals\//.exec(subject)?.[1] ?? `this event of ${subject}`}.`
@@ -40,7 +40,7 @@ function renderOutcome(view: TrialView, { paint }: Display): string {
     ...notes.map((note) => paint.yellow(sanitize(note))),
     ...(event === undefined ? [] : [match]),
     withheld.length === 0 ? 'A real task would post nothing.' : 'Nothing was posted.',
-    `${plural(toolCalls.length, 'tool call')}, ${cost}`,
+    endpoint ? `Answered by the service ${sanitize(endpoint)}.` : `${plural(toolCalls.length, 'tool call')}, ${cost}`,
   ]);
 }
 

@@ -38,7 +38,7 @@ export function Automations() {
 }
 
 function Automation({ line }: { readonly line: AutomationLine }) {
-  const { general, title, schedule, repositories, last } = line;
+  const { general, title, schedule, repositories, service, last } = line;
   return (
     <section class="card">
       <header>
@@ -51,6 +51,7 @@ function Automation({ line }: { readonly line: AutomationLine }) {
         rows={[
           ['Trigger', <Text key="trigger">{describeTrigger(line)}</Text>],
           ['Runs on', repositories?.join(', ')],
+          ['Service', service],
           ['Next run', schedule?.next && <Due at={schedule.next} />],
           ['Last run', last ? <RunSummary run={last} /> : 'none recently'],
           ['Proposal', last?.proposal && <Link to={last.proposal.url}>{last.proposal.subject}</Link>],
@@ -84,13 +85,14 @@ function RunSummary({ run }: { readonly run: LastRun }) {
   );
 }
 
-function RunButton({ line: { general, title, schedule, isManual, repositories } }: { readonly line: AutomationLine }) {
+function RunButton({ line }: { readonly line: AutomationLine }) {
+  const { general, title, schedule, isManual, repositories, service } = line;
   // The endpoint requires the role applier, which among people only admins have.
   if (!hasRole('admin') || !(schedule || isManual)) return null;
   const scope = repositories ? `Only these repositories (default: ${repositories.join(', ')})` : 'Repositories';
   return (
     <ActionButton
-      confirm={`Starts “${title}” now. It calls the model, and may post its results.`}
+      confirm={`Starts “${title}” now. It calls the ${service ? 'service' : 'model'}, and may post its results.`}
       asks={repositories || isManual ? scope : undefined}
       isOptional={repositories !== undefined}
       run={(names) =>

@@ -1,6 +1,6 @@
 import type { TaskView } from '../../../../../protocols/api/operator.ts';
 import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { describeOtherNodes, formatNeeds } from '../../../../../protocols/display/capability-text.ts';
+import { describeAwaited, describeOtherNodes, formatNeeds } from '../../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../../protocols/display/context-text.ts';
 import { describeTeamwork } from '../../../../../protocols/display/specialist-text.ts';
 import { formatCause, formatUnreadFiles, toTaskDisplayState } from '../../../../../protocols/work/incomplete.ts';
@@ -67,7 +67,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
             <OfflineNote holder={task.offline} />
           </li>
         )}
-        {waitsFor && <li>Waiting for {waitsFor.service ?? 'its general to recover'}</li>}
+        {waitsFor && <li>Waiting for {describeAwaited(waitsFor)}</li>}
         {awaits && (
           <li>
             Waiting for approval: <a href={buildHref('waiting')}>review it</a>
@@ -117,8 +117,9 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
 }
 
 function TaskResult({ result }: { readonly result: Result }) {
-  const { answer, engine, model, agent, durationMs, degraded, lentBy, incomplete } = result;
-  const engineName = agent ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
+  const { answer, engine, model, agent, endpoint, durationMs, degraded, lentBy, incomplete } = result;
+  const service = endpoint && `the service ${endpoint}`;
+  const engineName = agent ?? service ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
   return (
     <div class="answer">
       {incomplete && (

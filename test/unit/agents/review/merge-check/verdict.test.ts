@@ -174,6 +174,9 @@ test('verdict / claims that a model read the change only if a record says so', (
   const assumed = { ...READ, isAssumed: true } as const;
   assert.match(judge([assumed]).advice, /did not record whether a model read/);
   assert.match(judge([assumed, READ]).advice, /A model read every line/);
+  const byService = { ...READ, end: { isByService: true } as GeneralProgress['end'] };
+  assert.match(judge([byService]).advice, /^A service got/);
+  assert.match(judge([byService, READ]).advice, /^A model read/);
 });
 
 test('verdict / a person’s queued request replaces an earlier skip in the list of reviewers', () => {

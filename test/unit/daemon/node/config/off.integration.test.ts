@@ -36,6 +36,7 @@ const ITEMS: Readonly<Record<string, object>> = {
   'routes[].schedule': { cron: '0 8 * * *', ask: 'Anything new?' },
   'tools.kubernetes.showValues': { namespace: 'shop', kind: 'ConfigMap', key: 'MODE' },
   'tools.mcp': { name: 'flags', url: 'http://127.0.0.1/mcp', allow: ['get'], approval: ['set'] },
+  endpoints: { name: 'lint', url: 'http://127.0.0.1:8000' },
   'jobs.tools.servers': { name: 'docs', command: 'serve' },
   'jobs.tolerations': { key: 'dedicated' },
   'sandbox.jobs.tolerations': { key: 'dedicated' },

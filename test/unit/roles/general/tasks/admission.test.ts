@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildSlotId } from '../../../../../protocols/ids.ts';
+import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
 import type { OfferReply } from '../../../../../protocols/work/dispatch.ts';
 import { type AdmissionState, admit } from '../../../../../roles/general/tasks/admission.ts';
+import { issueEvent } from '../../../../fakes/events.ts';
 
 const NOW = 1_000_000;
 const OPEN: AdmissionState = {
@@ -12,7 +13,13 @@ const OPEN: AdmissionState = {
   phase: 'open',
   now: NOW,
 };
-const OFFER = { general: 'security-general', slot: buildSlotId('security-general'), deadline: NOW + 1_000 };
+const OFFER = {
+  general: 'security-general',
+  slot: buildSlotId('security-general'),
+  deadline: NOW + 1_000,
+  event: issueEvent(),
+};
+const WITH_SERVICE = { generals: OPEN.generals.map((each) => ({ ...each, endpoint: 'scanner' })) };
 const refuse = (reason: string): OfferReply => ({ type: 'refuse', reason, final: true });
 const busy = (retryAfterMs: number): OfferReply => ({ type: 'busy', retryAfterMs });
 
@@ -25,6 +32,13 @@ interface Case {
 
 const CASES: readonly Case[] = [
   { id: 'an idle general accepts', reply: { type: 'accept' } },
+  { id: 'a service takes work of its own org', state: WITH_SERVICE, reply: { type: 'accept' } },
+  {
+    id: 'a service is never lent',
+    offer: { event: { ...OFFER.event, id: buildEventId('org-globex', '1') } },
+    state: WITH_SERVICE,
+    reply: refuse('security-general uses a service, which is never lent'),
+  },
   { id: 'the last place is taken', state: { held: 9 }, reply: { type: 'accept' } },
   {
     id: 'a slot of this cluster is accepted',

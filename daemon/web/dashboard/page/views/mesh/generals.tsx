@@ -45,6 +45,7 @@ function General({ general }: { readonly general: GeneralView }) {
       <td>
         <a href={buildHref('generals', name)}>{name}</a>
         {hasOwnGenerals([general]) && <div class="quiet">{formatGeneralSource(general)}</div>}
+        {general.service && <div class="quiet">answered by the service {general.service}</div>}
       </td>
       <td>{cluster}</td>
       <td>
