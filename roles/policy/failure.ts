@@ -15,7 +15,7 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
   git: 'the git server',
   model: 'the model',
-  endpoint: 'the general’s service',
+  endpoint: 'the agent’s service',
   cluster: 'Kubernetes',
   discord: 'Discord',
   slack: 'Slack',

@@ -80,7 +80,9 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
     : describeReaders(readers);
   const unread = others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`;
   return {
-    label: isByModel ? 'Reviewed' : 'Checked by fixed rules only',
+    label: isByModel
+      ? 'Reviewed'
+      : `Checked by fixed rules ${all.some(({ end }) => end?.isByService) ? 'and a service' : 'only'}`,
     text: others === '' ? who : `${who} Not read: ${others}.`,
     /** For the title, which is all that a commit status shows. */
     unread: isOneLocale ? `${unread}; some translations not read` : unread,

@@ -63,6 +63,7 @@ export interface ProgressContext {
   /** If so, the nodes that have a model and a credential for the forge. */
   readonly equipped: readonly Row<'cards'>[];
   readonly isLongOffline?: (peer: PeerId) => boolean;
+  readonly isServiceDown?: (peer: PeerId, general: string) => boolean;
 }
 
 /** Reconciliation requests a lost review within minutes, if it can. */
@@ -158,7 +159,7 @@ function findUnrecordedResult(
 function describeWork(
   event: OwnEvent,
   facts: CommonFacts,
-  { now, tables, isLongOffline }: ProgressContext,
+  { now, tables, isLongOffline, isServiceDown }: ProgressContext,
 ): GeneralProgress | undefined {
   const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
   if (history === undefined || isAbsent || isOver(history, now)) return undefined;
@@ -174,6 +175,8 @@ function describeWork(
   const progress = describeTask(task, now);
   const awaited = progress.reason === 'queued' || progress.reason === 'running' ? listAwaitedNodes(task) : [];
   const isOffline = awaited.length > 0 && awaited.every((peer) => isLongOffline?.(peer));
+  const isDown = awaited.length > 0 && awaited.every((peer) => isServiceDown?.(peer, task.general));
+  if (isDown && !isOffline) return { ...working, reason: 'unavailable', cause: serviceName('endpoint') };
   return { ...working, ...progress, ...(isOffline && { cause: REVIEW_CAUSES.offline }) };
 }
 

@@ -26,6 +26,7 @@ export interface ReviewStateParts extends EventHistoryParts {
   readonly knownSince?: number;
   /** See `withOfflineNodes`. Absent: the state does not say that a node is offline. */
   readonly isLongOffline?: (peer: PeerId) => boolean;
+  readonly isServiceDown?: (peer: PeerId, general: string) => boolean;
 }
 
 /** The state of a head, with what it is derived from. */
@@ -75,7 +76,7 @@ export async function listReviewStates(
 }
 
 export async function loadHeadReview(subject: string, pull: CurrentPull, parts: ReviewStateParts): Promise<HeadReview> {
-  const { tables, runtime, isLongOffline } = parts;
+  const { tables, runtime, isLongOffline, isServiceDown } = parts;
   const known = await loadHeadEvents(subject, pull, parts);
   const { events, commit, requests } = known;
   const asked = events.flatMap((event) => event.generals).filter(mayReview);
@@ -89,6 +90,7 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     isRequested: commit?.isRequested === true,
     requests,
     isLongOffline,
+    isServiceDown,
   };
   const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
     [...names].sort(compareText).map((name) => ({

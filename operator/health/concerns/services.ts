@@ -1,5 +1,5 @@
 import type { Concern } from '../../../protocols/api/operator.ts';
-import { hasTrait, UNROUTED_GENERAL } from '../../../protocols/generals.ts';
+import { hasTrait } from '../../../protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '../../../protocols/work/capabilities.ts';
@@ -16,13 +16,12 @@ export function checkMissingModel(facts: ConcernFacts): Concern[] {
   const { self, model } = facts;
   if (!self.roles.includes('general') || model.configured) return [];
   const thinking = self.generals.filter(({ endpoint }) => endpoint === undefined);
-  // A mesh of services still needs the general that takes unrouted events.
-  if (self.endpoints !== undefined && thinking.every(({ name }) => name === UNROUTED_GENERAL)) return [];
   const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
   const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveEquipment(card).hasModel);
   if (others.length === 0) {
-    const who = self.endpoints === undefined ? 'generals' : 'generals without a service';
-    return [warning('model', `no model is configured: ${who} use only their fixed rules`, fix)];
+    // A mesh that has only services was set up so on purpose.
+    if (self.endpoints !== undefined) return [];
+    return [warning('model', 'no model is configured: generals use only their fixed rules', fix)];
   }
   const covered = new Set(others.flatMap(({ generals }) => generals.map(({ name }) => name)));
   const names = thinking.map(({ name }) => name).filter((name) => !covered.has(name));

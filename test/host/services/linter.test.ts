@@ -101,6 +101,10 @@ test('services / linter / the check is pending while it is down, and passes the 
     return tasks.every(({ slot, state }) => (state === 'done') !== (slot === 'linter'));
   });
   assert.equal(await readCheck(), 'pending');
+  const [{ subject = '' } = {}] = await connect(terminal).events({ kind: 'pr_updated' });
+  await terminal.until('the reason', async () =>
+    /service is not available/.test(await terminal.type(`mindmesh explain ${subject}`)),
+  );
   await assertMergeIsRefused();
   startLinter();
   await awaitCheck('success');

@@ -30,7 +30,17 @@ export function isLongOffline(peer: PeerId, parts: OfflineNodeParts): boolean {
   return (findLeaseEnd(peer, parts) ?? Number.POSITIVE_INFINITY) <= parts.runtime.wall();
 }
 
-/** Adds what the state of a review needs to report offline nodes. */
+/** Such a node declines the general's tasks, so no record says why they wait. */
+function isServiceDown(peer: PeerId, general: string, { roster }: OfflineNodeParts): boolean {
+  const load = roster?.members().find((each) => each.peer === peer)?.presence.load;
+  return load?.find(({ name }) => name === general)?.rest?.service === 'endpoint';
+}
+
+/** Adds what the state of a review needs to report offline nodes and services. */
 export function withOfflineNodes<Parts extends OfflineNodeParts>(parts: Parts) {
-  return { ...parts, isLongOffline: (peer: PeerId) => isLongOffline(peer, parts) };
+  return {
+    ...parts,
+    isLongOffline: (peer: PeerId) => isLongOffline(peer, parts),
+    isServiceDown: (peer: PeerId, general: string) => isServiceDown(peer, general, parts),
+  };
 }
