@@ -118,7 +118,7 @@ export const METRICS = {
   ),
   mindmesh_effects_surplus_total: counter('Duplicate external writes, such as comments, that were removed.', 'kind'),
   // services
-  mindmesh_endpoint_up: gauge('1 if the service passed its last probe, else 0.', 'endpoint'),
+  mindmesh_endpoint_outage_seconds: gauge('Duration of a service’s current outage, or 0.', 'endpoint'),
   mindmesh_endpoint_calls_total: counter(
     'Tasks sent to a service, by outcome: answered, unavailable or failed.',
     'endpoint',

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, before, describe, it } from 'node:test';
 import { CancelTaskRequest, GetTaskRequest, SendMessageRequest, type Task, TaskState } from '@a2a-js/sdk';
 import { type Client, ClientFactory, DefaultAgentCardResolver, JsonRpcTransportFactory } from '@a2a-js/sdk/client';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { AgentCardSchema } from '../../protocols/api/mindos.ts';
 import { ADVICE, CONFUSING, ENDLESS, SUMMARY, startAskedMesh } from '../support/asked-mesh.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { testMesh } from './mesh.ts';
 
@@ -178,7 +178,7 @@ function createFactory(token: string): ClientFactory {
 }
 
 function toParams(text: string, message: object = {}, configuration: object = {}) {
-  return { message: { messageId: randomUUID(), role: 'ROLE_USER', parts: [{ text }], ...message }, configuration };
+  return { message: { messageId: nextUuid(), role: 'ROLE_USER', parts: [{ text }], ...message }, configuration };
 }
 
 function listTexts({ artifacts }: Task): unknown[] {

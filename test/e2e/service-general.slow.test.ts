@@ -124,7 +124,7 @@ describe('a node without a model, whose general is a service', () => {
     assert.deepEqual(await listProblems(), []);
     assert.equal((await mesh.client(NODE).automations())[0]?.service, 'lint');
     const metrics = await readMetrics();
-    assert.match(metrics, /^mindmesh_endpoint_up\{.*endpoint="lint".*\} 1$/m);
+    assert.match(metrics, /^mindmesh_endpoint_outage_seconds\{.*endpoint="lint".*\} 0$/m);
     assert.match(metrics, /^mindmesh_endpoint_calls_total\{.*outcome="answered".*\} 1$/m);
     await waitFor('the span of the call', () => spans.includes('invoke_agent lint'), 30_000);
   });
@@ -205,7 +205,7 @@ describe('a node without a model, whose general is a service', () => {
       ['endpoints/endpoint/lint'],
     );
     assert.equal((await cli('doctor')).match(/service lint is unavailable/g)?.length, 1);
-    assert.match(await readMetrics(), /^mindmesh_endpoint_up\{.*endpoint="lint".*\} 0$/m);
+    assert.match(await readMetrics(), /^mindmesh_endpoint_outage_seconds\{.*endpoint="lint".*\} (?!0$)\d/m);
 
     await listen(service, port);
     assert.equal(

@@ -6,7 +6,7 @@ import type { Roles } from '../roles.ts';
 
 /** Registers the gauges that this node's roles can fill. They are read at each scrape. */
 export function registerGauges(
-  { metrics, card, pressure, store }: Core,
+  { metrics, card, pressure, runtime, store }: Core,
   { orchestrator, aggregator, endpointHealth }: Roles,
   queries: Queries,
 ): void {
@@ -32,11 +32,11 @@ export function registerGauges(
       Object.entries(aggregator.waiting).map(([reason, value]) => ({ labels: { for: reason }, value })),
     );
   }
-  metrics.gauge('mindmesh_endpoint_up', () =>
-    (card.endpoints ?? []).map(({ name }) => ({
-      labels: { endpoint: name },
-      value: endpointHealth?.outages.has(name) ? 0 : 1,
-    })),
+  metrics.gauge('mindmesh_endpoint_outage_seconds', () =>
+    (card.endpoints ?? []).map(({ name }) => {
+      const outage = endpointHealth?.outages.get(name);
+      return { labels: { endpoint: name }, value: outage ? (runtime.wall() - outage.since) / 1_000 : 0 };
+    }),
   );
   if (orchestrator === undefined) return;
   const countWithStatus = (status: string) => queries.generals().filter((general) => general.status === status).length;

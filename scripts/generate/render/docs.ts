@@ -50,7 +50,7 @@ const METRIC_HEADINGS: Readonly<Record<string, string>> = {
   mindmesh_mesh_peers: 'Peers and replication',
   mindmesh_border_connections: 'Other organisations',
   mindmesh_dispatch_answers_total: 'Tasks and external writes',
-  mindmesh_endpoint_up: 'Services',
+  mindmesh_endpoint_outage_seconds: 'Services',
   mindmesh_model_calls_total: 'Models',
   process_resident_memory_bytes: 'Process',
 } satisfies Partial<Record<keyof typeof METRICS, string>>;
