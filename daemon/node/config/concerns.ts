@@ -22,7 +22,6 @@ export function findSettingsConcerns(settings: Settings, offered: readonly strin
     ...checkBudgetRepositories(settings),
     ...checkUnexpandedPaths(settings),
     ...checkTools(settings),
-    ...checkEndpoints(settings),
     ...checkForgeHosts(settings),
     ...checkCodeForges(settings),
     ...checkGiteaToken(settings),
@@ -144,11 +143,6 @@ function checkTools({ node, tools }: Settings): Concern[] {
       ),
   ];
   return unused.filter((concern) => concern !== false);
-}
-
-function checkEndpoints({ node, endpoints }: Settings): Concern[] {
-  if (endpoints.length === 0 || node.roles.includes('general')) return [];
-  return [warning('endpoints has no effect: this node has no generals', 'Set it on nodes with the role general.')];
 }
 
 export function warning(problem: string, fix: string): Concern {
