@@ -105,7 +105,8 @@ describe('a reviewer with tools, a model and GitHub', () => {
       String(summary.body),
       /^### 2 findings, 1 serious\n\n\*\*Verdict:\*\* The login compares .*\n\n- \*\*high\*\* .*<sub>`F-\w{6}`, Code review<\/sub>/,
     );
-    assert.match(String(summary.body), /No test: Nothing tests it\. \(`src\/other\.ts:7`\)/);
+    // The model invented src/other.ts, so that finding has no place.
+    assert.match(String(summary.body), /No test: Nothing tests it\. <sub>/);
 
     const comments = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
     assert.deepEqual(
