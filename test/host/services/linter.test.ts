@@ -37,14 +37,20 @@ async function readHead(): Promise<string> {
   return (await alice.request<{ commit: { id: string } }>(`GET ${API}/branches/total`)).commit.id;
 }
 
-async function readCheck(): Promise<string | undefined> {
+interface Status {
+  readonly context: string;
+  readonly status: string;
+  readonly description: string;
+}
+
+async function readStatus(): Promise<Status | undefined> {
   const route = `GET ${API}/commits/${await readHead()}/status`;
-  const { statuses } = await alice.request<{ statuses: { context: string; status: string }[] | null }>(route);
-  return statuses?.find(({ context }) => context === 'mindmesh')?.status;
+  const { statuses } = await alice.request<{ statuses: Status[] | null }>(route);
+  return statuses?.find(({ context }) => context === 'mindmesh');
 }
 
 async function awaitCheck(wanted: string): Promise<void> {
-  await terminal.until(`the check to be ${wanted}`, async () => (await readCheck()) === wanted);
+  await terminal.until(`the check to be ${wanted}`, async () => (await readStatus())?.status === wanted);
 }
 
 const merge = () => alice.request(`POST ${API}/pulls/${PULL}/merge`, { Do: 'merge' });
@@ -94,13 +100,15 @@ test('services / linter / a push settles only the findings that it fixes, also a
 test('services / linter / the check is pending while it is down, and passes the fix when it is back', async () => {
   await linter.kill('SIGKILL');
   await push(FIXED);
-  await shop.awaitComment(PULL, (await readHead()).slice(0, 7));
   await terminal.until('the other reviewers', async () => {
     const [event] = await connect(terminal).events({ kind: 'pr_updated' });
     const { tasks } = await connect(terminal).explain(event?.eventId ?? '');
     return tasks.every(({ slot, state }) => (state === 'done') !== (slot === 'linter'));
   });
-  assert.equal(await readCheck(), 'pending');
+  await terminal.until('the check to name the cause', async () =>
+    /service is not available/.test((await readStatus())?.description ?? ''),
+  );
+  assert.equal((await readStatus())?.status, 'pending');
   const [{ subject = '' } = {}] = await connect(terminal).events({ kind: 'pr_updated' });
   await terminal.until('the reason', async () =>
     /service is not available/.test(await terminal.type(`mindmesh explain ${subject}`)),
