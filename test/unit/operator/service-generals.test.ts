@@ -39,11 +39,11 @@ function listConcerns(member: Member, more: Partial<ConcernFacts> = {}) {
   return mergeOrgHealth(self, findConcerns(facts), facts.members).concerns;
 }
 
-test('service generals / only the other generals miss a model', () => {
+test('service generals / a mesh of services needs no model, and only the other generals miss one', () => {
   const listIds = (...others: string[]) => listConcerns(nodeWith(others)).map(({ id }) => id);
   assert.deepEqual(listIds(), []);
-  assert.deepEqual(listIds('general-purpose-general'), []);
-  assert.deepEqual(listIds('triage-general'), ['missing-model/model']);
+  // The built-in generals run by default, also after `init --provider none`.
+  assert.deepEqual(listIds('general-purpose-general', 'triage-general'), []);
   const lacksModel = (...others: string[]) =>
     assessNode(nodeWith(others).presence.card).gaps.some(({ need }) => need === 'model');
   assert.deepEqual([lacksModel(), lacksModel('triage-general')], [false, true]);
