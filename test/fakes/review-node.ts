@@ -1,6 +1,7 @@
 import { ReviewPublisher, type ReviewPublisherParts } from '../../agents/review/publishing/publisher.ts';
 import { RemarkNoteBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import type { PeerId } from '../../protocols/ids.ts';
+import type { GeneralLoad } from '../../protocols/presence.ts';
 import type { Finding } from '../../protocols/work/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import type { CreationOutcome, EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
@@ -102,7 +103,9 @@ export async function reviewNode(name: string, options: ReviewNodeOptions) {
   const adapters = world.adapters(kinds, door);
   const { service } = assembleEffects({ self: node.peer }, { ...parts, adapters, meter: node.meter });
   const live = new Set(writers);
-  const members = () => [...live].map((each) => memberOf(each, { writes: ['comment', 'review'] }));
+  const load: GeneralLoad[] = [];
+  const members = () =>
+    [...live].map((each) => memberOf(each, { writes: ['comment', 'review'] }, { presence: { load } }));
   const publisher = new ReviewPublisher(
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {
@@ -115,7 +118,7 @@ export async function reviewNode(name: string, options: ReviewNodeOptions) {
       threads: world.published,
     },
   );
-  return { ...node, runtime, publisher, live };
+  return { ...node, runtime, publisher, live, load };
 }
 
 export type ReviewNode = Awaited<ReturnType<typeof reviewNode>>;

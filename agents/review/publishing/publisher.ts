@@ -43,6 +43,8 @@ interface PublishProblem {
 
 /** Long enough for the previous node in the order to have recorded what it wrote. */
 const TURN_MS = 45_000;
+/** While other reviews are awaited: no record triggers an update when their model or service goes down. */
+const RECHECK_MS = 15_000;
 /** The first writer and its standbys; more are not needed. */
 const MAX_WRITERS = 3;
 /**
@@ -141,7 +143,7 @@ export class ReviewPublisher {
         now: runtime.wall(),
         isOffered: (general) => this.#isOffered(general),
       });
-      if (until > 0) return until - runtime.wall();
+      if (until > 0) return Math.min(until - runtime.wall(), isFirst ? RECHECK_MS : Number.POSITIVE_INFINITY);
       const checkingMs = isFirst ? 0 : computeCheckDeadline(recorded, TURN_MS) - runtime.wall();
       // Checks again after one turn, because the verification may end long before its deadline.
       if (checkingMs > 0) return Math.min(checkingMs, TURN_MS);

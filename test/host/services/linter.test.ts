@@ -100,6 +100,7 @@ test('services / linter / a push settles only the findings that it fixes, also a
 test('services / linter / the check is pending while it is down, and passes the fix when it is back', async () => {
   await linter.kill('SIGKILL');
   await push(FIXED);
+  await shop.awaitComment(PULL, (await readHead()).slice(0, 7));
   await terminal.until('the other reviewers', async () => {
     const [event] = await connect(terminal).events({ kind: 'pr_updated' });
     const { tasks } = await connect(terminal).explain(event?.eventId ?? '');

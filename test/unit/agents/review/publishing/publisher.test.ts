@@ -36,6 +36,18 @@ test('review / waits for the last reviewer, then writes one review and one summa
   assert.deepEqual([reviews, summaries], [[], []]);
 });
 
+test('review / stops waiting for a reviewer whose service goes down during the wait', async () => {
+  const { clock, world, node } = await begun();
+  const reviewer = { name: 'code-review-general', running: 0, queued: 0, capacity: 2, failureRate: 0 };
+  node.load.push(reviewer);
+  await says(node, 1, 'security');
+  await clock.advance(120_000);
+  assert.equal(world.texts('comment').length, 0);
+  node.load[0] = { ...reviewer, rest: { since: 0, retryAt: 0, service: 'endpoint' } };
+  await clock.advance(20_000);
+  assert.equal(world.texts('comment').length, 1);
+});
+
 test('review / writes nothing without findings', async () => {
   const { clock, world, node } = await begun();
   await says(node, 1, 'security', { findings: [] });
