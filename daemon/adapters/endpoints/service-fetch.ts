@@ -47,7 +47,8 @@ export async function fetchService(
 }
 
 function classifyStatus(endpoint: string, { status, headers }: Response): MeshError | undefined {
-  if ([429, 502, 503, 504].includes(status)) {
+  // Not 504: the service has worked on the task, and may take as long in every attempt.
+  if ([429, 502, 503].includes(status)) {
     const seconds = Math.min(Number(headers.get('retry-after')), MAX_RETRY_AFTER_SECONDS);
     const facts = { endpoint, problem: `it responded with HTTP ${status}` };
     const fix =

@@ -64,6 +64,7 @@ const FAULTS: Readonly<Record<string, readonly [Respond, boolean, RegExp]>> = {
     /unavailable/,
   ],
   'an error': [send('KeyError: issue', 500), false, /HTTP 500: "KeyError: issue"/],
+  'a timeout of its proxy': [send('', 504), false, /HTTP 504/],
   'accepted, but not done': [send({ analysis: 'Queued.' }, 202), false, /HTTP 202/],
   'a wrong token': [send('', 401), false, /denied access/],
   'a redirect': [send('', 307, { location: '/elsewhere' }), false, /redirected/],
@@ -126,5 +127,18 @@ for (const [id, files, answer, state] of [
       { severity: 'high', title: 'Unused', detail: '', where: 'a.py', line: 1 },
     ]);
     assert.deepEqual([result?.read, result?.incomplete?.state], ['model', state]);
+  });
+}
+
+for (const [id, respond] of [
+  ['plain text', send('`x` is never used.', 200, { 'content-type': 'text/plain' })],
+  ['JSON without `findings`', send({ analysis: '`x` is never used.' })],
+] as const) {
+  test(`endpoint / http / ${id} is no review, because nobody would see the text`, async (t) => {
+    const { url } = await startService(t, respond);
+    const forge = new MemoryForge({ files: { 'a.py': 'x = 1\n' }, changed: [changed('a.py')] });
+    const node = await bootWithService({ url }, 'when: pull_request', { forge });
+    await offer(node, pullRequestEvent());
+    assert.match((await awaitEnd(node)).error?.message ?? '', /a review needs JSON with `findings`.*never used/);
   });
 }

@@ -1,3 +1,4 @@
+import { asObject } from '../../../../lib/json.ts';
 import { truncate } from '../../../../lib/truncate.ts';
 import { type ServiceAnswer, ServiceAnswerSchema } from '../../../../protocols/api/service.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
@@ -39,7 +40,7 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
   const { endpoint, change, reviewing, gap } = context;
   const { manifest, task, parts } = step;
   // Masked before it is truncated: a partial secret is not recognised.
-  const given = redactJson(parseAnswer(raw, endpoint, step), parts.redact) as ServiceAnswer;
+  const given = redactJson(parseAnswer(raw, context, step), parts.redact) as ServiceAnswer;
   const { analysis: text, recommendations, confidence, degraded, labels, proposal, data } = given;
   const findings = given.findings.map((each) => (change ? locateFinding(each, change.change, []) : each));
   const problem = degraded && truncate(degraded, MAX_PROBLEM_CHARS);
@@ -70,7 +71,8 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
   };
 }
 
-function parseAnswer(raw: unknown, endpoint: string, { manifest, parts }: StepContext): ServiceAnswer {
+function parseAnswer(raw: unknown, context: AnswerContext, { manifest, parts }: StepContext): ServiceAnswer {
+  const { endpoint, reviewing } = context;
   const refuse = (problem: string) =>
     new MeshError('endpoint-failed', {
       endpoint,
@@ -81,6 +83,9 @@ function parseAnswer(raw: unknown, endpoint: string, { manifest, parts }: StepCo
     : ServiceAnswerSchema;
   const { data: answer, error } = schema.safeParse(omitNulls(raw, schema));
   if (answer === undefined) throw refuse(describeZodError(error));
+  // A review posts only findings, so a text that describes problems would pass the check unread.
+  if (reviewing !== undefined && !Array.isArray(asObject(raw).findings))
+    throw refuse(`a review needs JSON with \`findings\`, which may be empty, but it only says: ${answer.analysis}`);
   const unlisted = answer.labels.find((label) => !manifest.labels.includes(label));
   if (unlisted !== undefined)
     throw refuse(`the label ${JSON.stringify(unlisted)} is not among the \`labels\` in the general’s file`);
