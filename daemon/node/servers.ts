@@ -111,11 +111,7 @@ export async function composeServers(
     ]);
     dashboardPort = dashboard.openPort(server);
   }
-  if (roles.general) {
-    // Only an orchestrator may both store a question and cancel it (T2).
-    const asking = roles.orchestrator ? [a2aRoute(a2a)] : [];
-    serve('general', [generalRoutes(composeGeneralApi(core, roles.general)), ...asking]);
-  }
+  if (roles.general) serve('general', [generalRoutes(composeGeneralApi(core, roles.general)), a2aRoute(a2a)]);
   const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
     learn: (secret) => core.secrets.add(secret),

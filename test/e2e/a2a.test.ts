@@ -30,19 +30,24 @@ describe('the official A2A client, and a mesh with separate roles', () => {
   });
   after(() => stop?.());
 
-  it('e2e / a2a / the card of an orchestrator names the generals of the org; a general alone takes no messages', async () => {
+  it('e2e / a2a / the card of an orchestrator names the generals of the org', async () => {
     const { skills } = await loadCard('orchestrator');
     assert.deepEqual(
       skills.map(({ id }) => id),
       ['security-general', 'triage-general'],
     );
-    const general = await loadCard('general');
-    assert.deepEqual([general.url, general.supportedInterfaces], [`${mesh.url('general')}/process`, undefined]);
     const proxied = await loadCard('orchestrator', { 'x-forwarded-proto': 'https', 'x-forwarded-prefix': '/mesh/' });
     assert.equal(
       proxied.supportedInterfaces?.[0]?.url,
       `${mesh.url('orchestrator').replace('http', 'https')}/mesh/a2a`,
     );
+  });
+
+  it('e2e / a2a / a node that only runs generals keeps its released URL, and says where to ask', async () => {
+    assert.equal((await loadCard('general')).url, `${mesh.url('general')}/process`);
+    const general = await connect(mesh.token, 'general');
+    const message = { messageId: 'm0', role: 'ROLE_USER', parts: [{ text: 'Why is checkout slow?' }] };
+    await assert.rejects(general.sendMessage(SendMessageRequest.fromJSON({ message })), /with the role orchestrator/);
   });
 
   it('e2e / a2a / a message is one audited question, also if it is repeated', async () => {
@@ -135,8 +140,8 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     assert.deepEqual(listTexts(await get(id)), [ANSWER]);
   });
 
-  function connect(token: string): Promise<Client> {
-    return createFactory(token).createFromUrl(mesh.url('orchestrator'));
+  function connect(token: string, node = 'orchestrator'): Promise<Client> {
+    return createFactory(token).createFromUrl(mesh.url(node));
   }
 
   async function send(...parts: Parameters<typeof toParams>): Promise<Task> {

@@ -72,10 +72,7 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
 
 export function composeGeneralApi(core: Core, general: General): GeneralApi {
   return {
-    card: (url, clientUrl) => {
-      const card = buildAgentCard(core.card, url);
-      return core.card.roles.includes('orchestrator') ? addA2aInterface(card, clientUrl) : card;
-    },
+    card: (url, clientUrl) => addA2aInterface(buildAgentCard(core.card, url), clientUrl),
     process: async (request) => {
       const offered = core.card.generals.filter(({ retired }) => !retired).map(({ name }) => name);
       const name = chooseGeneral(request, offered);
