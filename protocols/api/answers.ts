@@ -1,3 +1,4 @@
+import { describeAwaited } from '../display/capability-text.ts';
 import { formatCause, toDisplayState } from '../work/incomplete.ts';
 import type { Answer } from '../work/result.ts';
 import type { AskedTree, AskResult } from './ask.ts';
@@ -43,11 +44,11 @@ function hasEnded({ state }: TaskView): boolean {
 }
 
 function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
-  const { slot, state, result, dead, attempts, fix, tree } = task;
+  const { slot, state, result, dead, attempts, fix, tree, waitsFor } = task;
   const { promptTokens = 0, completionTokens = 0, costUsd = 0 } = result?.usage ?? {};
   const isAnswered = result !== undefined && result.incomplete?.state !== 'not-done';
   const unanswered = result && [result.answer.summary, result.incomplete?.problem].filter(Boolean).join(' ');
-  const failure = dead ?? attempts.at(-1)?.error;
+  const failure = dead ?? attempts.at(-1)?.error ?? (waitsFor && `Waiting for ${describeAwaited(waitsFor)}`);
   const gap = result?.incomplete && `The answer is partial, because ${formatCause(result.incomplete)}.`;
   const problem = isAnswered ? gap : (unanswered ?? (failure && fix ? `${failure}. ${fix}` : failure));
   return {

@@ -204,6 +204,7 @@ describe('a node without a model, whose general is a service', () => {
       (await listProblems()).map(({ id }) => id),
       ['endpoints/endpoint/lint'],
     );
+    assert.match(await cli('ask why --general lint --wait 5s'), /^exit 6.*Waiting for the service lint/s);
     assert.equal((await cli('doctor')).match(/service lint is unavailable/g)?.length, 1);
     assert.match(await readMetrics(), /^mindmesh_endpoint_outage_seconds\{.*endpoint="lint".*\} (?!0$)\d/m);
 
