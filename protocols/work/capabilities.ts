@@ -175,7 +175,7 @@ function listWorkOf(offers: readonly OfferedGeneral[]): UsualWork[] {
 }
 
 /** Compares what a node has with what its generals need, without regard to other nodes. */
-export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals'>): NodeAssessment {
+export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals' | 'endpoints'>): NodeAssessment {
   const capabilities = deriveEquipment(card);
   const all = listWorkOf(card.generals);
   const byModel = listWorkOf(card.generals.filter(({ endpoint }) => endpoint === undefined));
@@ -188,5 +188,7 @@ export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals'>): No
       work: (need === 'model' ? byModel : all).filter((kind) => WORK_NEEDS[kind].some((each) => each === need)),
     }))
     .filter(({ work }) => work.length > 0);
-  return { capabilities, gaps, work: all.filter((kind) => !gaps.some(({ work }) => work.includes(kind))) };
+  const work = all.filter((kind) => !gaps.some((gap) => gap.work.includes(kind)));
+  // A node with services also runs the built-in generals by default, but usually has no model on purpose.
+  return { capabilities, gaps: gaps.filter(({ need }) => need !== 'model' || card.endpoints === undefined), work };
 }

@@ -58,7 +58,10 @@ export async function followSteps({ tutorial, shells, servicePort }: MeshTutoria
 
   // An invited node takes the tasks that a full node cannot accept.
   const [, invite = ''] = /mindmesh join (\S+)/.exec(await home.type(tutorial.take('org invite'))) ?? [];
-  await shells['worker-2'].type(fillIn(tutorial.take('mindmesh join'), { 8000: String(servicePort), INVITE: invite }));
+  const joining = fillIn(tutorial.take('mindmesh join'), { 8000: String(servicePort), INVITE: invite });
+  const joined = await shells['worker-2'].type(joining);
+  assert.match(joined, /This node can take/);
+  assert.doesNotMatch(joined, /missing a model/);
 
   signalServices(shells, 'SIGSTOP');
   await aggregator.type(tutorial.take('discuss 2'));

@@ -39,14 +39,14 @@ function listConcerns(member: Member, more: Partial<ConcernFacts> = {}) {
   return mergeOrgHealth(self, findConcerns(facts), facts.members).concerns;
 }
 
-test('service generals / a mesh of services needs no model, and only the other generals miss one', () => {
+test('service generals / a node with services is not told that it is missing a model', () => {
   const listIds = (...others: string[]) => listConcerns(nodeWith(others)).map(({ id }) => id);
   assert.deepEqual(listIds(), []);
   // The built-in generals run by default, also after `init --provider none`.
   assert.deepEqual(listIds('general-purpose-general', 'triage-general'), []);
   const lacksModel = (...others: string[]) =>
     assessNode(nodeWith(others).presence.card).gaps.some(({ need }) => need === 'model');
-  assert.deepEqual([lacksModel(), lacksModel('triage-general')], [false, true]);
+  assert.deepEqual([lacksModel(), lacksModel('triage-general')], [false, false]);
 });
 
 test('service generals / a failed probe replaces the backoff warning of its own service, and of no other', () => {
