@@ -1,5 +1,5 @@
 import type { PeerId } from '../../../../protocols/ids.ts';
-import { presenceIntervalMs } from '../../../../protocols/presence.ts';
+import { findAwaitedEndpoint, presenceIntervalMs } from '../../../../protocols/presence.ts';
 import { LEASE_MS } from '../../../../protocols/work/dispatch.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
@@ -32,8 +32,8 @@ export function isLongOffline(peer: PeerId, parts: OfflineNodeParts): boolean {
 
 /** Such a node declines the general's tasks, so no record says why they wait. */
 function isServiceDown(peer: PeerId, general: string, { roster }: OfflineNodeParts): boolean {
-  const load = roster?.members().find((each) => each.peer === peer)?.presence.load;
-  return load?.find(({ name }) => name === general)?.rest?.service === 'endpoint';
+  const member = roster?.members().find((each) => each.peer === peer);
+  return member !== undefined && findAwaitedEndpoint(member.presence, general) !== undefined;
 }
 
 /** Adds what the state of a review needs to report offline nodes and services. */
