@@ -17,7 +17,7 @@ export const ENDPOINT_ERRORS = {
     retryable: true,
     http: 502,
     text: 'the service {endpoint} failed: {problem}',
-    fix: 'Check the log of the service. docs/services.md describes the request and the answer.',
+    fix: 'Check the service’s log. See docs/services.md.',
   },
   'endpoint-question': {
     retryable: false,

@@ -120,15 +120,11 @@ export const METRICS = {
   // services
   mindmesh_endpoint_outage_seconds: gauge('Duration of a service’s current outage, or 0.', 'endpoint'),
   mindmesh_endpoint_calls_total: counter(
-    'Tasks sent to a service, by outcome: answered, unavailable or failed.',
+    'Tasks sent to a service: answered, unavailable or failed.',
     'endpoint',
     'outcome',
   ),
-  mindmesh_endpoint_call_duration_seconds: histogram(
-    'Time until a service answered a task, or failed.',
-    undefined,
-    'endpoint',
-  ),
+  mindmesh_endpoint_call_duration_seconds: histogram('Time until a service answered or failed.', undefined, 'endpoint'),
   // the model
   mindmesh_model_calls_total: counter(
     'Model turns, including retries of invalid output, by outcome.',

@@ -15,26 +15,26 @@ const MAX_CONCURRENCY = 256;
 const name = z.string().regex(GENERAL_NAME, 'must consist of lower-case letters, digits and -');
 
 const EndpointSchema = z.strictObject({
-  name: name.describe('The name that a general’s file gives as `endpoint`.'),
-  url: serviceUrl.describe('URL of the service. Tasks go to `URL/process`; with A2A, the agent card is below it.'),
-  protocol: z.enum(['http', 'a2a']).default('http').describe('Plain HTTP, or the Agent2Agent protocol.'),
+  name: name.describe('The `endpoint` in a general’s file.'),
+  url: serviceUrl.describe('Base URL of the service.'),
+  protocol: z.enum(['http', 'a2a']).default('http').describe('Plain HTTP or Agent2Agent.'),
   token: SecretRefSchema.optional().describe('Bearer token for the service.'),
   generals: listOf(name)
     .refine(({ length }) => length <= MAX_GENERALS, `has more than ${MAX_GENERALS} items`)
     .optional()
-    .describe('The generals that may send their events to it. Default: only the general with its name.')
+    .describe('The generals that may use it. Default: the general with its name.')
     .register(RESTRICTIONS),
   concurrency: z
     .int()
     .min(1)
     .max(MAX_CONCURRENCY)
     .default(DEFAULT_CONCURRENCY)
-    .describe('Maximum number of tasks that this node sends at once, for each general.'),
+    .describe('Maximum concurrent tasks of each general on this node.'),
 });
 
 export const endpointsSection = {
   name: 'endpoints',
-  about: 'Services that answer for generals, in place of a model (docs/services.md). Each is {name, url}.',
+  about: 'Services that answer for generals (docs/services.md). Each is {name, url}.',
   schema: listOf(EndpointSchema)
     .refine(({ length }) => length <= MAX_ENDPOINTS, `has more than ${MAX_ENDPOINTS} items`)
     .refine((all) => new Set(all.map((each) => each.name)).size === all.length, 'has two items with the same name')
