@@ -60,7 +60,7 @@ export async function followSteps({ tutorial, shells, servicePort }: MeshTutoria
   const [, invite = ''] = /mindmesh join (\S+)/.exec(await home.type(tutorial.take('org invite'))) ?? [];
   const joining = fillIn(tutorial.take('mindmesh join'), { 8000: String(servicePort), INVITE: invite });
   const joined = await shells['worker-2'].type(joining);
-  assert.match(joined, /This node can take/);
+  assert.match(joined, /missing a credential for the forge/);
   assert.doesNotMatch(joined, /missing a model/);
 
   signalServices(shells, 'SIGSTOP');
