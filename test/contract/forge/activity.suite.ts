@@ -58,14 +58,14 @@ export function activitySuite(lab: ForgeLab): void {
   test('finds issues at once by words, state, label and time, and reads one', async () => {
     const first = await lab
       .as('mallory')
-      .openIssue({ title: 'Zebra export crashes', body: `With ${TOKEN}<!-- hush -->` });
+      .openIssue({ title: 'Zebra export stumbles', body: `With ${TOKEN}<!-- hush -->` });
     const second = await alice.openIssue({ title: 'Slow', body: 'The zebra page' });
     await alice.comment(first, 'Confirmed');
     await alice.request(`POST ${REPO}/labels`, { name: 'zoo', color: 'ffffff' });
     await alice.request(`POST ${REPO}/issues/${second}/labels`, { labels: ['zoo'] });
     await alice.request(`PATCH ${REPO}/issues/${second}`, { state: 'closed' });
     for (const [args, expected] of [
-      [{ query: 'zebra crash okapi' }, [first, second]],
+      [{ query: 'zebra stumble okapi' }, [first, second]],
       [{ state: 'open' }, [first]],
       [{ state: 'closed', since: '7d' }, [second]],
       [{ label: 'zoo' }, [second]],
