@@ -31,7 +31,10 @@ function setPathMtu(bytes: number): void {
   ip(`-n ${ROUTE} link set port0 mtu ${bytes}`);
 }
 
-test('host / situations / a link that drops large packets is named in status, and loses no event', async (t) => {
+/** `status` names the cause only after several connections have stalled, each for up to 50 s of real time. */
+const SLOW = { timeout: 420_000 };
+
+test('host / situations / a link that drops large packets is named in status, and loses no event', SLOW, async (t) => {
   needRoot('a network namespace');
   const { command, args } = await releasedDaemon();
   const launcher = { command: 'sh', args: ['-c', 'exec ip netns exec "$NAMESPACE" "$@"', 'sh', command, ...args] };
