@@ -142,3 +142,17 @@ for (const [id, respond] of [
     assert.match((await awaitEnd(node)).error?.message ?? '', /a review needs JSON with `findings`.*never used/);
   });
 }
+
+for (const [id, settings, answer, expected] of [
+  ['says why it is incomplete', '', { degraded: 'The linter crashed.' }, ['The linter crashed.', undefined]],
+  ['only sets labels', 'output: label\nlabels: [bug]', { labels: ['bug'] }, [undefined, ['bug']]],
+] as const) {
+  test(`endpoint / http / an answer on a pull request that ${id} needs no \`findings\``, async (t) => {
+    const { url } = await startService(t, send({ analysis: '', ...answer }));
+    const forge = new MemoryForge({ files: { 'a.py': 'x = 1\n' }, changed: [changed('a.py')] });
+    const node = await bootWithService({ url }, `when: pull_request\n${settings}`, { forge });
+    await offer(node, pullRequestEvent());
+    const { result, error } = await awaitEnd(node);
+    assert.deepEqual([error, result?.incomplete?.problem, result?.answer.labels], [undefined, ...expected]);
+  });
+}

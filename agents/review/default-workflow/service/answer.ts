@@ -84,7 +84,8 @@ function parseAnswer(raw: unknown, context: AnswerContext, { manifest, parts }: 
   const { data: answer, error } = schema.safeParse(omitNulls(raw, schema));
   if (answer === undefined) throw refuse(describeZodError(error));
   // A review posts only findings, so a text that describes problems would pass the check unread.
-  if (reviewing !== undefined && !Array.isArray(asObject(raw).findings))
+  const needsFindings = reviewing !== undefined && manifest.output !== 'label' && !answer.degraded;
+  if (needsFindings && !Array.isArray(asObject(raw).findings))
     throw refuse(`a review needs JSON with \`findings\`, which may be empty, but it only says: ${answer.analysis}`);
   const unlisted = answer.labels.find((label) => !manifest.labels.includes(label));
   if (unlisted !== undefined)
