@@ -15,15 +15,15 @@ import { memberOf } from '../../fakes/members.ts';
 const SERVICES = ['lint', 'scan'];
 
 /** A node without a model, with a reviewer for each service, and these other generals. */
-function nodeWith(others: readonly string[], load: GeneralLoad[] = []): Member {
-  const base = cardOf('home', { offers: [...SERVICES, ...others], roles: ['aggregator', 'orchestrator', 'general'] });
+function nodeWith(others: readonly string[], load: GeneralLoad[] = [], services = SERVICES): Member {
+  const base = cardOf('home', { offers: [...services, ...others], roles: ['aggregator', 'orchestrator', 'general'] });
   const card: NodeCard = {
     ...base,
     knowsAsking: true,
     generals: base.generals.map((each) =>
-      SERVICES.includes(each.name) ? { ...each, endpoint: each.name, reviews: true } : each,
+      services.includes(each.name) ? { ...each, endpoint: each.name, reviews: true } : each,
     ),
-    endpoints: SERVICES.map((name) => ({ name, generals: [name], concurrency: 2 })),
+    ...(services.length > 0 && { endpoints: services.map((name) => ({ name, generals: [name], concurrency: 2 })) }),
   };
   const member = memberOf('home');
   return { ...member, presence: { ...member.presence, card, load } };
@@ -39,14 +39,15 @@ function listConcerns(member: Member, more: Partial<ConcernFacts> = {}) {
   return mergeOrgHealth(self, findConcerns(facts), facts.members).concerns;
 }
 
-test('service generals / a node with services is not told that it is missing a model', () => {
-  const listIds = (...others: string[]) => listConcerns(nodeWith(others)).map(({ id }) => id);
-  assert.deepEqual(listIds(), []);
+test('service generals / only a node without services is told that it is missing a model', () => {
+  const diagnose = (member: Member) => ({
+    concerns: listConcerns(member).map(({ id }) => id),
+    lacksModel: assessNode(member.presence.card).gaps.some(({ need }) => need === 'model'),
+  });
   // The built-in generals run by default, also after `init --provider none`.
-  assert.deepEqual(listIds('general-purpose-general', 'triage-general'), []);
-  const lacksModel = (...others: string[]) =>
-    assessNode(nodeWith(others).presence.card).gaps.some(({ need }) => need === 'model');
-  assert.deepEqual([lacksModel(), lacksModel('triage-general')], [false, false]);
+  const builtIn = ['general-purpose-general', 'triage-general'];
+  assert.deepEqual(diagnose(nodeWith(builtIn)), { concerns: [], lacksModel: false });
+  assert.deepEqual(diagnose(nodeWith(builtIn, [], [])), { concerns: ['missing-model/model'], lacksModel: true });
 });
 
 test('service generals / a failed probe replaces the backoff warning of its own service, and of no other', () => {
