@@ -130,7 +130,8 @@ function handleFailure(state: TaskState, task: Task, context: TransitionContext)
   const delayMs = (last?.notBefore ?? 0) - wall;
   if (delayMs > 0) return postpone(state, delayMs, why, context);
   const dueAt = now + backoffMs(Math.max(0, spent - 1), random);
-  return stay({ ...clearPhaseFields(state), phase: 'waiting', declined: [], dueAt });
+  // Not `waiting`: the failure itself frees capacity, which would end the backoff at once.
+  return stay({ ...clearPhaseFields(state), phase: 'put-off', declined: [], dueAt });
 }
 
 /**

@@ -11,7 +11,7 @@ import type { Task } from '../../replica/tables/event-history.ts';
  * - offering: an offer is out
  * - held: a node took the task and renews its lease
  * - waiting: until `dueAt`, or until there is capacity
- * - put-off: until `dueAt`, even if there is capacity, because the last execution said that an earlier retry is useless
+ * - put-off: until `dueAt`, even if there is capacity, because the last execution failed
  * - dying: its end is being written
  * - ended
  */

@@ -227,6 +227,22 @@ for (const late of ['acceptance', 'heartbeat', 'result'] as const) {
   });
 }
 
+test('orchestrator / task scheduler / the backoff doubles with each failure, although that frees capacity', async () => {
+  const { announce, runtime, asked, update } = await setUp();
+  await announce('a');
+  await update(1, [A]);
+  const attempts = [];
+  for (const [round, ms] of [1_000, 2_000, 4_000].entries()) {
+    await asked[round]?.answer({ type: 'accept' });
+    attempts.push({ number: round + 1, by: A, startedAt: 1, failed: { at: 2, code: 'internal', message: 'boom' } });
+    await update(1, [A], { ...FAILED, attempts: [...attempts] });
+    await runtime.advance(ms - 100);
+    assert.equal(asked.length, round + 1);
+    await runtime.advance(100);
+    assert.equal(asked.length, round + 2);
+  }
+});
+
 test('orchestrator / task scheduler / the backoff doubles with each rejected offer', async () => {
   const { announce, runtime, asked, update } = await setUp();
   await announce('a');

@@ -298,13 +298,13 @@ const CASES: readonly Case[] = [
   {
     id: 'a failed execution is followed by a wait',
     facts: [...held, [5_000, recorded({ state: 'failed', attempts: [failed(A, 1)] })]],
-    phase: 'waiting',
+    phase: 'put-off',
     due: 5_500,
   },
   {
     id: 'the third failure waits four times as long',
     facts: [...held, [5_000, recorded({ state: 'failed', attempts: [failed(B, 1), failed(B, 2), failed(A, 3)] })]],
-    phase: 'waiting',
+    phase: 'put-off',
     due: 7_000,
   },
   {
@@ -403,7 +403,7 @@ const CASES: readonly Case[] = [
   {
     id: 'an inherited failed task waits for its next execution',
     facts: [recorded({ state: 'failed', accepted: { by: A, at: 10 }, attempts: [failed(A, 1)] })],
-    phase: 'waiting',
+    phase: 'put-off',
     due: 500,
   },
   {
@@ -470,7 +470,7 @@ const CASES: readonly Case[] = [
         attempts: [{ ...failed(A, 1), failed: { at: 100, ...SPENT, final: true } }, running(B, 2)],
       }),
     ],
-    phase: 'waiting',
+    phase: 'put-off',
     due: 1_000,
   },
   {
@@ -497,7 +497,7 @@ const CASES: readonly Case[] = [
     phase: 'offering',
     effects: [{ type: 'offer', peer: B }],
   },
-  { id: 'a time in the past postpones nothing', facts: [...held, untilHour(-1)], phase: 'waiting', due: 500 },
+  { id: 'a time in the past postpones nothing', facts: [...held, untilHour(-1)], phase: 'put-off', due: 500 },
   {
     id: 'a task postponed beyond its deadline ends at once',
     facts: [...held, untilHour(25)],
@@ -533,7 +533,7 @@ const CASES: readonly Case[] = [
   {
     id: 'nor one whose execution has begun',
     facts: [recorded({ state: 'failed', attempts: [failed(A, 1)] }), { type: 'superseded', by: NEWER }],
-    phase: 'waiting',
+    phase: 'put-off',
     due: 500,
   },
   {
@@ -605,8 +605,8 @@ test('orchestrator / task / after an operator’s retry earlier executions do no
   const begin = { ...task(), round: 1, retried: { at: 1, attempts: 8 } };
   const first = createTaskState(begin, { giveUpAt: DAY, abandonAt: 7 * DAY });
   const step = (count: number) => transition(first, again(count), { now: 0, wall: WALL, random: 0.5 });
-  assert.deepEqual([step(8).state.phase, step(8).state.dueAt], ['waiting', 500]);
-  assert.deepEqual([step(10).state.phase, step(10).state.dueAt], ['waiting', 1_000]);
+  assert.deepEqual([step(8).state.phase, step(8).state.dueAt], ['put-off', 500]);
+  assert.deepEqual([step(10).state.phase, step(10).state.dueAt], ['put-off', 1_000]);
   assert.equal(countPriorAttempts(step(10).state, B), 10, 'but the numbering continues');
   assert.deepEqual(step(16).effects, [{ type: 'bury', reason: '8 attempts failed, the last with internal: boom' }]);
 });
@@ -617,7 +617,7 @@ test('orchestrator / task / an operator’s retry ends a postponement', () => {
   const first = createTaskState({ ...task(), ...retried }, { giveUpAt: DAY, abandonAt: 7 * DAY });
   const again = recorded({ state: 'failed', ...retried, attempts });
   const { state } = transition(first, again, { now: 0, wall: WALL, random: 0.5 });
-  assert.deepEqual([state.phase, state.dueAt], ['waiting', 500]);
+  assert.deepEqual([state.phase, state.dueAt], ['put-off', 500]);
 });
 
 test('orchestrator / task / at most eight executions begin, in whatever order nodes fail', () => {
