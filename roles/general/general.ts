@@ -289,6 +289,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     if (this.#isSuspended) return BUSY;
     const job = this.#jobs.get(taskKey(offer));
     if (job === undefined) return this.#decide(from, offer);
+    // The owner can learn of a failure before its job is dropped. After an acceptance, it would wait a whole lease.
+    if (job.hasFailed) return { type: 'busy', retryAfterMs: 0 };
     job.ownedBy(from);
     return { type: 'accept' };
   }

@@ -36,6 +36,7 @@ export class InboxJob implements Job {
   #session: Session | undefined;
   #owner: PeerId;
   #hasBegun = false;
+  #hasFailed = false;
   #parkedFor: WaitKind | undefined;
   #awaited: AwaitedChildren | undefined;
 
@@ -103,6 +104,10 @@ export class InboxJob implements Job {
     return this.#hasBegun;
   }
 
+  get hasFailed() {
+    return this.#hasFailed;
+  }
+
   orders() {
     return this.#inbox.ordersFor(this.task);
   }
@@ -162,6 +167,7 @@ export class InboxJob implements Job {
 
   /** The session stays open, so that the next execution need not repeat completed model calls. */
   async failed(error: MeshError, retryAt?: number): Promise<void> {
+    this.#hasFailed = true;
     // No execution follows, so the session ends too, even one that an earlier process left.
     if (hasCode(error, 'session-cancelled')) {
       await this.#inbox.cancelRun(this.task, error.message);

@@ -5,7 +5,7 @@ import { buildEventId, buildSlotId, type PeerId } from '../../../../protocols/id
 import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
-import { RUNNING_INTERVAL_MS } from '../../../../protocols/work/dispatch.ts';
+import { type OfferReply, RUNNING_INTERVAL_MS } from '../../../../protocols/work/dispatch.ts';
 import { ResultSchema } from '../../../../protocols/work/result.ts';
 import { emptyTip, extendTip, signHead } from '../../../../roles/replica/log/chain.ts';
 import { ORIGIN } from '../../../fakes/batches.ts';
@@ -149,6 +149,19 @@ test('general / execution / a failure is recorded with its code, and a new offer
   await general.offer(OWNER, offerOf({ attempts: 1 }));
   await until('it is done', () => notes.length > 1);
   assert.equal(await storyOn(disk), 'accepted1 failed1 accepted2 done2');
+});
+
+test('general / execution / an offer that arrives as the failure is committed is not taken for a repeat', async () => {
+  const broken = new MeshError('template-failed', { template: 'x', problem: 'the test said so' });
+  const { general, replica } = await started({ model: new ScriptedModel(broken) });
+  const reply = new Promise<OfferReply>((resolve) =>
+    replica.onCommit((entries) => {
+      if (entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'failed'))
+        resolve(general.offer(OWNER, offerOf({ attempts: 1 })));
+    }),
+  );
+  await general.offer(OWNER, offerOf());
+  assert.equal((await reply).type, 'busy');
 });
 
 test('general / execution / an unexpected error is recorded as internal', async () => {
