@@ -26,7 +26,7 @@ export function exactSuite(name: string, open: () => Promise<ExactOutside>): voi
   };
 
   describe(name, () => {
-    test('it is created once; asking again finds it', async () => {
+    test('it is created once; asking again finds it (E1)', async () => {
       const { create } = await opened();
       const first = await create();
       assert.equal(first.outcome, 'created');
@@ -42,7 +42,7 @@ export function exactSuite(name: string, open: () => Promise<ExactOutside>): voi
       assert.equal(after.outcome, 'exists');
     });
 
-    test('what else stands in its place is a conflict, and is left alone', async (t) => {
+    test('what else stands in its place is a conflict, and is left alone (E1)', async (t) => {
       const { create, disturb, read } = await opened();
       if (disturb === undefined) return t.diagnostic('nothing else can stand there');
       await disturb();

@@ -95,7 +95,7 @@ function listSteps({
 }
 
 for (const pauseMs of [0, 30_000]) {
-  test(`github poll / acts ${pauseMs} ms apart are one event each, however they arrive`, SLOW, async (t) => {
+  test(`github poll / acts ${pauseMs} ms apart are one event each, however they arrive (I5)`, SLOW, async (t) => {
     const world = await setUp(t);
     const { start } = world;
     const [polled, hooked, hookFirst, pollFirst] = await Promise.all([start(), start(), start(), start()]);
@@ -142,7 +142,7 @@ test('github poll / begins now, and follows what was open before', async (t) => 
   assert.deepEqual(node.lines(), ['status by bob', 'pull_request.synchronize by bob', 'issues.edited by nobody']);
 });
 
-test('github poll / a crash before the cursor is saved, and a night, lose and repeat nothing', async (t) => {
+test('github poll / a crash before the cursor is saved, and a night, lose and repeat nothing (I5)', async (t) => {
   const { alice, bob, start, pass, openPull } = await setUp(t);
   const first = await start();
   const cursors = new Map(first.cursors);
@@ -260,7 +260,7 @@ test('github poll / a burst of several pages is reported whole, across a rate li
   assert.equal(node.events().length, 210);
 });
 
-test('github poll / what a closed aggregator refuses is reported later', async (t) => {
+test('github poll / what a closed aggregator refuses is reported later (I5)', async (t) => {
   const { alice, start, pass } = await setUp(t);
   const node = await start();
   node.aggregator.close('the disk is full');

@@ -46,7 +46,7 @@ interface Operation {
   readonly security: readonly { readonly token: readonly TokenRole[] }[];
 }
 
-test('http / access / every route that is not open names a role, and refuses the ones below', async (t) => {
+test('http / access / every route that is not open names a role, and refuses the ones below (T8)', async (t) => {
   const { url } = await serveRoutes(t, { routes: ALL, tokens });
   const { paths } = (await call(`${url}/docs/openapi.json`, { headers: as('viewer') })).json();
   const needed = Object.entries(Object(paths)).flatMap(([path, item]) =>

@@ -215,7 +215,7 @@ test('http / routes / each answers what it is for', async (t) => {
   }
 });
 
-test('http / auth / every route but health and readiness wants the token', async (t) => {
+test('http / auth / every route but health and readiness wants the token (T8)', async (t) => {
   const { url } = await serveRoutes(t, { routes: ALL() });
   const strangers = [
     {},

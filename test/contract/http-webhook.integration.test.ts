@@ -112,7 +112,7 @@ function assertProblem(
   assert.ok(String(problem.fix).length > 10, 'says how to mend it');
 }
 
-test('http / webhook / an event is answered 202 with its id, and only once it is synced', async (t) => {
+test('http / webhook / an event is answered 202 with its id, and only once it is synced (I1)', async (t) => {
   const { url, journal } = await serve(t, { held: true });
   const answer = post(url);
   await waitFor('the append', () => journal.waiting === 1);
@@ -131,7 +131,7 @@ test('http / webhook / the alias, a query and a slash at the end change nothing'
   assert.equal((await post(url, BODY, {}, '/webhook/github/')).status, 200);
 });
 
-test('http / webhook / the same delivery again is answered 200 with the mark of a duplicate', async (t) => {
+test('http / webhook / the same delivery again is answered 200 with the mark of a duplicate (I2)', async (t) => {
   const { url } = await serve(t);
   await post(url);
   const { status, json } = await post(url);
@@ -335,7 +335,7 @@ test('http / webhook / behind a proxy each sender is a source of its own', async
   assert.equal(await from('198.51.100.1, 203.0.113.7'), 429);
 });
 
-test('http / webhook / an aggregator that takes nothing in answers 503 before it reads', async (t) => {
+test('http / webhook / an aggregator that takes nothing in answers 503 before it reads (I4)', async (t) => {
   const { url, aggregator } = await serve(t);
   aggregator.close('the disk is nearly full');
   const answer = await post(url);

@@ -85,7 +85,7 @@ describe('a flipped bit in the store of the aggregator', () => {
     }
   });
 
-  it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event', async () => {
+  it('e2e / damaged store / a node that is started anyway takes no events; after a repair no acknowledged event is lost from the mesh, and a repeat makes no second event (L11)', async () => {
     for (let i = 0; i < EVENTS; i++) {
       const { status, delivery } = await post(nextUuid());
       assert.equal(status, 202);

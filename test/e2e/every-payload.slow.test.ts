@@ -120,7 +120,7 @@ describe('every example payload, no model', () => {
     for (const story of stories) assertStory(story, 'offline-rules');
   });
 
-  it('e2e / degrading / without a model, the answers and the status say so', async () => {
+  it('e2e / degrading / without a model, the answers and the status say so (W9)', async () => {
     const tasks = stories.flatMap((story) => worked(story).filter((task) => !needsNoModel(story, task)));
     assert.ok(tasks.some(({ result }) => result?.degraded === 'no model is configured'));
     const { concerns } = await mesh.status(NODE);

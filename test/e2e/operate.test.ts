@@ -71,7 +71,7 @@ describe('a mesh with two replicas of one general, and one general that no node 
     return delivery;
   }
 
-  it('e2e / leaving / a stopping node hands its waiting tasks to another one, and is gone within 25 s', async () => {
+  it('e2e / leaving / a stopping node hands its waiting tasks to another one, and is gone within 25 s (W8)', async () => {
     const client = mesh.client('orchestrator');
     const sent = await Promise.all(Array.from({ length: 12 }, (_, i) => send(ISSUE, 100 + i)));
     const queued = async () => (await client.tasks({ state: 'accepted' })).filter(({ nodeName }) => nodeName === 'one');

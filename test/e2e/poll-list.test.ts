@@ -11,7 +11,7 @@ import { OrgNode } from './org-node.ts';
 
 const SECRET = 'the secret of the lab’s webhook';
 
-test('e2e / poll list / a repository that is added to a running node is polled, and its webhooks are no second events', async (t) => {
+test('e2e / poll list / a repository that is added to a running node is polled, and its webhooks are no second events (I5)', async (t) => {
   const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
   const polling = (repositories: readonly string[]) => ({
     node: { roles: ['aggregator'] },

@@ -37,7 +37,7 @@ async function settledAt(issuer: OrgNode, event: 'issues' | 'pull_request'): Pro
   return delivery;
 }
 
-test('e2e / revocation / a revoked node gets no event and runs no task, also where credentials are not required', async (t) => {
+test('e2e / revocation / a revoked node gets no event and runs no task, also where credentials are not required (T2)', async (t) => {
   const issuer = await issuerOf(t, ['aggregator', 'orchestrator']);
   // Both know the secret of the mesh, and no key of the org: the revoked node does not stop by itself.
   const general = { node: { roles: ['general'] }, mesh: joining(issuer) };

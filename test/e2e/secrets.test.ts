@@ -107,7 +107,7 @@ describe('people who paste secrets, and a model that repeats them', () => {
     await model.stop();
   });
 
-  it('e2e / secrets / none is in outgoing texts, in a log, or in a record that the mesh derives', async () => {
+  it('e2e / secrets / none is in outgoing texts, in a log, or in a record that the mesh derives (T7)', async () => {
     const alice = lab.as('alice');
     await alice.push({ branch: 'settings', files: { 'src/settings.ts': `${PASTED}\n` }, message: `Use ${ALL[1]}` });
     const pull = await alice.openPull({ head: 'settings', title: `Use ${ALL[0]}`, body: PASTED });

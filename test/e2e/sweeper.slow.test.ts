@@ -45,7 +45,7 @@ describe('an aggregator that was down while GitHub delivered', () => {
   const triesOf = (guid: string) =>
     github.tries.filter((each) => each.guid === guid).map(({ status_code }) => status_code);
 
-  it('e2e / sweeper / gets everything sent in the meantime, and nothing twice', async () => {
+  it('e2e / sweeper / gets everything sent in the meantime, and nothing twice (I3)', async () => {
     const taken: string[] = [];
     for (let i = 0; i < 5; i++) taken.push(await github.deliver(webhookOf(`taken ${i}`), { ago: AGO }));
     assert.ok(taken.every((guid) => triesOf(guid)[0] === 202));

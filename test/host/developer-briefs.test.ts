@@ -38,7 +38,7 @@ async function startWaived({ issues, event: labeled }: DeveloperWorld, node: Gen
   return event;
 }
 
-test('host / briefs / a waived brief becomes a draft without rule files, comments, coding agents or repairs', async () => {
+test('host / briefs / a waived brief becomes a draft without rule files, comments, coding agents or repairs (T13)', async () => {
   const files = { 'AGENTS.md': 'See @style.md\n', 'style.md': 'Be brief.\n' };
   await withWorld(async (world) => {
     const { forge, issues, pulls, git } = world;

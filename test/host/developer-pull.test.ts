@@ -82,7 +82,7 @@ describe('host / developer / the life of its pull request', () => {
     assert.deepEqual(await pull.comments(/constant|other tests|Those of the total/), []);
   });
 
-  it('a failed check is mended from its log twice, also across a kill, and then it says that it stops', async () => {
+  it('a failed check is mended from its log twice, also across a kill, and then it says that it stops (T6)', async () => {
     const annotations = [
       { path: pull.path, start_line: 1, end_line: 1, annotation_level: 'failure', message: 'Too vague' },
     ];

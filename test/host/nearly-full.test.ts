@@ -138,7 +138,7 @@ describe('a disk that fills while a mesh works', () => {
     });
   });
 
-  test('host / full / a node killed on a full disk can restart because of its ballast, and has everything it acknowledged', {
+  test('host / full / a node killed on a full disk can restart because of its ballast, and has everything it acknowledged (L8)', {
     timeout: 240_000,
   }, async () => {
     await onSmallDisk(BALLAST, async (crowd) => {

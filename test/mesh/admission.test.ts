@@ -18,7 +18,7 @@ function hasRefused({ lines }: TestNode, reason: string): boolean {
   );
 }
 
-test('mesh / admission / a peer that is not listed is refused, and learns why nobody answers', async () => {
+test('mesh / admission / a peer that is not listed is refused, and learns why nobody answers (T0)', async () => {
   const [a, b, stranger] = [await newNode(), await newNode(), await newNode()];
   await join([a, b]);
   await stranger.mesh.start();
@@ -52,7 +52,7 @@ test('mesh / admission / another key at a listed address is not taken for the pe
   assert.deepEqual(a.mesh.connected(), []);
 });
 
-test('mesh / admission / addresses outside the networks are refused in and out', async () => {
+test('mesh / admission / addresses outside the networks are refused in and out (T0)', async () => {
   const [inside, outside] = [await newNode(), await newNode({ networks: ['10.0.0.0/8'] })];
   await Promise.all([inside.mesh.start(), outside.mesh.start()]);
   introduce([inside, outside]);
@@ -76,7 +76,7 @@ for (const [direction, publicPeers] of [
   });
 }
 
-test('mesh / admission / nodes of different networks do not speak, whatever their lists say', async () => {
+test('mesh / admission / nodes of different networks do not speak, whatever their lists say (T3)', async () => {
   const [here, there] = [await newNode({ network: 'here' }), await newNode({ network: 'there' })];
   await Promise.all([here.mesh.start(), there.mesh.start()]);
   introduce([here, there]);

@@ -79,7 +79,7 @@ function verdicts({ lines }: TestNode): string[] {
   );
 }
 
-test('mesh / gossip / what an honest peer cannot send is rejected, what only a newer one can is ignored', async () => {
+test('mesh / gossip / what an honest peer cannot send is rejected, what only a newer one can is ignored (T5)', async () => {
   const { nodes, heard, raw } = await withRawPeer();
   const [node] = nodes;
   const own = presenceOf(raw.peer);
@@ -117,7 +117,7 @@ test('mesh / gossip / five rejected messages end the connection and keep the pee
   assert.ok(node.mesh.connected().includes(nodes[1].peer));
 });
 
-test('mesh / gossip / an author nobody lists is ignored, and who passed it on is not blamed', async () => {
+test('mesh / gossip / an author nobody lists is ignored, and who passed it on is not blamed (T5)', async () => {
   const { nodes, heard, raw } = await withRawPeer();
   const stranger = await rawPeer(await newKey());
   raw.libp2p.services.gossip.subscribe(TOPICS.presence);

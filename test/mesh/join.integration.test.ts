@@ -58,7 +58,7 @@ test('mesh / join / a name that leads a node to itself leads nowhere', async () 
 });
 
 for (const [who, secret] of Object.entries({ 'without the secret': undefined, 'with another one': `${SECRET}.` })) {
-  test(`mesh / join / a node ${who} cannot finish a handshake, listed or not`, async () => {
+  test(`mesh / join / a node ${who} cannot finish a handshake, listed or not (T3)`, async () => {
     const a = await start({});
     const stranger = await newNode(secret === undefined ? {} : { secret });
     await stranger.mesh.start();

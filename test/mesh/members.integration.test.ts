@@ -67,7 +67,7 @@ async function nodeWith(members: MemberCheck, served: PeerId[] = []): Promise<Te
 
 const phrases = ({ lines }: TestNode) => lines.map(({ phrase }) => phrase);
 
-test('mesh / members / where credentials are required, only valid ones get in, and both logs say why', async () => {
+test('mesh / members / where credentials are required, only valid ones get in, and both logs say why (T2)', async () => {
   const valid = new Set(['a', 'b']);
   const check = new Listed(valid, 'a');
   const served: PeerId[] = [];

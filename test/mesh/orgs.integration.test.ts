@@ -58,7 +58,7 @@ test('mesh / orgs / nodes of two orgs that list each other open no stream, and e
   assert.equal(acme.counts.get('mindmesh_mesh_dial_failures_total') ?? 0, dials);
 });
 
-test('mesh / orgs / the secret of the mesh lets no other org in', async () => {
+test('mesh / orgs / the secret of the mesh lets no other org in (T0)', async () => {
   const options = { secret: 'the same everywhere' };
   const acme = await newNode({ ...options, org: 'acme' });
   await acme.mesh.start();

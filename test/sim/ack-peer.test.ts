@@ -138,7 +138,7 @@ describe('sim / ack peer', () => {
     assert.equal(ingest.said('repeat'), 'duplicate');
   });
 
-  test('an acknowledgement waits for the sync of a peer with a slow disk, and nothing lost before it was acknowledged', async () => {
+  test('an acknowledgement waits for the sync of a peer with a slow disk, and nothing lost before it was acknowledged (I1)', async () => {
     let slow = false;
     const waiting: (() => void)[] = [];
     const sync = () => (slow ? new Promise<void>((resolve) => waiting.push(resolve)) : Promise.resolve());
@@ -256,7 +256,7 @@ describe('sim / ack peer', () => {
     assert.ok(holds(sim, 'b', 'two'));
   });
 
-  test('whenever the aggregator loses its disk, every acknowledged event is in the mesh', async () => {
+  test('whenever the aggregator loses its disk, every acknowledged event is in the mesh (I1)', async () => {
     for (let moment = 0; moment < 12; moment++) {
       const { sim, ingest } = await meshOf('a', 'b', 'c');
       let frames = 0;

@@ -70,7 +70,7 @@ test('alert routing / an alert of an unknown cluster is answered once, and the d
   assert.match(distribution.slots[0]?.candidates[0]?.reason ?? '', /not available in the alert's cluster/);
 });
 
-test('alert routing / an alert does not wait for a cluster that has just gone down', async () => {
+test('alert routing / an alert does not wait for a cluster that has just gone down (W9)', async () => {
   const mesh = await startMesh();
   await mesh.crash('us');
   const began = mesh.clock.now;

@@ -38,7 +38,7 @@ async function appendEvery(sim: SimReplicas, name: string, everyMs: number, coun
 }
 
 describe('sim / announcements', () => {
-  test('commits that every node has acknowledged are not announced', async () => {
+  test('commits that every node has acknowledged are not announced (L6)', async () => {
     const sim = await meshOf(LARGE_MESH.slice(0, 7));
     const heard = listen(sim, 'n2', 'n1');
     await appendEvery(sim, 'n1', 1_000, 5);
@@ -56,7 +56,7 @@ describe('sim / announcements', () => {
     assert.deepEqual(heard, []);
   });
 
-  test('every commit is announced while one node acknowledges nothing', async () => {
+  test('every commit is announced while one node acknowledges nothing (L6)', async () => {
     const sim = await meshOf(['a', 'b', 'c']);
     sim.network.tap = (from, _to, bytes) =>
       from === peerNamed('c') && headerOf(bytes).type === 'more' ? encodeFrame({ type: 'more' }) : bytes;

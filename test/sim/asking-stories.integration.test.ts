@@ -163,7 +163,7 @@ test('sim / asking / a circle ends after three questions, and explain shows them
   assert.deepEqual((await mesh.explain(child.eventId)).question?.parent, { eventId: id, slot: FIRST, cluster: 'us' });
 });
 
-test('sim / asking / the child of an issue has its trust and no tools of its node; a stranger’s has no child', async () => {
+test('sim / asking / the child of an issue has its trust and no tools of its node; a stranger’s has no child (W11)', async () => {
   const mesh = await start((question) => (question ? undefined : [IN_EU]));
   const { type, data } = issueEvent();
   const id = sendAlert(1, mesh.asking, { type, data, authorassociation: 'COLLABORATOR' });
@@ -218,7 +218,7 @@ test('sim / asking / a parent goes on without a cluster that is cut off, and its
   assert.equal(result?.childTokens, mesh.listChildren()[0]?.data.question?.tokens);
 });
 
-test('sim / asking / children are cancelled with their parent, to the last level', async () => {
+test('sim / asking / children are cancelled with their parent, to the last level (W11)', async () => {
   const mesh = await start((question) => {
     if (question === 'the disk') return 'never';
     return question ? [{ question: 'the disk', general: SECOND, cluster: 'us' }] : [IN_EU];
@@ -238,7 +238,7 @@ test('sim / asking / children are cancelled with their parent, to the last level
 });
 
 for (const node of ['gen-us', 'gen-eu', 'orc']) {
-  test(`sim / asking / whenever ${node} is killed, the question is asked once and answered`, async () => {
+  test(`sim / asking / whenever ${node} is killed, the question is asked once and answered (W11)`, async () => {
     for (const afterMs of [THINKS_MS + 50, THINKS_MS + 100, THINKS_MS + 200, THINKS_MS + 1_000, 2 * THINKS_MS + 300]) {
       const mesh = await start((question) => (question ? undefined : [IN_EU]));
       const id = sendAlert(1, mesh.asking);

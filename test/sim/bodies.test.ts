@@ -84,7 +84,7 @@ describe('sim / bodies', () => {
     assert.deepEqual([await isCopied(), await holdings(peer)], [[true, true], ALL]);
   });
 
-  test('a starting node has not caught up while a slow body arrives', async () => {
+  test('a starting node has not caught up while a slow body arrives (W8)', async () => {
     const { clock, boot, origin, connect, holdings } = await storeLargeEvent();
     const successor = await boot('successor');
     origin.store.beforeRead = () => new Promise((resolve) => origin.runtime.after(20_000, resolve));

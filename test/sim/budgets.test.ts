@@ -28,7 +28,7 @@ async function twoSpenders() {
   return { mesh, spenders };
 }
 
-test('budgets / another node’s spending counts as soon as its records arrive, and stops further calls', async () => {
+test('budgets / another node’s spending counts as soon as its records arrive, and stops further calls (T9)', async () => {
   const { mesh, spenders } = await twoSpenders();
   const [first, second] = spenders;
   assert.ok(first && second);

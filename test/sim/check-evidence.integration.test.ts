@@ -274,7 +274,7 @@ const OUTAGES = [
   { name: 'its webhook was lost', weather: LOST, backMs: ROUND_MS },
 ];
 for (const { name, failure, weather, retries = 0, backMs } of OUTAGES) {
-  test(`evidence / a head that was merged by override is reviewed once, although ${name}`, async () => {
+  test(`evidence / a head that was merged by override is reviewed once, although ${name} (W14)`, async () => {
     const desk = await openReviewDesk({ reviewers: 'one' });
     const { mesh, github, habit } = desk;
     await mesh.pass(MINUTE_MS);

@@ -20,7 +20,7 @@ async function withLiar(...others: readonly string[]) {
 }
 
 describe('sim / false floors', () => {
-  test('a new node skips nothing that any of its links still has', async () => {
+  test('a new node skips nothing that any of its links still has (L5)', async () => {
     const { sim, log } = await withLiar('b', 'c');
     const fresh = await sim.boot('fresh');
     // The first link to open is the first to be asked.

@@ -9,7 +9,7 @@ import { AWAY, about, type Habit, linesSeenBy, MINUTE, NONSENSE, office, QA, REF
 
 const HOUR = 60 * MINUTE;
 
-test('incomplete reviews / a refused key: the pull request says so, and is reviewed once the model is back', async () => {
+test('incomplete reviews / a refused key: the pull request says so, and is reviewed once the model is back (W10)', async () => {
   const { mesh, github, state, open, check, summary, why, retries } = await office(() => REFUSED);
   const number = await open({ 'src/cart.ts': flaw('index') });
   assert.equal(check(number), 'pending: Not reviewed yet: the model was not available');

@@ -76,7 +76,7 @@ const lettersAt = ({ replica, runtime }: SimReplica) =>
 const lengthAt = ({ replica }: SimReplica) => replica.have().reduce((sum, [, , length]) => sum + length, 0);
 
 describe('sim / what outlives the retention', () => {
-  test('an open event holds back only itself, and a new node gets the same story with one attempt and one intent', async () => {
+  test('an open event holds back only itself, and a new node gets the same story with one attempt and one intent (L10)', async () => {
     const { sim, sweeps, a } = await meshOf('a', 'b');
     await begin(sim);
     const story = await storyAt(sim.node('b'));

@@ -218,7 +218,7 @@ test('orchestration / nobody offers it / after the maximum waiting time a task b
   assert.equal(story.tasks[0]?.state, 'dead');
 });
 
-test('orchestration / broadcast / only the task of an unreachable cluster waits', async () => {
+test('orchestration / broadcast / only the task of an unreachable cluster waits (W6)', async () => {
   const mesh = await meshOf({ gen1: 'prod-us', gen2: 'dev' }, only({ generals: ['triage'], strategy: 'broadcast' }));
   await mesh.crash('gen2');
   await mesh.advance(20_000);
@@ -246,7 +246,7 @@ test('orchestration / refused / a task that every candidate finally refuses beco
   assert.equal(mesh.orchestrator('orc').offersOf(story.eventId).length, 2);
 });
 
-test('orchestration / failures / after eight failed executions a task becomes a dead letter', async () => {
+test('orchestration / failures / after eight failed executions a task becomes a dead letter (W4)', async () => {
   const mesh = await meshOf(TWO);
   for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.failures = 100;
   const story = await mesh.settle(await mesh.emit(eventAbout('acme/app#1')), 3_600_000);
@@ -316,7 +316,7 @@ for (const { id: moment, ms } of MOMENTS) {
   });
 }
 
-test('orchestration / two orchestrators / each event has one owner, and both own some', async () => {
+test('orchestration / two orchestrators / each event has one owner, and both own some (W1)', async () => {
   const mesh = await meshOf(TWO);
   await mesh.add('orc2', { roles: ['orchestrator'] });
   await mesh.advance(3_000);
@@ -333,7 +333,7 @@ test('orchestration / two orchestrators / each event has one owner, and both own
   assert.deepEqual([...owners].sort(), ['orc', 'orc2']);
 });
 
-test('orchestration / two orchestrators / when one dies the other takes over and nothing is executed twice', async () => {
+test('orchestration / two orchestrators / when one dies the other takes over and nothing is executed twice (W1)', async () => {
   const mesh = await meshOf(TWO);
   await mesh.add('orc2', { roles: ['orchestrator'] });
   await mesh.advance(3_000);
@@ -431,7 +431,7 @@ test('orchestration / inactive / setting the status of a general that no node of
   });
 });
 
-test('orchestration / order / two replicas never work on the same subject at the same time', async () => {
+test('orchestration / order / two replicas never work on the same subject at the same time (W2)', async () => {
   const mesh = await meshOf(TWO);
   const ids: EventId[] = [];
   for (let i = 0; i < 6; i++) ids.push(await mesh.emit(eventAbout('acme/app#1')));

@@ -17,7 +17,7 @@ test('two orgs / a seed / gives identical runs, byte for byte', PATIENT, async (
   assert.equal(first.trace.hash(), second.trace.hash());
 });
 
-test('two orgs / many seeds / nothing leaks, nobody gets in, and all work ends once', PATIENT, async () => {
+test('two orgs / many seeds / nothing leaks, nobody gets in, and all work ends once (W7)', PATIENT, async () => {
   const outcomes = [];
   for (const seed of SEEDS) outcomes.push(await runOrgs(planOf(seed)));
   assert.deepEqual(

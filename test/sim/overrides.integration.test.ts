@@ -56,7 +56,7 @@ test('override / is recorded at once while the review is in progress, by an owne
   assert.deepEqual(github.reactions, []);
 });
 
-test('override / nobody else overrides anything, or is told how to', async () => {
+test('override / nobody else overrides anything, or is told how to (W14)', async () => {
   const { github, mesh, number, line, overrides, repliesTo } = await openPull();
   const reply = await repliesTo(async () => {
     for (const login of [OUTSIDER, READER, APP]) github.comment(number, login, line());
@@ -120,7 +120,7 @@ test('override / without a hash, does not cover an earlier head that is pushed a
   assert.deepEqual(overrides(), []);
 });
 
-test('override / a push or a change of base that races the comment is not covered, also without its webhook', async () => {
+test('override / a push or a change of base that races the comment is not covered, also without its webhook (W14)', async () => {
   const { github, mesh, number, line, overrides, repliesTo } = await openPull();
   const race = (change: () => void) =>
     repliesTo(() => {
@@ -149,7 +149,7 @@ test('override / an abbreviated hash does not cover a later commit with the same
   assert.deepEqual(overrides(), []);
 });
 
-test('override / in a thread or with an id, dismisses that finding and never the head', async () => {
+test('override / in a thread or with an id, dismisses that finding and never the head (W14)', async () => {
   const { github, number, line, overrides, repliesTo } = await openPull();
   const [thread = assert.fail('no finding')] = github.threadsOf(number);
   const id = formatFindingId(thread.remark);
@@ -202,7 +202,7 @@ test('override / waits out a long outage of the forge and a restart of every nod
   assert.equal(overrides().length, 1);
 });
 
-test('override / is never accepted on the association: the reply says that the forge did not confirm it', async () => {
+test('override / is never accepted on the association: the reply says that the forge did not confirm it (W14)', async () => {
   const trouble = { error: new MeshError('forge-unconfigured', { repository: 'acme/shop' }) };
   const { github, number, line, overrides, repliesTo } = await openPull({ forge: withTrouble(trouble) });
   assert.match(

@@ -70,7 +70,7 @@ function operate(mesh: SimMesh) {
 }
 
 for (const strategy of StrategySchema.options) {
-  test(`placement / ${strategy}: a review goes only to the node with a model and a credential`, async () => {
+  test(`placement / ${strategy}: a review goes only to the node with a model and a credential (W13)`, async () => {
     const mesh = await start({
       home: BOTH,
       thinks: MODEL,
@@ -103,7 +103,7 @@ test('placement / a result shows that an older node has a model', async () => {
 });
 
 for (const strategy of ['round_robin', 'broadcast'] as const) {
-  test(`placement / ${strategy}: a task waits for the node that is down, also across a takeover`, async () => {
+  test(`placement / ${strategy}: a task waits for the node that is down, also across a takeover (W13)`, async () => {
     const mesh = await start({ home: BOTH, invited: { ...FORGE, cluster: 'lab' } });
     await mesh.crash('home');
     await mesh.advance(20_000);

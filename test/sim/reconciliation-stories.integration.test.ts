@@ -184,7 +184,7 @@ test('check / a reviewer whose node is down holds it; one that no node offers do
   assert.deepEqual([check(number), (await state(number))?.generals.length], ['success', 2]);
 });
 
-test('check / cancelling the review does not pass it', async () => {
+test('check / cancelling the review does not pass it (W12)', async () => {
   const { mesh, github, habit, check, state } = await openReviewDesk();
   habit.delayMs = MINUTE_MS;
   const number = github.openPull('ada', { branch: 'cart', files: FLAWED });
@@ -233,7 +233,7 @@ test('reconciliation / a review that the model failed resumes on the node that r
   assert.deepEqual([check(number), reconciled().length], ['failure', 1]);
 });
 
-test('reconciliation / a pull request that was opened during a restart is reviewed, as its author’s', async () => {
+test('reconciliation / a pull request that was opened during a restart is reviewed, as its author’s (W12)', async () => {
   const { mesh, github, check, reviewers, reconciled } = await openReviewDesk();
   for (const { name } of NODES) mesh.killIn(0, name, 2 * MINUTE_MS);
   mesh.weather = LOST;

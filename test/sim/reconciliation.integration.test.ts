@@ -6,7 +6,7 @@ import { REVIEW_PLANT_NAMES, type ReviewPlant } from './reconciliation/plants.ts
 import { RISKY_PATH } from './reconciliation/reviewer.ts';
 import { runReviews } from './reconciliation/run.ts';
 
-test('reconciliation / the property holds for a random plan', async () => {
+test('reconciliation / the property holds for a random plan (W12)', async () => {
   const { violations } = await runReviews(planOf(1));
   assert.deepEqual(violations, [], `npm run sim -- --reviews --seed 1 --story\n${violations[0]}`);
 });

@@ -68,7 +68,7 @@ function assertEqual(sim: SimReplicas, names = HONEST): void {
 }
 
 describe('replica / which records count', () => {
-  test('a general approves nothing once credentials are required, and what it wrote before stays', async () => {
+  test('a general approves nothing once credentials are required, and what it wrote before stays (T6)', async () => {
     const sim = simOf();
     await sim.bootAll(...HONEST, 'liar');
     await sim.append('liar', approval(1));

@@ -33,7 +33,7 @@ function tapBatches(to: PeerId, times: number, change: Tap): Tap {
 }
 
 describe('sim / replication', () => {
-  test('records appended on one node reach all others at once', async () => {
+  test('records appended on one node reach all others at once (L6)', async () => {
     const sim = new SimReplicas();
     await sim.bootAll('a', 'b', 'c');
     for (const [i, name] of ['a', 'b', 'c', 'a'].entries()) await sim.append(name, eventRecord(i));
@@ -57,7 +57,7 @@ describe('sim / replication', () => {
     assert.deepEqual(received, [0, 10, 10, 10, 10]);
   });
 
-  test('records appended on both sides of a partition are everywhere after it', async () => {
+  test('records appended on both sides of a partition are everywhere after it (L4)', async () => {
     const sim = new SimReplicas();
     await sim.bootAll('a', 'b', 'c');
     sim.cut('a', 'c');
@@ -140,7 +140,7 @@ describe('sim / replication', () => {
     assert.ok(batches <= 12, `${batches} batches for 2000 records`);
   });
 
-  test('random exchange finds missing records without gossip of heads and without pushes', async () => {
+  test('random exchange finds missing records without gossip of heads and without pushes (L6)', async () => {
     const sim = new SimReplicas({ losesGossip: () => true });
     await sim.bootAll('a', 'b');
     sim.network.tap = tapBatches(sim.node('b').peer, 1, () => undefined);
@@ -162,7 +162,7 @@ describe('sim / replication', () => {
     assert.ok(sim.isEqual());
   });
 
-  test('gossip of heads detects a lost push within half a second', async () => {
+  test('gossip of heads detects a lost push within half a second (L6)', async () => {
     const sim = new SimReplicas();
     await sim.bootAll('a', 'b');
     sim.network.tap = tapBatches(sim.node('b').peer, 1, () => undefined);
@@ -219,7 +219,7 @@ describe('sim / replication / invalid frames', () => {
     { id: 'it is cut', tap: (_f, _t, bytes) => bytes.subarray(0, bytes.length - 3), code: 'frame-malformed' },
   ];
   for (const { id, tap, code } of wrong) {
-    test(`${id}: the link closes and reopens, nothing invalid is stored, and other links continue`, async () => {
+    test(`${id}: the link closes and reopens, nothing invalid is stored, and other links continue (L2)`, async () => {
       const sim = new SimReplicas();
       const [, b, c] = await sim.bootAll('a', 'b', 'c');
       assert.ok(b && c);
@@ -283,7 +283,7 @@ describe('sim / replication / fork', () => {
     { id: 'with no head at a common length', ofB: [batch(0, 5, 'one')], ofC: [batch(0, 3, 'two'), batch(3, 9, 'two')] },
   ];
   for (const { id, ofB, ofC } of cases) {
-    test(`two nodes with different versions of one log detect that when they connect: ${id}`, async () => {
+    test(`two nodes with different versions of one log detect that when they connect: ${id} (L2)`, async () => {
       const sim = new SimReplicas();
       const [b, c] = [await sim.boot('b'), await sim.boot('c')];
       for (const each of ofB) await b.replica.apply(each, twin.peer);
@@ -312,7 +312,7 @@ describe('sim / replication / fork', () => {
     });
   }
 
-  test('an unreadable record is replicated byte for byte, and every node lists it', async () => {
+  test('an unreadable record is replicated byte for byte, and every node lists it (L3)', async () => {
     const sim = new SimReplicas();
     const [b] = await sim.bootAll('b', 'c');
     const records = [Buffer.from('not a record'), encodeRecord(eventRecord(1))];

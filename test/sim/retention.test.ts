@@ -43,7 +43,7 @@ async function work(sim: SimReplicas, events: number, settled: readonly number[]
 const upTo = (length: number) => Array.from({ length }, (_, i) => i);
 
 describe('sim / retention', () => {
-  test('old ended events are dropped; open ones stay, with everything after them in the log', async () => {
+  test('old ended events are dropped; open ones stay, with everything after them in the log (L10)', async () => {
     const sim = new SimReplicas({ keepMs: KEEP_MS });
     const [a, b] = (await sim.bootAll('a', 'b')) as [SimReplica, SimReplica];
     await work(sim, 10, [0, 1, 2, 4]);
@@ -161,7 +161,7 @@ describe('sim / retention', () => {
     assert.ok(getRow(a.disk, 'ids', 'mac:mac 1'));
   });
 
-  test('a new node and one that was away for a long time start at the floor and end up equal', async () => {
+  test('a new node and one that was away for a long time start at the floor and end up equal (L5)', async () => {
     const sim = new SimReplicas({ keepMs: KEEP_MS });
     const [a, b, c] = (await sim.bootAll('a', 'b', 'c')) as [SimReplica, SimReplica, SimReplica];
     await work(sim, 4, [0, 1]);
@@ -222,7 +222,7 @@ describe('sim / retention', () => {
     );
   });
 
-  test('a peer that lacks records holds the floor if it was active within the last day', () => {
+  test('a peer that lacks records holds the floor if it was active within the last day (L10)', () => {
     const runtime = manualRuntime();
     let now = 0;
     const progress = new PeerProgress({ ...runtime, monotonic: () => now, lengthOf: () => 12 });

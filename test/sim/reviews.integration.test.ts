@@ -78,7 +78,7 @@ async function emitAll(mesh: SimMesh, events: readonly MeshEvent[]): Promise<Eve
   return ids;
 }
 
-test('reviews / once / another event with the same head adds no slot, and names the event that has it', async () => {
+test('reviews / once / another event with the same head adds no slot, and names the event that has it (W10)', async () => {
   const mesh = await reviewing();
   const asks = ['opened', 'review_requested', 'review_requested', 'ready_for_review', 'reopened'];
   const ids = await emitAll(
@@ -133,7 +133,7 @@ test('reviews / new commits / of several pushes that are still waiting, only the
   assert.ok(review.superseded && ids.slice(1).includes(review.superseded.by));
 });
 
-test('reviews / another base / gets a new review of the same head', async () => {
+test('reviews / another base / gets a new review of the same head (W10)', async () => {
   const mesh = await reviewing();
   const moved = pull('edited', { head: 'a', base: 'next', at: 1, facts: { oldBase: 'main' } });
   const ids = await emitAll(mesh, [pull('opened', { head: 'a' }), moved]);

@@ -145,7 +145,7 @@ test('tasks / superseded / a started task is finished, whatever follows it', asy
   for (const id of [first, second]) assert.equal((await mesh.settle(id)).tasks[0]?.state, 'done');
 });
 
-test('tasks / takeover / a new owner waits a full lease by its own clock before it reassigns a task', async () => {
+test('tasks / takeover / a new owner waits a full lease by its own clock before it reassigns a task (W5)', async () => {
   const mesh = await meshOf(TWO);
   await mesh.add('orc2', { roles: ['orchestrator'] });
   await mesh.advance(3_000);

@@ -80,7 +80,7 @@ for (const { answer, trust, reason, withinMs = 1_000 } of ANSWERS) {
   });
 }
 
-test('trust / the author counts, not who acts on the pull request', async () => {
+test('trust / the author counts, not who acts on the pull request (T6)', async () => {
   const { decide, asked } = await startMesh({ eli: 'read', bob: 'write' });
   assert.equal((await decide(pullEvent({ kind: 'pr_labeled', actor: 'bob' }))).trust, 'stranger');
   assert.equal((await decide(commentEvent('bob', 'Why?'))).trust, 'collaborator');
@@ -130,7 +130,7 @@ test('trust / a replay keeps the trust of its event, whatever GitHub says by the
   assert.deepEqual([await replay(raised, 'a'), await replay(refused, 'b')], ['collaborator', 'stranger']);
 });
 
-test('trust / the general gets the event with the recorded trust', async () => {
+test('trust / the general gets the event with the recorded trust (T6)', async () => {
   const { mesh, decide } = await startMesh({ eli: 'write' });
   const offered: string[] = [];
   const general = mesh.general('gen');

@@ -46,7 +46,7 @@ for (const [id, card, result, forge] of NODE_KINDS) {
   });
 }
 
-test('unread diff / a review is to be retried if another node has the credential, also after a command', async () => {
+test('unread diff / a review is to be retried if another node has the credential, also after a command (W13)', async () => {
   // Its card announces nothing, so the node is not excluded.
   const card = { ...WITHOUT_FORGE, models: undefined, knowsCodes: undefined };
   const invited = { name: 'invited', cluster: 'us', role: 'general', offers: [REVIEWER], card } as const;

@@ -57,7 +57,7 @@ test('simulator / a member that lies / delays, ends and duplicates nothing', asy
   );
 });
 
-test('simulator / a disk that stalls / delays no work of other nodes, and repeats no effect', async () => {
+test('simulator / a disk that stalls / delays no work of other nodes, and repeats no effect (L12)', async () => {
   const schedule = stallScheduleOf({ seed: 11, events: 60 });
   assert.ok(schedule.faults.some((fault) => fault.type === 'disk stall' && fault.ms > 180_000));
   const { violations, troubles } = await run(schedule);

@@ -10,7 +10,7 @@ import { awaitEnd, bootWithService, offer } from './scene.ts';
 
 const TOKEN = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
 
-test('endpoint / http / the service gets the masked event and its own token, and its text is posted as text', async (t) => {
+test('endpoint / http / the service gets the masked event and its own token, and its text is posted as text (T14)', async (t) => {
   const { url, calls } = await startService(
     t,
     send('Ask @admin.\n\n<img src=x>', 200, { 'content-type': 'text/plain' }),
@@ -41,7 +41,7 @@ test('endpoint / http / another node repeats the call with the same key, and ano
   assert.deepEqual([first === second, first === third, first?.startsWith('/process ')], [true, false, true]);
 });
 
-test('endpoint / http / a general that the configuration does not allow sends nothing', async (t) => {
+test('endpoint / http / a general that the configuration does not allow sends nothing (T14)', async (t) => {
   const { url, calls } = await startService(t, send({ analysis: 'Fine.' }));
   const node = await bootWithService({ url, generals: ['another'] });
   await offer(node);

@@ -117,7 +117,7 @@ export function branchesSuite(lab: ForgeLab): void {
     assert.equal(parseEffectKey(await of.text(['log', '-1', '--format=%B', branch])), MARKER.key);
   });
 
-  test('branches / a tip that does not come after the one that is there is refused', async () => {
+  test('branches / a tip that does not come after the one that is there is refused (E3)', async () => {
     const branch = nameBranch();
     const expected = await lab.as('bob').push({ branch, files: { 'bob.txt': 'mine\n' } });
     const target = { repository, branch };
@@ -219,7 +219,7 @@ export function branchesSuite(lab: ForgeLab): void {
     assert.equal(await tip(branch), newer);
   });
 
-  test('two nodes at once / one commit wins the branch, and one pull request is opened and merged', async () => {
+  test('two nodes at once / one commit wins the branch, and one pull request is opened and merged (E3)', async () => {
     const nodes = [effects, lab.peer.effects];
     const [head, about] = [nameBranch(), await commitOn()];
     const pushes = await Promise.all(

@@ -82,7 +82,7 @@ test('border / validity / a file with revocations at an issuer ends connections 
   assert.equal(met.border.connections().get('acme'), 1);
 });
 
-test('border / validity / an expired credential ends its open connection within a minute', async () => {
+test('border / validity / an expired credential ends its open connection within a minute (T2)', async () => {
   const { clock, time } = manualTime();
   const [caller, called] = [await newBorder(acme, {}, time), await newBorder(globex, {}, time)];
   const grant = { aud: 'mindmesh', roles: ['orchestrator' as const], cluster: 'eu', generals: ['*'] };

@@ -156,7 +156,7 @@ function refusals(): readonly string[] {
 }
 
 for (const { id, issue, problem } of CREDENTIALS) {
-  test(`border / hello / a caller with a credential ${id} is cut off without a byte`, async () => {
+  test(`border / hello / a caller with a credential ${id} is cut off without a byte (T1)`, async () => {
     const before = refusals().length;
     const { closed } = await stranger.say(border, await helloOf(issue(stranger.peer)));
     assert.equal((await closed).length, 0);
@@ -227,7 +227,7 @@ test('border / hello / whoever says nothing, or half a hello, is disconnected af
   );
 });
 
-test('border / protocols / there is no identify, ping, gossip, log or dispatch', async () => {
+test('border / protocols / there is no identify, ping, gossip, log or dispatch (T1)', async () => {
   const connection = await stranger.connect(border);
   const others = ['/ipfs/id/1.0.0', '/ipfs/id/push/1.0.0', '/ipfs/ping/1.0.0', '/meshsub/1.2.0', '/floodsub/1.0.0'];
   for (const protocol of [...others, ...Object.values(PROTOCOLS)]) {

@@ -124,7 +124,7 @@ test('commands / a general for comments replies to each, with the diff, and is n
   assert.deepEqual([check(pull), readers(pull).includes('talk')], ['success', false]);
 });
 
-test('commands / two generals cannot keep starting each other', async () => {
+test('commands / two generals cannot keep starting each other (T13)', async () => {
   const { github, say, settle, own, withheld, decisions } = await openOffice({
     ping: 'when: { command: ping }',
     pong: 'when: { command: pong }',

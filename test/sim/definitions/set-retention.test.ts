@@ -28,7 +28,7 @@ async function countRecords(nodes: SetNodes, name: string): Promise<number> {
 }
 
 describe('applied sets / retention', () => {
-  test('a general’s node keeps the set of a writer that has left, for a node that joins much later', async () => {
+  test('a general’s node keeps the set of a writer that has left, for a node that joins much later (T12)', async () => {
     const nodes = new SetNodes();
     for (const name of ['ops', 'worker', 'worker-2']) await nodes.boot(name);
     await nodes.apply('ops', 'Old.');

@@ -52,7 +52,7 @@ describe('applied sets / who may write them', () => {
     'a node that copies a set from another org': [signSet('ops', asOrchestrator, 'globex'), 'forged', /another org/],
   };
   for (const [who, [set, reason, problem]] of Object.entries(refusals)) {
-    test(`the set of ${who} is refused, and its version has no effect`, async () => {
+    test(`the set of ${who} is refused, and its version has no effect (T12)`, async () => {
       const nodes = await bootNodes('ops', 'liar');
       const first = await nodes.apply('ops', 'Check the rounding.');
       await nodes.record('liar', set);
@@ -134,7 +134,7 @@ describe('applied sets / the winner', () => {
     assert.deepEqual([sets.current()?.stamp, sets.current()?.removedReviews, changes], [await first, ['payments'], 1]);
   });
 
-  test('the longer side of a partition wins against a later clock, and the next apply resolves the loss', async () => {
+  test('the longer side of a partition wins against a later clock, and the next apply resolves the loss (T12)', async () => {
     const nodes = await bootNodes('ops', 'ops-2');
     const base = await nodes.apply('ops', 'Base.');
     nodes.sim.cut('ops', 'ops-2');

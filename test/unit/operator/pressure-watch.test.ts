@@ -91,7 +91,7 @@ describe('operator / pressure watch', () => {
     assert.equal(watch.facts.storeBytes, 500 * MIB);
   });
 
-  test('too many open events close ingest, until there are fewer', async () => {
+  test('too many open events close ingest, until there are fewer (I4)', async () => {
     const { runtime, watch, changes, setOpen } = setUp({ ballastBytes: 0 });
     await watch.start();
     setOpen(50);
@@ -149,7 +149,7 @@ describe('operator / pressure watch', () => {
     assert.deepEqual([disk.makes, watch.facts.ballast, watch.now.stage], [0, 'released', 'calm']);
   });
 
-  test('it is given up when the disk is full, and made again when room is back', async () => {
+  test('it is given up when the disk is full, and made again when room is back (L8)', async () => {
     const { runtime, disk, watch } = setUp({ held: true });
     await watch.start();
     disk.used = 900 * MIB;

@@ -138,6 +138,6 @@ test('investigator / verdict / a later issue quotes no code that the model knows
   assert.doesNotMatch(world.issues.get(2)?.body ?? assert.fail(), /\.price/);
 });
 
-test('investigator / verdict / no public repository gets an issue with a private suspect', async () => {
+test('investigator / verdict / no public repository gets an issue with a private suspect (T10)', async () => {
   assert.equal((await bootWithIssues('acme/web-site')).world.issues.size, 0);
 });

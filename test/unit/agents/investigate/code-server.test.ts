@@ -135,7 +135,7 @@ test('investigator / code server / serves no other task, and no other org', asyn
   assert.match(await ask({ self: partner }), /no node that serves it is reachable/);
 });
 
-test('investigator / code server / enforces its own list, and validates the call itself', async () => {
+test('investigator / code server / enforces its own list, and validates the call itself (T11)', async () => {
   const { start, ask, audited } = await setUp();
   await start();
   assert.match(await ask({ repository: 'globex/app' }), /"globex\/app" is not in alerts\.repositories of home/);

@@ -61,7 +61,7 @@ test('aggregator / admit / a repeat of a stored event is a duplicate and writes 
   assert.equal(journal.records.length, 1);
 });
 
-test('aggregator / admit / the same body under another delivery id is a duplicate of the first one', async () => {
+test('aggregator / admit / the same body under another delivery id is a duplicate of the first one (I2)', async () => {
   const { aggregator, journal } = build(false);
   await aggregator.admit(delivery('a', 'text'), 'github');
   const repeat = await aggregator.admit(delivery('b', 'text'), 'github');
@@ -69,7 +69,7 @@ test('aggregator / admit / the same body under another delivery id is a duplicat
   assert.equal(journal.records.length, 1);
 });
 
-test('aggregator / admit / another body under the same delivery id is a duplicate too', async () => {
+test('aggregator / admit / another body under the same delivery id is a duplicate too (I2)', async () => {
   const { aggregator, journal } = build(false);
   await aggregator.admit(delivery('a', 'text'), 'github');
   assert.equal((await aggregator.admit(delivery('a', 'other'), 'github')).status, 'duplicate');
@@ -166,7 +166,7 @@ test('aggregator / overload / each reason for closing must be lifted on its own'
   assert.equal(aggregator.closed, 'leaving');
 });
 
-test('aggregator / overload / while too many events are waiting for the disk, events are refused as overloaded', async () => {
+test('aggregator / overload / while too many events are waiting for the disk, events are refused as overloaded (I4)', async () => {
   const { aggregator, journal } = build(true, { inFlightLimit: 2 });
   const waiting = ['a', 'b'].map((id) => aggregator.admit(delivery(id), 'github'));
   const third = await aggregator.admit(delivery('c'), 'github');

@@ -73,7 +73,7 @@ suite('border / borrowed general', () => {
     assert.deepEqual(event.data.lentTo?.event, digestSharedEvent(sharedOf(eventToShare())));
   });
 
-  test('what the policy does not share is never offered, and the task ends with the reason', async () => {
+  test('what the policy does not share is never offered, and the task ends with the reason (T4)', async () => {
     const world = await twoOrgs({ share: () => ({ allowed: false, reason: 'no rule shares acme/app' }) });
     await lend(world);
     const failed = await ended(world, 'failed');
@@ -129,7 +129,7 @@ suite('border / borrowed general', () => {
     assert.deepEqual(await recordsOf(acme, 'failed'), []);
   });
 
-  test('an answer that another org signed is refused', async () => {
+  test('an answer that another org signed is refused (W7)', async () => {
     const { borders, rules, globex } = await twoOrgs();
     const real = fakeCredentials('acme', peerNamed('acme-1'));
     const credentials = { ...real, check: async () => ({ ...(await real.check(...OTHER)), org: 'initech' }) };
@@ -164,7 +164,7 @@ suite('border / borrowed general', () => {
 const OTHER = [{ node: `initech ${peerNamed('other')}`, issuer: '' }, peerNamed('other')] as const;
 
 suite('border / answering', () => {
-  test('what the policy refuses is not stored, and the other org learns the reason', async () => {
+  test('what the policy refuses is not stored, and the other org learns the reason (T4)', async () => {
     const world = await twoOrgs({ accept: { allowed: false, reason: 'no rule accepts security-general from acme' } });
     await lend(world);
     const failed = await ended(world, 'failed');
@@ -174,7 +174,7 @@ suite('border / answering', () => {
     assert.deepEqual(await recordsOn(world.globex.disk), []);
   });
 
-  test('an offer above the quota is not stored, and is tried again later', async () => {
+  test('an offer above the quota is not stored, and is tried again later (T9)', async () => {
     const world = await twoOrgs({ quota: { offers: 1 } });
     await lend(world);
     await pass(world, 2_000);

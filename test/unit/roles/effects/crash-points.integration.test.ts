@@ -24,7 +24,7 @@ async function assertOne(options: StepsOptions, what: string): Promise<EffectNod
 
 for (const isConnected of [true, false]) {
   const mesh = isConnected ? 'connected' : 'partitioned';
-  test(`effects / crash points / two ${mesh} nodes leave one effect, whichever step one of them dies at`, async () => {
+  test(`effects / crash points / two ${mesh} nodes leave one effect, whichever step one of them dies at (E2)`, async () => {
     let deaths = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const whole = await assertOne({ seed, isConnected }, `seed ${seed}`);

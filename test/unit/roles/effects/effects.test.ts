@@ -50,7 +50,7 @@ function door(what: string, ...turns: ('lost' | 'unheard' | 'refused')[]): Door 
   };
 }
 
-test('effects / perform / intended is on disk before anything is written, and effect after it', async () => {
+test('effects / perform / intended is on disk before anything is written, and effect after it (E2)', async () => {
   const world = new OutsideWorld();
   const seen: string[] = [];
   const node = await effectNode(world, {
@@ -149,7 +149,7 @@ test('effects / perform / an exact effect whose place is taken is a conflict', a
   await assert.rejects(node.perform({ kind: 'job', name: 'another' }), { code: 'effect-conflict' });
 });
 
-test('effects / convergence / a request that arrives late is found and removed', async () => {
+test('effects / convergence / a request that arrives late is found and removed (E2)', async () => {
   const world = new OutsideWorld();
   const node = await effectNode(world, { door: door('write', 'lost') });
   await node.perform();
@@ -231,7 +231,7 @@ test('effects / perform / of two nodes that write the same standing effect one c
   assert.deepEqual([world.writes, world.items.length, world.items[0]?.body], [2, 1, '1']);
 });
 
-test('effects / perform / after a stall nothing is written or retried until the caller asks again', async () => {
+test('effects / perform / after a stall nothing is written or retried until the caller asks again (L12)', async () => {
   for (const kind of ['comment', 'job'] as const) {
     const requests: string[] = [];
     const pass: Door['pass'] = async (what, act) => {

@@ -33,7 +33,7 @@ async function started(options: BootOptions = {}) {
   return node;
 }
 
-test('general / offer / an accepted one is on disk before the answer, then begins and ends, and its owner hears of it', async () => {
+test('general / offer / an accepted one is on disk before the answer, then begins and ends, and its owner hears of it (W3)', async () => {
   const { general, disk, notes } = await started({ model: new ScriptedModel(ANSWER) });
   const reply = await general.offer(OWNER, offerOf());
   assert.match(await storyOn(disk), /^accepted/);
@@ -89,7 +89,7 @@ test('general / offer / a task whose general is withdrawn while its record is wr
   assert.equal(await storyOn(disk), 'accepted1 handed-back');
 });
 
-test('general / offer / the same event in another slot is another task', async () => {
+test('general / offer / the same event in another slot is another task (W6)', async () => {
   const { general, disk } = await started();
   await general.offer(OWNER, offerOf());
   await general.offer(OWNER, offerOf({ general: 'metrics-general', slot: buildSlotId('metrics-general', 'prod-us') }));

@@ -5,7 +5,7 @@ import { RUNNING_INTERVAL_MS } from '../../../../protocols/work/dispatch.ts';
 import type { AgentHandler } from '../../../../roles/general/workflow/runner.ts';
 import { bootGeneral, numberedOffer, OWNER, recordsOn, until } from '../../../fakes/general-node.ts';
 
-test('general / suspend / gives up running, parked and queued tasks without using an attempt, and works again after resume', async () => {
+test('general / suspend / gives up running, parked and queued tasks without using an attempt, and works again after resume (L12)', async () => {
   const signals: AbortSignal[] = [];
   const handler: AgentHandler = async (_runner, { signal }) =>
     signals.push(signal) === 1 ? { wait: 'approval' } : abortable(new Promise<never>(() => {}), signal);

@@ -16,7 +16,7 @@ const hugeText = { data: { action: 'x'.repeat(LIMITS.recordBytes) } };
 const lengths = (replica: Replica) => replica.have().map(([origin, epoch, length]) => [origin, epoch, length]);
 
 describe('replica / append', () => {
-  test('the first record of an epoch is the card, and positions count from 0', async () => {
+  test('the first record of an epoch is the card, and positions count from 0 (L1)', async () => {
     const { replica, card, peer } = await startedNode('a');
     const positions = await Promise.all([replica.append(eventRecord(1)), replica.append(eventRecord(2))]);
     assert.deepEqual(positions, [
@@ -35,7 +35,7 @@ describe('replica / append', () => {
     assert.deepEqual(await disk.heads(), []);
   });
 
-  test('every boot is a new epoch', async () => {
+  test('every boot is a new epoch (L1)', async () => {
     const first = await startedNode('a');
     await first.replica.append(eventRecord(1));
     const second = await startedNode('a', { disk: first.disk.crash(), runtime: first.runtime });
@@ -47,7 +47,7 @@ describe('replica / append', () => {
     ]);
   });
 
-  test('sixty-four concurrent appends need two syncs, and each head is signed once', async () => {
+  test('sixty-four concurrent appends need two syncs, and each head is signed once (L7)', async () => {
     let signed = 0;
     const { replica, disk, identity } = await startedNode('a');
     const { sign } = identity;
@@ -137,7 +137,7 @@ describe('replica / append', () => {
     assert.equal('more' in read.record, false);
   });
 
-  test('a failed write is reported once, and nothing is accepted afterwards', async () => {
+  test('a failed write is reported once, and nothing is accepted afterwards (L8)', async () => {
     const { replica, disk, peer } = await startedNode('a');
     const fatal: unknown[] = [];
     replica.onFatal((error) => fatal.push(error));

@@ -54,7 +54,7 @@ describe('replica / apply', () => {
     assert.deepEqual(disk.get('counters', 'records:event'), 2);
   });
 
-  test('only the new part of an overlapping batch is written', async () => {
+  test('only the new part of an overlapping batch is written (L4)', async () => {
     const { replica, disk } = await startedNode('a');
     await replica.apply(batchOf(0, 4), RELAY);
     assert.equal(await replica.apply(batchOf(2, 6), RELAY), 'applied');
@@ -70,7 +70,7 @@ describe('replica / apply', () => {
     { id: 'a head in the middle of a group', batch: batchOf(0, 1) },
   ];
   for (const { id, batch } of old) {
-    test(`a batch that ends before our end is known: ${id}`, async () => {
+    test(`a batch that ends before our end is known: ${id} (L4)`, async () => {
       const { replica } = await startedNode('a');
       await replica.apply(batchOf(0, 2), RELAY);
       await replica.apply(batchOf(2, 4), RELAY);

@@ -15,7 +15,7 @@ function watched() {
   return { clock, stalls, states, write };
 }
 
-test('stall watch / a write that does not return is a stall, until the node has caught up after it', async () => {
+test('stall watch / a write that does not return is a stall, until the node has caught up after it (L12)', async () => {
   const { clock, stalls, states, write } = watched();
   const { tracked, resolve } = write();
   await clock.advance(STALL_MS - 1);

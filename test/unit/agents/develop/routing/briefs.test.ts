@@ -34,7 +34,7 @@ async function startMesh() {
   return { mesh, approvals, listOpen, disk, state: () => loadBriefState(SUBJECT, logs) };
 }
 
-test('briefs / nobody sorts a proposal, and only its code starts it, on a new node', async () => {
+test('briefs / nobody sorts a proposal, and only its code starts it, on a new node (T13)', async () => {
   const { mesh, state } = await startMesh();
   const world = new IssueWorld(BRIEF_TEXT);
   const approval = world.says('ada', `/mindmesh ok ${CODE}`);
@@ -88,7 +88,7 @@ const UNCOVERED = {
   'a reworded denial': [approvalRecord(1, { subject: SUBJECT, verdict: 'denied' }), briefRecord()],
 };
 for (const [name, records] of Object.entries(UNCOVERED)) {
-  test(`briefs / a waiver does not cover ${name}`, async () => {
+  test(`briefs / a waiver does not cover ${name} (T13)`, async () => {
     const { mesh, listOpen } = await startMesh();
     await mesh.add('waiving', { ...BUILDER, waives: BRIEF_WAIVERS });
     for (const record of records) await mesh.append('agg', record);

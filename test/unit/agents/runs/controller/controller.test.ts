@@ -57,7 +57,7 @@ async function setting({ members = [boss('me')] }: { members?: readonly Member[]
   };
 }
 
-test('runs / controller / runs are admitted in order, each once its branches are free', async () => {
+test('runs / controller / runs are admitted in order, each once its branches are free (E3)', async () => {
   const { request, end, admitted, controller } = await setting();
   await request(1, ['main']);
   await request(2, ['main', 'next']);
@@ -112,7 +112,7 @@ test('runs / controller / a node that has not caught up waits', async () => {
   await controller.stop();
 });
 
-test('runs / controller / one of two nodes decides, and its successor waits for its last records', async () => {
+test('runs / controller / one of two nodes decides, and its successor waits for its last records (E3)', async () => {
   const rivals = ['you', 'he', 'she', 'they'].map((name) => boss(name));
   const rival = rivals.find(({ peer }) => chooseController('prod-us', 'acme', [boss('me'), ...rivals]) === peer);
   if (rival === undefined) return assert.fail('choose other names: this node is to be the second');

@@ -65,7 +65,7 @@ function setting({ members = [aggregator('me')], hook = new FakeHook(), sweptFor
   };
 }
 
-test('aggregator / sweeper / the first pass reads all pages and requests missing events, oldest first', async () => {
+test('aggregator / sweeper / the first pass reads all pages and requests missing events, oldest first (I3)', async () => {
   const { runtime, hook, sweeper, store, deliver, meter } = setting();
   for (const [i, guid] of ['a', 'b', 'c', 'd', 'e'].entries()) deliver(guid, HOUR - i * MINUTE, i % 2 === 0 ? 202 : 0);
   store('a');
@@ -279,7 +279,7 @@ test('aggregator / sweeper / a node that takes over starts with a complete pass'
   await sweeper.stop();
 });
 
-test('aggregator / sweeper / the sweeper is a live aggregator of the org that is configured for the webhook, and all nodes choose the same', () => {
+test('aggregator / sweeper / the sweeper is a live aggregator of the org that is configured for the webhook, and all nodes choose the same (I3)', () => {
   const able = ['a', 'b', 'c', 'd'].map((name) => aggregator(name));
   const unable = [
     memberOf('x', { roles: ['aggregator'] }),

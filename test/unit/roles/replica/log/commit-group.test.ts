@@ -39,7 +39,7 @@ describe('replica / commit group', () => {
     assert.deepEqual(disk.groups, [['a', 'b', 'c']]);
   });
 
-  test('one group is in flight, and what arrives meanwhile is the next', async () => {
+  test('one group is in flight, and what arrives meanwhile is the next (L7)', async () => {
     const disk = heldDisk();
     const queue = new CommitQueue<Named>({}, disk.commit);
     void queue.add(item('a'));

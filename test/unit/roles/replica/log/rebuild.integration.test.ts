@@ -28,7 +28,7 @@ const projectorOf = ({ peer }: ReplicaNode) =>
   new Projector({ self: peer, projections: PROJECTIONS, onFault: (fault) => assert.fail(JSON.stringify(fault)) });
 
 describe('replica / rebuild', () => {
-  test('positions are in the same commit as the rows', async () => {
+  test('positions are in the same commit as the rows (L9)', async () => {
     const { disk, replica, peer } = await filledNode();
     assert.deepEqual(disk.rows('positions'), [
       [tableKey(peer, replica.epoch), Object.fromEntries(PROJECTIONS.map(({ name }) => [name, 602]))],
@@ -89,7 +89,7 @@ describe('replica / rebuild', () => {
     });
   }
 
-  test('rebuildProjections rebuilds every table from the logs', async () => {
+  test('rebuildProjections rebuilds every table from the logs (L9)', async () => {
     const node = await filledNode();
     const reference = dump(node.disk);
     await node.disk.commit({
