@@ -23,6 +23,7 @@ const checks: readonly Step[] = [
   },
   { name: 'unused code', args: [join(packages, 'knip/bin/knip.js'), '--no-progress'] },
   { name: 'layers', args: ['scripts/ci/run-tests.ts', 'test/layers.integration.test.ts'] },
+  { name: 'rules and their tests', args: ['scripts/ci/run-tests.ts', 'test/unit/docs/rules.test.ts'] },
   ...findGenerators().map((file) => ({ name: `${file} is up to date`, args: [file, '--check'] })),
 ];
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { test } from 'node:test';
+import { checkRuleTitles } from '../../../scripts/check/rule-titles.ts';
 import { ROOT, read } from './pages.ts';
 
 const COMMENT = /\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*(?:\n\s*\/\/.*)*/gm;
@@ -27,4 +28,17 @@ test('docs / rules / every rule that a comment cites exists', () => {
     cited.filter(({ id }) => !rules.has(id)),
     [],
   );
+});
+
+test('docs / rules / every rule is in the title of a test, and every rule in a title exists', () => {
+  const files = globSync('test/**/*.{test,suite}.ts', { cwd: ROOT });
+  const faults = checkRuleTitles(read('docs/rules.md'), new Map(files.map((file) => [file, read(file)])));
+  assert.ok(faults.length === 0, faults.join('\n'));
+});
+
+test('docs / rules / a comment or a skipped test does not count as the test of a rule', () => {
+  const page = ['A1', 'A2', 'A3'].map((rule) => `| **${rule}** Name | Text |`).join('\n');
+  const source = "it(`one (A1, A2)`);\n// test('two (A3)');\ntest.skip('three (A3)');\ntest('four (A10)');";
+  const faults = checkRuleTitles(page, new Map([['a.test.ts', source]]));
+  assert.match(faults.join('\n'), /^Rule A3 .*\n.* a\.test\.ts cites rule A10,.*$/);
 });
