@@ -42,16 +42,16 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   { change: 'parts: kind: may be question, which older nodes refuse', because: QUESTIONS },
   { change: 'records: asked: is new, and older nodes cannot read it', because: QUESTIONS },
-  ...['0.1.0', '0.2.0', '0.3.0'].flatMap((old) =>
+  ...['0.1.0', '0.2.0', '0.3.0', '0.4.0'].flatMap((old) =>
     Object.entries({ 'jobs.image': 'mindmesh-agent', 'jobs.editor.image': 'mindmesh-editor' }).map(([key, image]) => ({
-      change: `configuration: ${key}: default "${image}:${old}" is now "${image}:0.4.0"`,
+      change: `configuration: ${key}: default "${image}:${old}" is now "${image}:0.5.0"`,
       because: OWN_IMAGES,
     })),
   ),
-  {
-    change: 'configuration: sandbox.jobs.helperImage: default "mindmesh:0.3.0" is now "mindmesh:0.4.0"',
+  ...['0.3.0', '0.4.0'].map((old) => ({
+    change: `configuration: sandbox.jobs.helperImage: default "mindmesh:${old}" is now "mindmesh:0.5.0"`,
     because: OWN_IMAGES,
-  },
+  })),
   { change: 'parts: docs run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
   { change: 'parts: code run.tag: is new, and older nodes refuse it', because: TASK_LISTS },
   { change: 'parts: code run.subtaskId: is new, and older nodes refuse it', because: TASK_LISTS },

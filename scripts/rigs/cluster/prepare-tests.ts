@@ -63,6 +63,7 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: "'./render.ts'", tools: {}, get: installHelm3 },
     { sign: "releasedChart('78c75dc7')", tools: {}, get: () => releasedChart('78c75dc7') },
     { sign: "releasedChart('59284aba')", tools: {}, get: () => releasedChart('59284aba') },
+    { sign: "releasedChart('7207cd8c0')", tools: {}, get: () => releasedChart('7207cd8c0') },
     { sign: 'releasedChart(NEWEST_RELEASE)', tools: {}, get: () => releasedChart(NEWEST_RELEASE) },
     { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
     { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },

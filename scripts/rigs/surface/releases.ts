@@ -1,9 +1,17 @@
 import { resolve } from 'node:path';
 
-export const NEWEST_RELEASE = '7207cd8c0';
+export const NEWEST_RELEASE = '93038ec63';
 
 /** Oldest first. Later versions must remain compatible with the nodes, data directories and surface of each. */
-export const RELEASES = ['1b75ea3', 'b05bbc6', '17d5b54b', '78c75dc7', '59284aba', NEWEST_RELEASE] as const;
+export const RELEASES = [
+  '1b75ea3',
+  'b05bbc6',
+  '17d5b54b',
+  '78c75dc7',
+  '59284aba',
+  '7207cd8c0',
+  NEWEST_RELEASE,
+] as const;
 
 export type Release = (typeof RELEASES)[number];
 

@@ -52,7 +52,7 @@ describe('cluster / clusters / restore', { timeout: 1_800_000 }, () => {
     assert.deepEqual(OTHERS, []);
     await writeDirectory();
     await home.type(
-      'helm install mindmesh mindmesh-chart-0.4.0.tgz --values acme/values.yaml,acme/keys/values.yaml --wait',
+      'helm install mindmesh mindmesh-chart-0.5.0.tgz --values acme/values.yaml,acme/keys/values.yaml --wait',
     );
     pair.write('eu.yaml', JSON.stringify({ keys: standIns.keys.eu, settings: { agents: standIns.settings.eu } }));
     await eu.type((await pair.invite('helm upgrade')).replace('--wait', '--wait --values eu.yaml'));

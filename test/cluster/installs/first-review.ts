@@ -36,9 +36,9 @@ export type FirstReview = Awaited<ReturnType<typeof prepareFirstReview>>;
  */
 export async function prepareFirstReview(forge: Forge, cwd: string, heading: string, blocks: number) {
   await giveDaemonImage();
-  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.4.0`);
+  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.5.0`);
   giveImage(await agentImage());
-  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.4.0`);
+  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.5.0`);
   await forge.create('shop', { [FINDING.where]: SHARE });
   const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
   scriptCheck(model);

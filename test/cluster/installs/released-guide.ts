@@ -4,12 +4,12 @@ import type { Forge } from '../clusters/forge.ts';
 
 /** Reads `values.yaml` and `webhook-secret`. */
 export const RELEASED_INSTALL = `mindmesh org init acme --dir acme-keys
-helm install mindmesh mindmesh-chart-0.4.0.tgz --values values.yaml --wait \\
+helm install mindmesh mindmesh-chart-0.5.0.tgz --values values.yaml --wait \\
   --set-file org.issuer=acme-keys/issuer.json --set-file keys.github-webhook-secret=webhook-secret
 `;
 
 const VALUES = `
-image: registry.example.org/mindmesh:0.4.0
+image: registry.example.org/mindmesh:0.5.0
 ingress:
   hosts: { webhooks: webhooks.example.org, orchestrator: mindmesh.example.org }
 settings:

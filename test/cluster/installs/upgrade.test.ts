@@ -52,7 +52,7 @@ before(async () => {
   const release = await releasedInstall(NEWEST_RELEASE);
   copyFileSync(join(release, 'chart.tgz'), join(dir, 'released.tgz'));
   giveImage(join(release, 'image.tar'));
-  writeChart(join(dir, 'mindmesh-chart-0.4.0.tgz'), '0.4.0', DAEMON_IMAGE);
+  writeChart(join(dir, 'mindmesh-chart-0.5.0.tgz'), '0.5.0', DAEMON_IMAGE);
   await giveDaemonImage();
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   writeFileSync(join(dir, 'anthropic'), `${MODEL_KEY}\n`);
@@ -109,6 +109,6 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     });
     const apply = (chart: string) => `set -o pipefail; helm template mindmesh ${chart} ${values} | kubectl apply -f -`;
     await type(apply('released.tgz'));
-    await assertUpgrades('ops', apply('mindmesh-chart-0.4.0.tgz'));
+    await assertUpgrades('ops', apply('mindmesh-chart-0.5.0.tgz'));
   });
 });

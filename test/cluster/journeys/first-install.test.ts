@@ -31,7 +31,7 @@ describe('cluster / journeys / first install', () => {
 
   before(async () => {
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
-    writeChart(join(dir, 'mindmesh-chart-0.4.0.tgz'), '0.4.0', `${REPOSITORY}:0.4.0`);
+    writeChart(join(dir, 'mindmesh-chart-0.5.0.tgz'), '0.5.0', `${REPOSITORY}:0.5.0`);
     await loadNodeImage();
     forge = await startForge();
     guide = await prepareFirstReview(forge, dir, '## Install with Helm', 2);
