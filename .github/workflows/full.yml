@@ -2,37 +2,41 @@ name: Full
 on:
   schedule: [{ cron: '17 2 * * *' }]
   workflow_dispatch:
+    inputs:
+      suites: { type: string, description: 'arguments of .ci/full, such as --since v0.4.0; empty for all suites' }
   workflow_call:
+    inputs:
+      suites: { type: string }
 
 permissions: {}
 
 jobs:
-  # Each suite of .ci/full on a machine of its own.
+  choose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    permissions: { contents: read }
+    outputs:
+      suites: ${{ steps.list.outputs.suites }}
+    steps:
+      - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
+        with: { persist-credentials: false, fetch-depth: 0 }
+      - id: list
+        env: { SUITES: '${{ inputs.suites }}' }
+        # Naming the shell enables pipefail.
+        shell: bash
+        run: |
+          read -ra arguments <<< "$SUITES"
+          suites=$(.ci/full --list "${arguments[@]}" | jq --raw-input --null-input --compact-output '[inputs | split(" ")[0]]')
+          echo "suites=$suites" >> "$GITHUB_OUTPUT"
+
+  # Each suite on a machine of its own.
   suite:
+    needs: choose
+    if: needs.choose.outputs.suites != '[]'
     strategy:
       fail-fast: false
       matrix:
-        suite:
-          - slow
-          - host
-          - gitea
-          - developer
-          - agents
-          - services
-          - packages
-          - newcomer
-          - recipes
-          - releases
-          - year
-          - bench
-          - cluster
-          - installers
-          - two-clusters
-          - outages
-          - tailnet
-          - torture
-          - simulator
-          - fuzz
+        suite: ${{ fromJSON(needs.choose.outputs.suites) }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions: { contents: read }

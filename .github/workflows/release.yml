@@ -14,6 +14,7 @@ jobs:
   full:
     permissions: { contents: read }
     uses: ./.github/workflows/full.yml
+    with: { suites: --release }
 
   images:
     needs: [test, full, packages]

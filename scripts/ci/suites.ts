@@ -2,6 +2,14 @@ import type { Tool } from './tools.ts';
 
 export interface Suite {
   readonly about: string;
+  /** Usual time on two idle cores, without installs. */
+  readonly minutes: number;
+  /** Whether nobody has measured `minutes` for the suite as it is. */
+  readonly isEstimate?: boolean;
+  /** Whether `.ci/full --release` runs it. */
+  readonly isForRelease?: boolean;
+  /** Files, and directories with a final `/`, whose change makes `.ci/full --since` run it. Its own tests need no entry. */
+  readonly paths?: readonly string[];
   /** Whether .ci/run runs it. .ci/full runs all others. */
   readonly isGate?: boolean;
   /** Path prefixes below test/. A file belongs to the suite with the longest match, so every file is in a suite. */
@@ -25,17 +33,22 @@ const inHost = (...names: readonly string[]) => names.map((name) => `host/${name
 
 const TABLE = {
   test: {
-    about: 'npm test: the fast tests, and one review on a real mesh',
+    about: 'unit, contract, simulated, mesh and surface tests whose file takes under three seconds; one real review',
+    minutes: 3,
     isGate: true,
     tests: ['', 'e2e/one-review.'],
   },
   integration: {
     about: 'real processes and long simulations that need only npm packages and git',
+    minutes: 12,
+    isEstimate: true,
     isGate: true,
     tests: ['e2e/', 'journeys/'],
   },
   journeys: {
     about: 'journeys on Gitea, the sandbox and Chromium; an upgrade',
+    minutes: 6,
+    isEstimate: true,
     isGate: true,
     tests: inHost(
       'journeys/',
@@ -51,17 +64,44 @@ const TABLE = {
   },
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',
+    minutes: 6,
+    isEstimate: true,
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.', 'cluster/chart/'],
     tools: [...CLUSTER, 'curl'],
   },
   slow: {
     about: 'tests that need only npm packages, but wait for real timers, or vary what the gate tests',
+    minutes: 12,
+    isForRelease: true,
+    paths: [
+      'operator/',
+      'daemon/commands/',
+      'roles/orchestrator/',
+      'roles/border/',
+      'agents/review/',
+      'daemon/adapters/forges/github/',
+      'daemon/adapters/mesh/',
+      'daemon/adapters/credentials/',
+      'docs/organisations.md',
+    ],
     tests: [],
   },
   host: {
     about:
       'small and frozen disks, proxies, shells, browsers, Prometheus, Alertmanager, the OpenTelemetry Collector, mcp-grafana',
+    minutes: 6,
+    isForRelease: true,
+    paths: [
+      'daemon/adapters/store/',
+      'daemon/adapters/network/',
+      'daemon/web/dashboard/',
+      'daemon/adapters/otlp/',
+      'daemon/adapters/git/retrieval/',
+      'daemon/commands/cli/',
+      'deploy/grafana/',
+      'docs/cluster-tools.md',
+    ],
     tests: ['host/'],
     tools: [
       ...(['bwrap', 'cc', 'chromium', 'fish', 'go', 'ip', 'mkfs.ext4', 'openssl', 'python3', 'zsh'] as const),
@@ -70,26 +110,55 @@ const TABLE = {
   },
   gitea: {
     about: 'the forge contract, webhooks, polling, init and automations on Gitea',
+    minutes: 9,
+    isForRelease: true,
+    paths: ['agents/automate/', 'daemon/adapters/forges/gitea/', 'daemon/adapters/forges/shared/', 'roles/aggregator/'],
     tests: ['host/gitea/'],
     tools: ['bwrap', 'chromium'],
   },
   developer: {
     about: 'the developer in its sandbox, with real package managers',
+    minutes: 15,
+    isForRelease: true,
+    paths: ['daemon/adapters/sandbox/', 'daemon/adapters/git/', 'agents/develop/', 'agents/proof/'],
     tests: inHost('developer', 'fix-command', 'issue-', 'workspace-'),
     tools: ['bwrap', 'cargo', 'cc', 'go', 'javac', 'mvn', ...PYTHON],
   },
   agents: {
     about: 'runs of coding agents, and llama.cpp',
+    minutes: 3,
+    paths: [
+      'agents/runs/controller/',
+      'daemon/adapters/sandbox/launcher/',
+      'daemon/adapters/sandbox/shared/',
+      'daemon/adapters/model/',
+      'templates/',
+    ],
     tests: inHost('run-', 'runs', 'launcher', 'default-model', 'overloaded-model', 'llama-server'),
     tools: ['bwrap', 'make', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
   services: {
     about: 'generals that are services: the Python SDK of A2A, Pydantic AI, and a linter on Gitea',
+    minutes: 3,
+    isEstimate: true,
+    isForRelease: true,
+    paths: ['daemon/adapters/endpoints/', 'agents/review/default-workflow/service/', 'examples/services/'],
     tests: ['host/services/'],
     tools: ['python3', '/usr/share/doc/python3-venv'],
   },
   packages: {
     about: 'packages, images and compose; the README and the server manual as typed',
+    minutes: 14,
+    isForRelease: true,
+    paths: [
+      'Dockerfile',
+      'scripts/build/packages/',
+      'scripts/build/images/',
+      'scripts/build/bundle/',
+      'README.md',
+      'docs/getting-started.md',
+      'docs/running.md',
+    ],
     tests: inHost('packages', 'images', 'dockerfile', 'compose', 'readme', 'running'),
     tools: [
       'buildah',
@@ -109,6 +178,9 @@ const TABLE = {
   },
   newcomer: {
     about: 'npm start and npm test for another user, path, locale and date, and on a busy machine',
+    minutes: 13,
+    isEstimate: true,
+    paths: ['scripts/', 'daemon/commands/dev/', 'package.json'],
     tests: ['host/newcomer.'],
     tools: ['cc', 'faketime', '/usr/share/i18n/locales'],
     // One of its tests is a whole run of `npm test`.
@@ -116,34 +188,98 @@ const TABLE = {
   },
   recipes: {
     about: 'the Action, the GitLab jobs and the hook, on act, gitlab-ci-local and pre-commit',
+    minutes: 4,
+    paths: [
+      'action.yml',
+      '.pre-commit-hooks.yaml',
+      'scripts/launch/',
+      'scripts/cache-action/',
+      'scripts/build/bundle/',
+      'daemon/commands/review/',
+      'daemon/commands/cli/views/reports/',
+      'docs/review-in-ci.md',
+    ],
     tests: ['host/review-in-ci/'],
     tools: ['bwrap', 'curl', 'go', 'python3', 'rsync', '/usr/lib/python3/dist-packages/pip'],
   },
   releases: {
-    about: 'each release in a mesh with this version, and upgrades from it',
+    about: 'mixed meshes with the oldest and the newest release; upgrades; checkpoints of the releases',
+    minutes: 6,
+    isEstimate: true,
+    isForRelease: true,
+    paths: [
+      'protocols/',
+      'daemon/adapters/store/',
+      'daemon/adapters/mesh/',
+      'roles/replica/',
+      'roles/general/workflow/',
+      'scripts/rigs/surface/',
+    ],
     tests: inHost('upgrade', 'checkpoints/downgrade.', 'two-builds', 'asking', 'load-balancer'),
     tools: ['bwrap', 'chromium', 'mkfs.ext4', 'prometheus-alertmanager'],
   },
-  year: { about: 'a mesh that nobody attends for a year; real processes at later dates', tests: ['year/'] },
+  year: {
+    about: 'a mesh that nobody attends for a year; real processes at later dates',
+    minutes: 7,
+    paths: [
+      'daemon/adapters/credentials/',
+      'operator/notices/health/',
+      'operator/health/concerns/',
+      'agents/review/reconcile/',
+      'roles/replica/retention/',
+    ],
+    tests: ['year/'],
+  },
   bench: {
     about: 'short runs of the benchmarks',
+    minutes: 3,
+    paths: ['bench/'],
     tests: inHost('bench', 'retrieval-bench'),
     tools: ['nats-server', 'redis-server'],
   },
   cluster: {
     about: 'Jobs, Pods, policies, the editor and incidents on Kubernetes',
+    minutes: 15,
+    paths: ['daemon/adapters/kube/', 'daemon/adapters/sandbox/workspace/', 'agents/runs/controller/', 'deploy/'],
     tests: ['cluster/'],
     tools: [...CLUSTER, 'chromium', 'make', 'prometheus', 'prometheus-alertmanager', 'ssh', '/usr/sbin/sshd'],
   },
-  installers: { about: 'the Helm chart and the bootstrap script', tests: ['cluster/installs/'], tools: CLUSTER },
+  installers: {
+    about: 'the Helm chart and the bootstrap script',
+    minutes: 15,
+    isEstimate: true,
+    paths: ['scripts/build/packages/chart/', 'scripts/bootstrap/', 'scripts/generate/deploy/', 'docs/kubernetes.md'],
+    tests: ['cluster/installs/'],
+    tools: CLUSTER,
+  },
   'two-clusters': {
     about: 'a second cluster that joins the first, by the manual',
+    minutes: 13,
+    paths: [
+      'agents/investigate/',
+      'daemon/adapters/credentials/',
+      'daemon/adapters/mesh/',
+      'scripts/build/packages/chart/',
+      'scripts/bootstrap/',
+      'docs/clusters.md',
+      'docs/kubernetes.md',
+      '.github/workflows/release.yml',
+    ],
     tests: ['cluster/clusters/'],
     tools: [...CLUSTER, 'skopeo'],
   },
-  outages: { about: 'a cluster that loses its API server or its power', tests: ['cluster/outages/'], tools: CLUSTER },
+  outages: {
+    about: 'a cluster that loses its API server or its power',
+    minutes: 3,
+    paths: ['daemon/adapters/kube/', 'daemon/adapters/store/'],
+    tests: ['cluster/outages/'],
+    tools: CLUSTER,
+  },
   tailnet: {
     about: 'Headscale, Tailscale and the Talos patches',
+    minutes: 5,
+    isEstimate: true,
+    paths: ['daemon/adapters/mesh/', 'deploy/headscale/', 'deploy/talos/', 'docs/tutorials/build-a-mesh.md'],
     tests: ['tailnet/'],
     tools: ['ip', 'openssl'],
     // The deadline of discovery includes the start of five nodes, which needs all processors.
@@ -151,11 +287,27 @@ const TABLE = {
   },
   torture: {
     about: 'real daemons that are killed',
+    minutes: 2,
+    isForRelease: true,
+    paths: ['daemon/adapters/store/', 'roles/replica/', 'roles/general/', 'test/torture/'],
     scripts: ['torture -- ingest', 'torture -- sessions', 'torture'],
     tools: ['cc'],
   },
   simulator: {
     about: 'fixed seeds, new seeds and planted bugs',
+    minutes: 15,
+    isEstimate: true,
+    isForRelease: true,
+    paths: [
+      'roles/',
+      'agents/',
+      'test/sim/whole/',
+      'test/sim/orgs/',
+      'test/sim/reconciliation/',
+      'test/sim/growth/',
+      'test/sim/definitions/',
+      'test/sim/alerts/',
+    ],
     scripts: [
       'sim -- --seeds 20 --new 40',
       'sim -- --teeth',
@@ -172,6 +324,9 @@ const TABLE = {
   },
   fuzz: {
     about: 'malformed messages, records and policies; new seeds for generated cases',
+    minutes: 2,
+    isForRelease: true,
+    paths: ['protocols/', 'daemon/adapters/credentials/', 'test/fuzz/'],
     scripts: ['fuzz -- --count 100000', 'test:seeds'],
   },
 } as const satisfies Record<string, Suite>;
@@ -181,8 +336,15 @@ export type SuiteName = keyof typeof TABLE;
 export const SUITES: Readonly<Record<SuiteName, Suite>> = TABLE;
 export const SUITE_NAMES = Object.keys(SUITES) as readonly SuiteName[];
 export const FULL_SUITES = SUITE_NAMES.filter((name) => !SUITES[name].isGate);
+export const RELEASE_SUITES = FULL_SUITES.filter((name) => SUITES[name].isForRelease);
 
 const NAMED_IN_FILES = ['integration', 'slow'] as const;
+
+/** Returns the usual time of the suites together, with `~` before it if any part is an estimate. */
+export function formatMinutes(names: readonly SuiteName[]): string {
+  const minutes = names.reduce((sum, name) => sum + SUITES[name].minutes, 0);
+  return `${names.some((name) => SUITES[name].isEstimate) ? '~' : ''}${minutes} min`;
+}
 
 export function isSuite(name: string): name is SuiteName {
   return Object.hasOwn(SUITES, name);
