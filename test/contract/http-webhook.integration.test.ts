@@ -116,7 +116,8 @@ test('http / webhook / an event is answered 202 with its id, and only once it is
   const { url, journal } = await serve(t, { held: true });
   const answer = post(url);
   await waitFor('the append', () => journal.waiting === 1);
-  assert.equal(journal.records.length, 0);
+  const laterPing = post(url, '{"zen":"x"}', { 'x-github-event': 'ping' });
+  assert.equal((await Promise.race([answer, laterPing])).status, 200, 'the ping overtakes the unsynced event');
   journal.sync();
   const { status, headers, json } = await answer;
   assert.equal(status, 202);
@@ -346,7 +347,7 @@ test('http / webhook / an aggregator that takes nothing in answers 503 before it
   assert.equal((await post(url)).status, 202);
 });
 
-test('http / webhook / a write that fails is answered 503 and not 202', async (t) => {
+test('http / webhook / a write that fails is answered 503 and not 202 (I1)', async (t) => {
   const { url, journal } = await serve(t, { held: true });
   const answer = post(url);
   await waitFor('the append', () => journal.waiting === 1);

@@ -77,7 +77,7 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
   }, files);
 });
 
-test('host / briefs / a node without the waiver pushes nothing from a checkpoint', async () => {
+test('host / briefs / a node without the waiver pushes nothing from a checkpoint (T13)', async () => {
   await withWorld(async (world) => {
     const script = new ScriptedModel(planning());
     let turns = 0;

@@ -98,7 +98,7 @@ for (const { death, answered, story } of CASES) {
   }
 }
 
-test('general / crash / after a kill the whole inbox is processed, in order', async () => {
+test('general / crash / after a kill the whole inbox is processed, in order (W2)', async () => {
   const first = await bootGeneral({ model: new ScriptedModel('hang') });
   await first.general.start();
   for (let number = 0; number < 6; number++) {

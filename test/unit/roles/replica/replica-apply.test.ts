@@ -75,6 +75,7 @@ describe('replica / apply', () => {
       await replica.apply(batchOf(0, 2), RELAY);
       await replica.apply(batchOf(2, 4), RELAY);
       assert.equal(await replica.apply(batch, RELAY), 'known');
+      assert.equal(replica.lengthOf(LOG), 4);
       assert.deepEqual(replica.stats().quarantined, []);
     });
   }

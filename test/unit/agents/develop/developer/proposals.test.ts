@@ -27,7 +27,7 @@ async function keptComments(...records: readonly MeshRecord[]) {
   return state.issue.said;
 }
 
-test('developer / briefs / a waiver covers no comment on the brief', async () => {
+test('developer / briefs / a waiver covers no comment on the brief (T13)', async () => {
   assert.deepEqual(await keptComments(), []);
 });
 

@@ -242,7 +242,7 @@ test('aggregator / sweeper / a node that has not caught up waits, because other 
   await sweeper.stop();
 });
 
-test('aggregator / sweeper / a node that takes over starts with a complete pass', async () => {
+test('aggregator / sweeper / a node that takes over starts with a complete pass (I3)', async () => {
   let members = [aggregator('me'), aggregator('you')];
   const owner = chooseSweeper('acme/app#1', 'acme', members);
   // The node that does not own the webhook while both live.
