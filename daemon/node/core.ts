@@ -196,7 +196,16 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const pressure = new PressureWatch(config.ingest, { room: createDiskGauge(dir), ballast, openEvents, runtime });
   const late: LateBindings = {};
   const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: createDispatchHandler(late) });
-  const roster = new MeshRoster({ self: identity.peer }, { mesh, runtime, isRevoked: (peer) => revoked.has(peer) });
+  const isRejected = (peer: PeerId) =>
+    peer === card.peer
+      ? // A node without a credential receives no log, so only its rejection shows that it needs one.
+        membership.member === undefined && mesh.refusal() !== undefined
+      : // An older refusal proves nothing: the peer may have presented a new credential only to other nodes.
+        replica.writers.requirement !== undefined && mesh.refusalOf(peer)?.isRecent === true;
+  const roster = new MeshRoster(
+    { self: identity.peer },
+    { mesh, runtime, replica, isRejected, isRevoked: (peer) => revoked.has(peer) },
+  );
   const issuers = () =>
     roster.members().flatMap(({ peer, live, presence }) => {
       return live && peer !== card.peer && presence.card.roles.includes('orchestrator') ? [peer] : [];
@@ -205,8 +214,9 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const orgPeers = new OrgPeers({ mesh, runtime, record, credentials: membership.credentials, issuers, recall });
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
-  const others = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
-  const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
+  // The credential of a node arrives with its log, so replication cannot wait for it.
+  const others = () => roster.announced().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
+  const liveMembers = () => roster.announced().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
   const writersOf = (eventId: EventId) =>
     listRecordPositions(eventId, tables).flatMap(({ origin }) => (origin === identity.peer ? [] : [origin]));
   const blobs = new BlobSync({ store: store.blobs, mesh, runtime, writersOf });

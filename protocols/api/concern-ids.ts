@@ -23,7 +23,7 @@ export function isExplained(id: string | undefined, concerns: readonly Pick<Conc
 const PROBED = [
   // Not a model's key: many servers list their models for any key.
   ...['github', 'gitea'].map((forge) => `${CONCERN_IDS.refusedKey}/${forge}`),
-  ...['expiring-keys', 'issuing-key', 'credential', 'settings', 'policy'],
+  ...['expiring-keys', 'issuing-key', 'credential', 'unproven-nodes', 'settings', 'policy'],
   ...['absent-nodes', 'absent-partners', 'isolation', 'clock-drift', 'missing-orchestrator', 'unoffered-generals'],
   ...['disk-space', CONCERN_IDS.diskStall, 'polls', 'endpoints'],
 ];

@@ -5,7 +5,9 @@ import { DAY_MS } from '../../protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
+import type { Journal } from '../ports/store/journal.ts';
 import { DuplicateDetector } from './duplicate-detector.ts';
+import { type CredentialLogs, provePresence } from './proven-presence.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;
@@ -18,6 +20,10 @@ export interface RosterParts {
   readonly runtime: Runtime;
   /** Default: no node is revoked. */
   readonly isRevoked?: (peer: PeerId) => boolean;
+  /** Default: no credentials are required. */
+  readonly replica?: CredentialLogs & Pick<Journal, 'onCommit'>;
+  /** Whether a connection has shown what no log does: the node, which may be this one, has no valid credential. */
+  readonly isRejected?: (peer: PeerId) => boolean;
 }
 
 /** A peer that has been unreachable for a day no longer blocks retention (L10). */
@@ -31,6 +37,8 @@ const MAX_MEMBERS = 4_096;
 
 interface MemberEntry {
   readonly presence: Presence;
+  /** The part of it that the node's credential proves; undefined without a credential. */
+  proven: Presence | undefined;
   /** The presence without its heartbeat fields, to detect changes. */
   readonly fingerprint: string;
   /** Monotonic time of that presence. */
@@ -68,6 +76,11 @@ export class MeshRoster implements Roster {
     });
     parts.mesh.onPeer(() => this.#notify());
     parts.mesh.onFrame?.((peer) => this.#onFrame(peer));
+    parts.replica?.onCommit((entries) => {
+      for (const { decoded, position } of entries) {
+        if (decoded.ok && decoded.record.type === 'card') this.#proveAgain(position.origin);
+      }
+    });
   }
 
   /** Applies this node's own presence, because gossip does not return to its sender. */
@@ -92,17 +105,32 @@ export class MeshRoster implements Roster {
   }
 
   members(): readonly Member[] {
+    return this.#list(({ proven }) => proven);
+  }
+
+  /** Returns all nodes as they describe themselves, with or without a credential. Never assign work by this list. */
+  announced(): readonly Member[] {
+    return this.#list(({ presence }) => presence);
+  }
+
+  /** Returns the nodes that `members` omits. */
+  unproven(): readonly Member[] {
+    return this.#list(({ presence, proven }) => (proven === undefined ? presence : undefined));
+  }
+
+  #list(select: (entry: MemberEntry) => Presence | undefined): Member[] {
     const now = this.#parts.runtime.monotonic();
     const connected = new Set(this.#parts.mesh.connected());
-    return [...this.#entries].map(([peer, { presence, heardAt, driftMs, aliveAt }]) => ({
-      peer,
-      presence,
-      heardAt,
-      driftMs,
-      live: this.#isLive(peer, aliveAt, now),
-      quiet: this.#isLive(peer, aliveAt, now) && !this.#isLive(peer, aliveAt, now, QUIET_INTERVALS),
-      connected: connected.has(peer),
-    }));
+    const members: Member[] = [];
+    for (const [peer, entry] of this.#entries) {
+      const presence = select(entry);
+      if (presence === undefined) continue;
+      const { heardAt, driftMs, aliveAt } = entry;
+      const live = this.#isLive(peer, aliveAt, now);
+      const quiet = live && !this.#isLive(peer, aliveAt, now, QUIET_INTERVALS);
+      members.push({ peer, presence, heardAt, driftMs, live, quiet, connected: connected.has(peer) });
+    }
+    return members;
   }
 
   onChange(listener: () => void): void {
@@ -125,17 +153,35 @@ export class MeshRoster implements Roster {
       previous !== undefined && isRepeat(presence, previous.presence)
         ? previous.fingerprint
         : fingerprintPresence(presence);
+    const proven = this.#prove(presence);
     this.#entries.set(peer, {
       presence,
+      proven,
       fingerprint,
       heardAt,
       driftMs: presence.clock - runtime.wall(),
       aliveAt: heardAt,
     });
     if (this.#entries.size > MAX_MEMBERS) this.#dropSilent();
-    const hasChanged = previous?.fingerprint !== fingerprint || !this.#live.has(peer);
+    const hasChanged =
+      previous?.fingerprint !== fingerprint || !this.#live.has(peer) || !hasSameRights(previous.proven, proven);
     this.#markAlive(peer, heardAt);
     if (hasChanged) this.#notify();
+  }
+
+  #prove(presence: Presence): Presence | undefined {
+    const { replica, isRejected } = this.#parts;
+    if (isRejected?.(presence.card.peer)) return undefined;
+    return replica === undefined ? presence : provePresence(presence, replica);
+  }
+
+  /** A card in a log may carry a new credential, which must not wait for the node's next presence. */
+  #proveAgain(peer: PeerId): void {
+    const entry = this.#entries.get(peer);
+    if (entry === undefined || this.#stopped) return;
+    const previous = entry.proven;
+    entry.proven = this.#prove(entry.presence);
+    if (!hasSameRights(previous, entry.proven)) this.#notify();
   }
 
   /** Whether a process still runs although one with the same key and a later epoch has ended. */
@@ -228,6 +274,11 @@ function isRepeat(a: Presence, b: Presence): boolean {
   return (
     a.card === b.card && a.load === b.load && a.epoch === b.epoch && a.ready === b.ready && a.draining === b.draining
   );
+}
+
+function hasSameRights(a: Presence | undefined, b: Presence | undefined): boolean {
+  const describe = (presence?: Presence) => JSON.stringify([presence?.card.roles, presence?.card.generals]);
+  return a?.card === b?.card || describe(a) === describe(b);
 }
 
 function fingerprintPresence({ card, epoch, ready, draining, load }: Presence): string {

@@ -119,6 +119,11 @@ export function coversGeneral(general: string, { generals }: WriterRights): bool
   return generals.includes('*') || generals.includes(general);
 }
 
+/** Whether the node's records about the tasks of a general count. */
+export function mayOffer(general: string, rights: WriterRights): boolean {
+  return isForwarder(general, rights) || (rights.roles.includes('general') && coversGeneral(general, rights));
+}
+
 /** An orchestrator forwards work to the generals of other orgs, and requests approval for theirs. */
 function isForwarder(general: string, { roles }: WriterRights): boolean {
   return roles.includes('orchestrator') && (isBorrowedName(general) || general === APPROVAL_GENERAL);

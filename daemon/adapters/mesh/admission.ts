@@ -18,6 +18,8 @@ const FOREIGN_INBOUND_BLOCK_MS = 60_000;
  * A node without a valid credential may connect again, and is dialled again, after this time: it may have one by then.
  */
 const UNVERIFIED_BLOCK_MS = 10_000;
+/** A running node whose credential is refused tries again much more often than this. */
+const UNVERIFIED_TTL_MS = 60_000;
 /** A running node dials a listed peer much more often than this. */
 const UNLISTED_TTL_MS = 60_000;
 /** A node of another org is not dialled for this time. */
@@ -129,8 +131,9 @@ export class Admission {
   }
 
   /** Returns why the credential of a peer was refused; undefined if it was not. */
-  unprovenProblem(peer: PeerId): string | undefined {
-    return this.#unverified.get(peer)?.problem;
+  findCredentialRefusal(peer: PeerId): { readonly problem: string; readonly isRecent: boolean } | undefined {
+    const last = this.#unverified.get(peer);
+    return last && { problem: last.problem, isRecent: this.#parts.runtime.monotonic() - last.at < UNVERIFIED_TTL_MS };
   }
 
   admitProven(peer: PeerId): void {

@@ -120,6 +120,8 @@ export interface MeshNode extends Mesh {
   foreign(): readonly ForeignPeer[];
   /** Why another node refuses the credential of this one; undefined if none did in the last minute. */
   refusal(): { readonly message: string; readonly fix: string } | undefined;
+  /** Why this node refuses the credential of a peer; undefined if it does not. */
+  refusalOf(peer: PeerId): { readonly problem: string; readonly isRecent: boolean } | undefined;
   /** Names of the sources that are queried for unlisted peers. */
   sources(): readonly string[];
   /** Sources and addresses at which no peer was found, with the reason. */
@@ -319,7 +321,7 @@ class Libp2pNode implements MeshNode {
       const connection = this.#connections.preferred(peer);
       const address = connection?.remoteAddr.toString();
       const org = foreign.get(peer);
-      const unproven = this.#admission.unprovenProblem(peer);
+      const unproven = this.refusalOf(peer)?.problem;
       const refusal =
         unproven === undefined ? this.#connector.lastDialProblem(peer) : `credential rejected: ${unproven}`;
       const problem = org === undefined ? refusal : describeForeignPeer(org);
@@ -358,6 +360,10 @@ class Libp2pNode implements MeshNode {
 
   refusal() {
     return this.#members.refusal();
+  }
+
+  refusalOf(peer: PeerId) {
+    return this.#admission.findCredentialRefusal(peer);
   }
 
   sources(): readonly string[] {

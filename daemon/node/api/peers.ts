@@ -1,8 +1,15 @@
 import { forgetNode } from '../../../operator/forget-node.ts';
 import { isMissingRevocations } from '../../../operator/health/concerns/revocations.ts';
 import { pingPeer } from '../../../operator/ping.ts';
-import { attachLinks, buildForeignViews, type LinkFacts, toAbsentView } from '../../../operator/views/peer-views.ts';
+import {
+  attachLinks,
+  buildForeignViews,
+  buildPeerViews,
+  type LinkFacts,
+  toAbsentView,
+} from '../../../operator/views/peer-views.ts';
 import type { PeerView } from '../../../protocols/api/operator.ts';
+import { selectCurrentMembers } from '../../../roles/replica/queries/nodes/current-members.ts';
 import { parseHostPort, withoutPeer } from '../../adapters/mesh/addresses.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { Core } from '../core.ts';
@@ -24,7 +31,7 @@ export function composePeers(parts: HealthParts): Pick<OperatorApi, 'peers' | 'p
         journal: replica,
         tables: replica.tables,
         runtime,
-        roster,
+        roster: { members: () => roster.announced() },
         forgetRefusedJoins: (node) => refusedJoins.forget(node),
       }),
     ping: (target) => pingPeer(target, queries.peers(), (peer) => mesh.ping(peer)),
@@ -41,10 +48,12 @@ async function listLinks({ mesh, overlay }: Core): Promise<readonly LinkFacts[]>
 
 /** Returns the members, the absent nodes that `status` reports, and revoked ones. `isAll` adds all whose logs are here. */
 async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerView[]> {
-  const { core, queries } = parts;
-  const { roster, revoked, runtime } = core;
+  const { core } = parts;
+  const { roster, revoked, runtime, replica } = core;
   const logged = await listLoggedNodes(core);
-  const present = new Map(roster.members().map(({ peer, presence }) => [peer, presence.card]));
+  const unproven = new Set(roster.unproven().map(({ peer }) => peer));
+  const current = isAll ? roster.announced() : selectCurrentMembers(roster.announced(), replica.tables);
+  const present = new Map(roster.announced().map(({ peer, presence }) => [peer, presence.card]));
   const unheard = await loadUnheardNodes(parts);
   const listed = new Set([...present.keys(), ...unheard.map(({ card }) => card.peer)]);
   const absent = [
@@ -55,7 +64,7 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
   ];
   const cards = new Map([...present, ...absent.map(({ card }) => [card.peer, card] as const)]);
   const views = [
-    ...queries.peers(isAll),
+    ...buildPeerViews(current, core.card.peer, runtime.monotonic()),
     ...absent.map(({ card, at, hasLeft }) =>
       toAbsentView(card, roster.revokedHeardAgoMs(card.peer) ?? Math.max(0, runtime.wall() - at), hasLeft),
     ),
@@ -69,6 +78,8 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
     return {
       ...view,
       ...(credential && { credential }),
+      // It is heard whenever it tries to connect.
+      ...(!view.self && view.live && unproven.has(view.peer) && { live: false, state: 'offline' }),
       ...(revoked.has(view.peer) && { state: 'banned' }),
       ...(!view.self && missing.has(view.peer) && { missesRevocations: true }),
     };

@@ -8,6 +8,7 @@ import { countWaitingTasks } from '../../../operator/work/waiting-work.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
+import { selectCurrentMembers } from '../../../roles/replica/queries/nodes/current-members.ts';
 import { listStrandedRuns, loadOpenRuns } from '../../../roles/replica/queries/open-runs.ts';
 import { filterInvited } from '../../adapters/credentials/invites.ts';
 import { findRejection } from '../../adapters/mesh/dial.ts';
@@ -50,6 +51,8 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
     unlisted: mesh.strangers(),
     rejections: listRejections(core),
+    unproven: listUnproven(core),
+    isUnproven: roster.unproven().some(({ peer }) => peer === card.peer),
     refusedInvitees: await filterInvited(
       config.org.dir,
       mesh.refusedUnlisted().filter((peer) => !core.revoked.has(peer)),
@@ -149,6 +152,16 @@ export function listRejections({ mesh, revoked }: Core): ConcernFacts['rejection
     const stage = findRejection(problem);
     return stage === undefined || connected || revoked.has(peer) ? [] : [{ peer, stage }];
   });
+}
+
+/** Omits a node that this one has not refused: its credential may be in a log that has not arrived yet. */
+function listUnproven({ roster, mesh, replica }: Core): ConcernFacts['unproven'] {
+  const refused = roster.unproven().flatMap(({ peer, presence: { card } }) => {
+    const problem = mesh.refusalOf(peer)?.problem;
+    return problem === undefined ? [] : [{ card, problem }];
+  });
+  const current = refused.length === 0 ? [] : selectCurrentMembers(roster.announced(), replica.tables);
+  return refused.filter(({ card }) => current.some(({ peer }) => peer === card.peer));
 }
 
 function collectCredentialFacts({ membership, runtime }: Core): Pick<ConcernFacts, 'credential'> {

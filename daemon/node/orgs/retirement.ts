@@ -3,6 +3,8 @@ import type { Core } from '../core.ts';
 import { createLifecycle, type LifecycleStep } from '../lifecycle.ts';
 import type { Roles } from '../roles.ts';
 
+const NO_CREDENTIAL = 'this node has no credential';
+
 /** Returns the error that a revoked node reports to its operator; undefined if this node is not revoked. */
 export function findOwnRevocation({ revoked, card }: Core): MeshError | undefined {
   return revoked.findList(card.peer) && new MeshError('node-revoked', { org: card.org });
@@ -14,7 +16,7 @@ export function findOwnRevocation({ revoked, card }: Core): MeshError | undefine
  * reason.
  */
 export function createRolesStep(core: Core, roles: Roles): LifecycleStep {
-  const { runtime, record, announcer } = core;
+  const { runtime, record, announcer, roster, card } = core;
   const lifecycle = createLifecycle(roles.steps, runtime.log);
   let isRetired = false;
   const retireIfRevoked = () => {
@@ -26,12 +28,19 @@ export function createRolesStep(core: Core, roles: Roles): LifecycleStep {
     announcer.announceShutdown();
     void lifecycle.stop();
   };
+  // The events that a node stores without a credential never count, not even after it has got one.
+  const closeIfUnproven = () => {
+    if (roster.unproven().some(({ peer }) => peer === card.peer)) roles.aggregator?.close(NO_CREDENTIAL);
+    else roles.aggregator?.open(NO_CREDENTIAL);
+  };
   return {
     name: 'roles',
     start: async () => {
       if (findOwnRevocation(core) === undefined) await lifecycle.start();
       record.onAdd(retireIfRevoked);
       retireIfRevoked();
+      roster.onChange(closeIfUnproven);
+      closeIfUnproven();
     },
     stop: () => lifecycle.stop(),
   };

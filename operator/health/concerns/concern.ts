@@ -88,6 +88,10 @@ export interface ConcernFacts {
   readonly unlisted?: readonly NodeCard[];
   /** Peers that run, but end each connection: during the handshake, or after it. */
   readonly rejections?: readonly { readonly peer: PeerId; readonly stage: 'handshake' | 'admission' }[];
+  /** Nodes that are not in the roster because this node refuses their credential, with the reason. */
+  readonly unproven?: readonly { readonly card: NodeCard; readonly problem: string }[];
+  /** This node is not in its own roster, because it has no credential. */
+  readonly isUnproven?: boolean;
   /** Nodes that have used an invite of this one, and that it refuses because it does not list them. */
   readonly refusedInvitees?: readonly PeerId[];
   /** Generals that receive events, by a route or as the fallback; only an orchestrator knows them. */

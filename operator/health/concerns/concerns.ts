@@ -3,7 +3,7 @@ import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { isReservedName } from '../../../protocols/reserved-names.ts';
 import { checkAbsentNodes } from './absent-nodes.ts';
 import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning } from './concern.ts';
-import { checkCredential, checkIssuingKey } from './credential.ts';
+import { checkCredential, checkIssuingKey, checkUnprovenNodes } from './credential.ts';
 import {
   checkIngest,
   checkLatePolls,
@@ -124,6 +124,7 @@ const NODE_CHECKS: Checks = {
   settings: ({ settings = [] }) => [...settings],
   'issuing-key': checkIssuingKey,
   credential: checkCredential,
+  'unproven-nodes': checkUnprovenNodes,
   revocations: checkRevocations,
   'absent-partners': checkAbsentPartners,
   'partner-quotas': checkPartnerQuotas,

@@ -29,7 +29,9 @@ const DISCONNECTION = [
 
 export function checkCredential(facts: ConcernFacts): Concern[] {
   const { self, credential, refusal } = facts;
-  const refused = refusal === undefined ? [] : [withSubject('refused', error('org', refusal.message, refusal.fix))];
+  const cause = facts.isUnproven && { explains: DISCONNECTION };
+  const refused =
+    refusal === undefined ? [] : [{ ...withSubject('refused', error('org', refusal.message, refusal.fix)), ...cause }];
   if (credential === undefined) return refused;
   const { org, leftMs = Number.POSITIVE_INFINITY, problem, fix = RENEW_FIX } = credential;
   const why = problem === undefined ? '' : `: ${problem}`;
@@ -56,6 +58,17 @@ export function checkCredential(facts: ConcernFacts): Concern[] {
     ...(leftMs <= 0 ? [describeExpiry(why, fix, facts)] : []),
     ...checkOverdueRenewal(leftMs, why).map((concern) => withSubject('expiry', concern)),
   ];
+}
+
+/** Such a node counts for nothing, so its own report reaches nobody (T2). */
+export function checkUnprovenNodes({ unproven = [] }: ConcernFacts): Concern[] {
+  return unproven.map(({ card: { name, cluster, roles }, problem }) => {
+    const invite = `mindmesh org invite --roles ${roles.join(',')} --cluster ${cluster}`;
+    const fix = `Run \`${invite}\` on an issuer, and the command that it prints on ${name}. If the node was removed permanently, run \`mindmesh peers forget ${name}\`.`;
+    const concern = warning('org', `node ${name} gets no work, because it has no valid credential: ${problem}`, fix);
+    // A node that has lost its disk has a new key, and its old one is absent.
+    return { ...withSubject(`${cluster}/${name}`, concern), explains: [`absent-nodes/mesh/${cluster}/${name}`] };
+  });
 }
 
 function describeExpiry(why: string, fix: string, { credential, revocations }: ConcernFacts): Concern {

@@ -59,7 +59,9 @@ export class HealthChannel {
     const announced = others.flatMap(({ presence }) => presence.health?.posted ?? []);
     const known = mergePosted([...announced.filter(({ channel }) => channel === id), ...this.#load()]);
     const posters = others.flatMap(({ peer, live, presence }) => (live && !presence.draining ? [peer] : []));
-    const isPoster = rendezvousOwner(id, [self.peer, ...posters]) === self.peer;
+    // A node without the credential of an aggregator posts nothing (T2).
+    const mayPost = this.#listPosters().some(({ peer }) => peer === self.peer);
+    const isPoster = mayPost && rendezvousOwner(id, [self.peer, ...posters]) === self.peer;
     const now = Math.round(runtime.wall());
     // Every aggregator keeps a problem open, because the poster may not know an absent node.
     const seen = known.map((entry) => markSeen(entry, watch, now));
@@ -98,10 +100,14 @@ export class HealthChannel {
   }
 
   #listOthers(): Member[] {
+    return this.#listPosters().filter(({ peer }) => peer !== this.#options.self.peer);
+  }
+
+  #listPosters(): Member[] {
     const { id, self } = this.#options;
     const isPoster = (card: NodeCard) =>
       card.org === self.org && card.notices?.includes(id) && hasFeature(card, 'healthNotices');
-    return this.#parts.roster.members().filter(({ peer, presence }) => peer !== self.peer && isPoster(presence.card));
+    return this.#parts.roster.members().filter(({ presence }) => isPoster(presence.card));
   }
 
   #load(): readonly PostedProblem[] {

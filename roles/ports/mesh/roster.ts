@@ -20,7 +20,10 @@ export interface Member {
 }
 
 export interface Roster {
-  /** Returns every node heard of since the start, including this one. */
+  /**
+   * Returns every node heard of since the start, including this one. Where credentials are required, a node has only
+   * the roles and generals of its credential, and is omitted without one, even if it is this node (T2).
+   */
   members(): readonly Member[];
   /** Calls `listener` when a node joins or leaves, or when its card, readiness or load changes. */
   onChange(listener: () => void): void;

@@ -121,6 +121,12 @@ export class Writers {
       .at(-1);
   }
 
+  /** Returns what that credential allows the node. */
+  findLastRights(peer: PeerId): LoggedRights | undefined {
+    const last = this.findLastCredential(peer);
+    return last && this.#credentials?.rightsOf(last, peer);
+  }
+
   /** Returns the nodes whose logs contain a credential with this id. */
   findHolders(id: string): readonly PeerId[] {
     const holders = [...this.#logs.values()].filter(({ origin, shown }) =>

@@ -26,7 +26,14 @@ const concern = (id: string, more: Partial<Concern> = {}): Concern => ({
 const TOKEN = concern('refused-keys/github', { problem: 'token' });
 
 function openChat(...names: string[]) {
-  const chat = { messages: [] as (Notice & { key: string })[], fault: '', down: '', isSplit: false, minute: 0 };
+  const chat = {
+    messages: [] as (Notice & { key: string })[],
+    fault: '',
+    down: '',
+    unproven: '',
+    isSplit: false,
+    minute: 0,
+  };
   const adapter: HealthChannelParts['adapter'] = {
     list: async (_target, key) =>
       chat.messages.filter((each) => each.key === key && chat.fault !== 'busy').map(() => ({ id: key })),
@@ -38,10 +45,12 @@ function openChat(...names: string[]) {
   };
   const runtime = { ...manualRuntime(), wall: () => chat.minute * MINUTE_MS };
   const members = new Map(names.map((name) => [name, memberOf(name, CARD)]));
-  const roster = {
-    members: () => (chat.isSplit ? [] : [...members].map(([name, each]) => ({ ...each, live: name !== chat.down }))),
-  };
+  const listHeardBy = (self: string) =>
+    [...members]
+      .filter(([name]) => name !== chat.unproven && (name === self || !chat.isSplit))
+      .map(([name, each]) => ({ ...each, live: name !== chat.down }));
   const boot = (name: string, tables = new MemoryTables()) => {
+    const roster = { members: () => listHeardBy(name) };
     const options = { id: 'ops', target: { channel: '#ops' }, self: cardOf(name, CARD), postIntervalMs: 0 };
     const channel = new HealthChannel(options, { adapter, roster, runtime, tables, note: tables.note });
     return { name, tables, channel, watch: new ProblemWatch() };
@@ -129,6 +138,13 @@ test('health notices / an outage of the chat, a lost response and a partition le
   chat.isSplit = true;
   for (chat.fault of ['down', 'lost', '']) await chat.pass(20, [TOKEN]).then(chat.restart);
   assert.deepEqual(chat.titles(), ['mindmesh error: token']);
+});
+
+test('health notices / a node without a credential posts nothing (T2)', async () => {
+  const chat = openChat('a');
+  chat.unproven = 'a';
+  await chat.pass(20, [TOKEN]);
+  assert.deepEqual(chat.titles(), []);
 });
 
 test('health notices / a problem that a restart hides is closed, but not called resolved', async () => {
