@@ -37,9 +37,9 @@ export const FORGE_LIMITS: Limits = {
   ],
   'Model requests': [
     [
-      'Change that a small model reviews',
+      'Change for a general with `modelClass: small`',
       `under ${count(LARGE_CHANGE.lines, 'lines')} and ${count(LARGE_CHANGE.files, 'files')}`,
-      'A model of the class `large` is used.',
+      'A model of the class `large` is used. The code, security and architecture reviewers always use one.',
     ],
     ['Context window of an unknown model', count(DEFAULT_CONTEXT_TOKENS, 'tokens'), 'A review is split into batches.'],
     ['Wait for `requestsPerMinute`', duration(MAX_RATE_WAIT_MS), 'The next model is asked.'],
