@@ -7,7 +7,7 @@ import { ACCOUNTS, APP } from '../support/github-lab/accounts.ts';
 import { LabProblem } from '../support/github-lab/router.ts';
 import { createInitFolder, startEnterprise, submitManifest, waitForText } from '../support/init-rig.ts';
 import { bedrock, PERSONAL_KEY, WORKSPACE } from '../support/model-servers/anthropic.ts';
-import { startModelServer } from '../support/model-servers/model-server.ts';
+import { type Dialect, Refusal, startModelServer } from '../support/model-servers/model-server.ts';
 import { ollama } from '../support/model-servers/ollama.ts';
 import { openAi } from '../support/model-servers/openai.ts';
 
@@ -106,6 +106,16 @@ test('contract / init / the App of a user is created in the personal settings', 
   const run = start(`${github.url}/alice/app --forge github ${WITH_APP}`);
   await submitManifest(run.printed);
   assert.deepEqual(github.app.owner, { login: 'alice', type: 'User' });
+});
+
+test('contract / init / a server that accepts plain prompts but no review fails with its own words', async (t) => {
+  const { target, init } = await setUp(t);
+  const gateway: Dialect = (request, mind) =>
+    request.body.tools ? Promise.reject(new Refusal(403, { error: { message: 'Blocked' } })) : ollama(request, mind);
+  const model = await startModelServer(gateway, () => ({ value: 'OK' }));
+  t.after(() => model.close());
+  const printed = await init(1, `${target} --token-file - --no-wait --model-url ${model.url} --model local`, TOKEN);
+  assert.match(printed, /403\s+Blocked/);
 });
 
 test('contract / init / a token adds one webhook, and the file keeps its text, mode and link', async (t) => {

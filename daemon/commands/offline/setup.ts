@@ -36,6 +36,22 @@ const PARTS = { log: createLog({ level: 'silent' }, { redact: maskSecrets }), ve
 const PROBE_TIMEOUT_MS = 120_000;
 /** The smallest limit that OpenAI accepts. A truncated answer is proof enough. */
 const PROBE_TOKENS = 16;
+/** Has the parts of a review's request, because a server may accept a plain prompt and reject these. */
+const PROBE = {
+  messages: [
+    { role: 'system', text: 'This is a test of the connection. Call no tool.' },
+    { role: 'user', text: 'Say OK.', isShared: true },
+  ],
+  tools: [
+    {
+      name: 'read_file',
+      description: 'Reads a file.',
+      parameters: { type: 'object', properties: { path: { type: 'string' } }, required: ['path'] },
+    },
+  ],
+  form: { name: 'answer', schema: z.object({ summary: z.string() }) },
+  maxTokens: PROBE_TOKENS,
+} as const;
 const DETECT_TIMEOUT_MS = 5_000;
 
 /**
@@ -54,11 +70,10 @@ export async function probeModels(
   const choices = [...new Set([...small.slice(0, 1), ...large.slice(0, 1)])];
   for (const provider of providers) {
     const client = new OpenAiProvider(provider, { runtime: createRuntime(PARTS.log) });
-    for (const { model } of choices.filter((choice) => choice.provider === provider.name)) {
-      const messages = [{ role: 'user', text: 'Say OK.' }] as const;
+    for (const { model, temperature, effort } of choices.filter((choice) => choice.provider === provider.name)) {
       // `timeoutMs` limits only silence, and a server may send keep-alives for ever.
       const deadline = AbortSignal.timeout(timeoutMs);
-      const request = { model, messages, maxTokens: PROBE_TOKENS, timeoutMs };
+      const request = { ...PROBE, model, temperature, effort, timeoutMs };
       await client.complete({ ...request, signal: AbortSignal.any([signal, deadline]) }).catch((cause: unknown) => {
         if (!deadline.aborted) throw cause;
         const problem = `no answer to a test prompt within ${timeoutMs / 1_000} s`;
