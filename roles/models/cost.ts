@@ -28,7 +28,7 @@ export const ZERO_AMOUNT: Amount = { nanoUsd: 0, tokens: 0 };
 /** One dollar per million tokens is a thousand billionths per token. */
 const NANO_USD = 1_000;
 
-/** Returns the cost by the provider's own figures, rounded once to a billionth of a dollar. */
+/** Returns the cost that the provider reports, or else the price of the tokens, rounded once. */
 export function computeCost(tokens: TokenCounts, prices: Prices): Amount {
   const { promptTokens, completionTokens, cachedTokens, cacheWriteTokens = 0 } = tokens;
   const cached = Math.min(cachedTokens, promptTokens);
@@ -36,7 +36,7 @@ export function computeCost(tokens: TokenCounts, prices: Prices): Amount {
   const { input, output, cachedInput = input, cacheWrite = input } = selectRates(promptTokens, prices);
   const prompt = (promptTokens - cached - written) * input + cached * cachedInput + written * cacheWrite;
   const usd = prompt + completionTokens * output;
-  return { nanoUsd: Math.round(usd * NANO_USD), tokens: promptTokens + completionTokens };
+  return { nanoUsd: tokens.billedNanoUsd ?? Math.round(usd * NANO_USD), tokens: promptTokens + completionTokens };
 }
 
 function selectRates(promptTokens: number, { longPrompt, ...prices }: Prices): Rates {
@@ -53,21 +53,27 @@ export function scalePrices({ longPrompt, ...rates }: Prices, factor: number): P
   return { ...scale(rates), ...(longPrompt && { longPrompt: { above: longPrompt.above, ...scale(longPrompt) } }) };
 }
 
+/** Reserved for a call that has no price but will be billed, so that a spent budget stops it. */
+const NOMINAL_NANO_USD = 1_000;
+
+interface CostTerms {
+  readonly prices: Prices;
+  readonly maxTokens: number;
+  readonly isBilled?: boolean;
+}
+
 /** Returns an upper bound of a call's cost, however it ends. */
-export function estimateMaxCost(request: PromptContent, choice: { prices: Prices; maxTokens: number }): Amount {
+export function estimateMaxCost(request: PromptContent, choice: CostTerms): Amount {
   return computeMaxCost(maxPromptTokens(request), choice);
 }
 
-export function computeMaxCost(
-  promptTokens: number,
-  { prices, maxTokens }: { prices: Prices; maxTokens: number },
-): Amount {
+export function computeMaxCost(promptTokens: number, { prices, maxTokens, isBilled }: CostTerms): Amount {
   // The prompt may turn out shorter, so the higher of all rates that might apply counts.
   const rates = [prices, selectRates(promptTokens, prices)];
   const input = Math.max(...rates.flatMap((rate) => [rate.input, rate.cachedInput ?? 0, rate.cacheWrite ?? 0]));
   const output = Math.max(...rates.map((rate) => rate.output));
   return {
-    nanoUsd: Math.ceil((promptTokens * input + maxTokens * output) * NANO_USD),
+    nanoUsd: Math.ceil((promptTokens * input + maxTokens * output) * NANO_USD) || (isBilled ? NOMINAL_NANO_USD : 0),
     tokens: promptTokens + maxTokens,
   };
 }

@@ -10,6 +10,8 @@ export interface ModelChoice {
   readonly prices: Prices;
   /** Neither the configuration nor the catalog has a price, so it counts as 0. */
   readonly isUnpriced?: true;
+  /** The model has no price, but its provider reports the cost of each call afterwards. */
+  readonly isBilled?: true;
   /** Context window: maximum tokens of prompt and answer together. Absent: unknown. */
   readonly context?: number;
   /** `context` is only the smallest window of the model's family, so the server may know better. */

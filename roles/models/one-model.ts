@@ -54,7 +54,7 @@ async function askWithRetry<T>(paid: PaidCall<T>, parts: OneModelParts): Promise
   const explained = new Set<'calls' | 'form'>();
   let { request } = paid;
   for (;;) {
-    const completion = await parts.calls.call({ ...paid, request });
+    const completion = await parts.calls.call({ ...paid, request, isRetry: explained.size > 0 });
     const reading = rejectForbiddenCalls(completion.reading, request);
     const mistake = completion.reading.ok ? 'calls' : 'form';
     if (!reading.ok && reading.isCut && !explained.has('form'))
@@ -77,7 +77,7 @@ async function retryWithHigherLimit<T>(
   if (retryMaxTokens <= maxTokens) throw cut;
   const choice = { ...paid.choice, maxTokens: retryMaxTokens };
   try {
-    return requireUsable(await parts.calls.call({ ...paid, choice, cutAt }), paid);
+    return requireUsable(await parts.calls.call({ ...paid, choice, cutAt, isRetry: true }), paid);
   } catch (error) {
     // The model answered a moment ago, so the refusal is about the higher limit.
     throw hasCode(error, 'model-refused') && !isPolicyRefusal(error) ? cut : error;

@@ -39,15 +39,13 @@ export interface PaidCallsParts {
 }
 
 /** One request of a turn, with the account it is charged to. */
-export interface PaidCall<T> {
+export interface PaidCall<T> extends Pick<ModelCall, 'isSingleUse' | 'isRetry'> {
   readonly choice: ModelChoice;
   readonly modelClass: ModelClass;
   readonly request: TurnRequest<T>;
   readonly tally: Tally;
   /** The limit at which an earlier answer was truncated. Without a higher one the request is not made. */
   readonly cutAt?: number;
-  /** As in `ModelCall`. */
-  readonly isSingleUse?: boolean;
 }
 
 export interface PaidCompletion<T> extends Completion<T> {
@@ -123,7 +121,7 @@ export class PaidCalls {
     return completion;
   }
 
-  async #ask<T>({ choice, request, isSingleUse }: PaidCall<T>): Promise<Completion<T>> {
+  async #ask<T>({ choice, request, isSingleUse, isRetry }: PaidCall<T>): Promise<Completion<T>> {
     const { provider, rate } = this.#parts.providers.get(choice.provider) ?? {};
     if (provider === undefined) throw new TypeError(`unknown provider ${choice.provider}`);
     const turn = request.spender?.isBackground
@@ -146,6 +144,7 @@ export class PaidCalls {
       temperature,
       effort,
       isSingleUse,
+      isRetry,
     });
   }
 

@@ -109,7 +109,7 @@ export class GovernedRunModels implements RunModels {
   async #reserve(
     { body, signal }: WireRequest,
     promptTokens: number,
-    { prices }: ModelChoice,
+    { prices, isBilled }: ModelChoice,
     spender: Spender,
   ): Promise<ReservedAnswer> {
     const { spending } = this.#parts.accounts;
@@ -117,7 +117,7 @@ export class GovernedRunModels implements RunModels {
     for (let last = Number.POSITIVE_INFINITY; ; ) {
       const answerTokens =
         computeAffordableTokens(wanted, spending.getRemaining(spender), prices) ?? wanted.answerTokens;
-      const maxCost = computeMaxCost(promptTokens, { prices, maxTokens: answerTokens * wanted.answers });
+      const maxCost = computeMaxCost(promptTokens, { prices, isBilled, maxTokens: answerTokens * wanted.answers });
       try {
         const reservation = await spending.reserve(spender, maxCost, signal);
         return { reservation, ...(answerTokens < wanted.answerTokens && { answerTokens }) };
@@ -179,6 +179,7 @@ export class GovernedRunModels implements RunModels {
           isComplete && reported ? reported.completionTokens : Math.max(reported?.completionTokens ?? 0, received),
         cachedTokens: reported?.cachedTokens ?? 0,
         cacheWriteTokens: reported?.cacheWriteTokens ?? 0,
+        billedNanoUsd: isComplete ? reported?.billedNanoUsd : undefined,
       });
     }
   }

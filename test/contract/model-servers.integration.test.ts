@@ -10,7 +10,8 @@ import { manualRuntime } from '../fakes/manual-runtime.ts';
 import type { MemoryDisk } from '../fakes/memory-disk.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
-import { listOf, type Mind, startModelServer } from '../support/model-servers/model-server.ts';
+import { failingOnce, listOf, type Mind, startModelServer } from '../support/model-servers/model-server.ts';
+import { BILLED_USD, openRouter, PASSING_ERROR } from '../support/model-servers/openrouter.ts';
 import { modelAt, SERVERS } from '../support/model-servers/servers.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -58,13 +59,16 @@ for (const { id, dialect, settings } of SERVERS) {
       const refused = server.requests.filter(({ status }) => status !== 200);
       assert.ok(refused.length <= 4, 'each part of a request is refused once');
       assert.equal(server.requests.length - refused.length, 3);
+      assert.ok(!server.requests.some(({ body }) => 'temperature' in body), 'no temperature is configured');
     } finally {
       await server.close();
     }
   });
 }
 
-for (const { id, dialect, settings } of SERVERS.filter((each) => /^(Mistral|DeepSeek|Gemini 3)/.test(each.id))) {
+for (const { id, dialect, settings } of SERVERS.filter((each) =>
+  /^(Mistral|DeepSeek|Gemini 3|Anthropic|OpenRouter)/.test(each.id),
+)) {
   test(`model servers / ${id} / a model that uses all its turns is asked for its answer`, async () => {
     const insatiable: Mind = ({ tools }) =>
       tools.length > 0 ? { calls: [{ name: 'read_file', arguments: '{"path":"src/a.ts"}' }] } : { value: ANSWER };
@@ -80,9 +84,21 @@ for (const { id, dialect, settings } of SERVERS.filter((each) => /^(Mistral|Deep
   });
 }
 
+test('model servers / OpenRouter / a review stays cached after a passing 400, and costs what was billed', async (t) => {
+  const server = await startModelServer(failingOnce(openRouter, PASSING_ERROR, 2), reviewer);
+  t.after(() => server.close());
+  const { disk } = await reviewing(modelAt(server, { name: 'anthropic/claude-opus-5.5' }, manualRuntime()));
+  assert.equal((await resultIn(disk)).usage?.costUsd.toFixed(6), (3 * BILLED_USD).toFixed(6));
+  assert.deepEqual(
+    server.requests.map(({ status, body }) => [status, JSON.stringify(body).includes('cache_control')]),
+    [200, 400, 200, 200].map((status) => [status, true]),
+  );
+});
+
 /** What each server expects back, by the beginning of its id. */
 const REASONING = {
   'OpenAI,': /"encrypted_content":"sealed for/,
+  Azure: /"encrypted_content":"sealed for/,
   Anthropic: /"type":"thinking","thinking":"What does it need\?"/,
   'Gemini 3': /"thought_signature"/,
   DeepSeek: /"reasoning_content":"First I need/,

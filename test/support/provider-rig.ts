@@ -81,10 +81,14 @@ export async function startServer(t: TestContext, respond: (response: ServerResp
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`, requests };
 }
 
-export function providerAt(baseUrl: string, options: Partial<ProviderOptions> = {}): OpenAiProvider {
+export function providerAt(
+  baseUrl: string,
+  options: Partial<ProviderOptions> = {},
+  runtime = manualRuntime(),
+): OpenAiProvider {
   const apiKey = new Secret('key', 'test');
   const all = { name: 'test', provider: 'openai', baseUrl, apiKey, timeout: 60_000, ...options } as const;
-  return new OpenAiProvider(all, { runtime: manualRuntime() });
+  return new OpenAiProvider(all, { runtime });
 }
 
 export function answerOf({ reading }: Completion<unknown>): unknown {

@@ -21,6 +21,9 @@ const TASK_LISTS =
   'Tags and subtasks of Task Master could not be run. Only runs that name one have the field, and an older node that ignored it would build another task.';
 const REASONING = 'A model that reasoned for more than a minute never answered.';
 
+const TEMPERATURE =
+  'Unknown models got a temperature that some reject, and that Google advises against. A configured one is still sent.';
+
 const SWEPT = 'Webhooks that an App sent while no aggregator answered were lost in silence. [] means what it did.';
 
 const OUTLIVES =
@@ -81,6 +84,9 @@ export const CORRECTIONS: readonly Correction[] = [
   { change: 'configuration: model.timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: model.providers[].timeout: default "60s" is now "15m"', because: REASONING },
   { change: 'configuration: defaults.model.timeout: "1m" is now "15m"', because: REASONING },
+  { change: 'configuration: model.temperature: default 0.7 is now none', because: TEMPERATURE },
+  { change: 'configuration: model.providers[].models[].temperature: default 0.7 is now none', because: TEMPERATURE },
+  { change: 'configuration: defaults.model.temperature: removed', because: TEMPERATURE },
   { change: 'configuration: model.name: default "gpt-4o-mini" is now none', because: SHUT_DOWN },
   { change: 'configuration: defaults.model.name: "gpt-4o-mini" is now "gpt-6-luna"', because: SHUT_DOWN },
   { change: 'configuration: model.prices.input: default 0 is now none', because: PRICED },

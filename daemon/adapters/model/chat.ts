@@ -4,7 +4,7 @@ import { asList, asObject } from '../../../lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '../../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
-import { buildCacheOptions, planCache } from './caching/cache-plan.ts';
+import { buildCacheOptions, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
 import { needsCacheMarks, toMarkedMessages } from './caching/chat-marks.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
@@ -26,8 +26,9 @@ export const CHAT: Protocol = {
   read: readCompletion,
 };
 
-function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
+function buildBody(asked: ModelCall, terms: RequestTerms): Record<string, unknown> {
   const { without } = terms;
+  const original = needsCacheMarks(asked, terms) ? withCachedToolChoice(asked, terms) : asked;
   // The schema stays in the prompt when the response format is added later, so the cached prefix stays valid.
   const hasCompatTools = !terms.isOwnServer && (original.tools ?? []).length > 0;
   const call = without.has('form') || hasCompatTools ? withSchemaInPrompt(original) : original;

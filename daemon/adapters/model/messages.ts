@@ -3,7 +3,7 @@ import { asObject, parseJson } from '../../../lib/json.ts';
 import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
-import { CACHE_MARK, planCache } from './caching/cache-plan.ts';
+import { CACHE_MARK, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findMessagesRefusal } from './errors/policy-refusals.ts';
 import { MessagesAssembler } from './messages-stream.ts';
@@ -28,7 +28,7 @@ interface Turn {
 
 function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unknown> {
   const { without } = terms;
-  const call = without.has('form') ? withSchemaInPrompt(original) : original;
+  const call = withCachedToolChoice(without.has('form') ? withSchemaInPrompt(original) : original, terms);
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice = 'auto', form } = call;
   const cache = planCache(call, terms);
   const mark = cache.instructions ? CACHE_MARK : {};

@@ -41,6 +41,8 @@ export interface ModelClientOptions extends ProviderAccount, Pick<Config['model'
   readonly maxRetries?: number;
 }
 
+type ClientRuntime = Pick<Runtime, 'log' | 'wall' | 'monotonic'>;
+
 /** Ollama keeps half of its context window, which has at least 2 048 tokens. Lower counts are placeholders. */
 const MIN_REPORTED_TOKENS = 1_024;
 /** Tokenizers split a text into such pieces before they encode it, and no token spans two of them. */
@@ -60,15 +62,15 @@ const LIST_TIMEOUT_MS = 60_000;
 /** Calls models in their provider's protocol, omitting parameters that a server does not support. */
 export class ModelClient {
   readonly #options: ModelClientOptions;
-  readonly #runtime: Pick<Runtime, 'log' | 'wall'>;
+  readonly #runtime: ClientRuntime;
   readonly #plans: RequestPlans;
   /** Output token limit of each model, if the provider publishes it. */
   #maxTokens: ReadonlyMap<string, number | undefined> = new Map();
 
-  constructor(options: ModelClientOptions, { runtime }: { readonly runtime: Pick<Runtime, 'log' | 'wall'> }) {
+  constructor(options: ModelClientOptions, { runtime }: { readonly runtime: ClientRuntime }) {
     this.#options = options;
     this.#runtime = runtime;
-    this.#plans = new RequestPlans(options);
+    this.#plans = new RequestPlans(options, runtime);
   }
 
   /** @throws MeshError as `ModelProvider.complete` */
@@ -103,7 +105,8 @@ export class ModelClient {
     const reader = new ResponseReader(protocol, call);
     try {
       const options = { body: plan.body, headers: this.#buildHeaders(plan.protocol), signal: request.signal };
-      const completion = await reader.read(await this.#createClient(request).post(protocol.path, options).asResponse());
+      const { href } = buildProviderUrl(this.#options, protocol.path);
+      const completion = await reader.read(await this.#createClient(request).post(href, options).asResponse());
       this.#plans.remember(plan);
       return completion.refusal ? { ...completion, tokens: completion.tokens ?? reader.spent } : completion;
     } catch (error) {

@@ -1,6 +1,6 @@
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
-import { buildProviderUrl } from './addresses.ts';
+import { buildProviderUrl, isAzureOpenAi } from './addresses.ts';
 import { CHAT } from './chat.ts';
 import { MESSAGES } from './messages.ts';
 import type { Protocol, ProtocolName } from './protocol.ts';
@@ -25,10 +25,12 @@ export function getConfiguredProtocol(provider: Provider): ProtocolName | undefi
   return provider.protocol ?? (isOfficialEndpoint(provider) ? PREFERRED_PROTOCOLS[provider.provider] : undefined);
 }
 
-/** Bedrock and Azure serve Anthropic's protocol under a separate path. Other servers support chat completions. */
 export function resolveProtocol(provider: Provider): ProtocolName {
-  return (
-    getConfiguredProtocol(provider) ??
-    (buildProviderUrl(provider, '').pathname.endsWith('/anthropic/v1') ? 'messages' : 'chat')
-  );
+  return getConfiguredProtocol(provider) ?? guessProtocol(provider);
+}
+
+/** Bedrock and Azure serve Anthropic's protocol under a separate path. Other servers support chat completions. */
+function guessProtocol(provider: Provider): ProtocolName {
+  if (isAzureOpenAi(provider)) return 'responses';
+  return buildProviderUrl(provider, '').pathname.endsWith('/anthropic/v1') ? 'messages' : 'chat';
 }

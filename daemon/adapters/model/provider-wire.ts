@@ -12,7 +12,7 @@ import {
   type WireReply,
 } from '../../../roles/ports/models/run-models.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
-import { buildProviderUrl } from './addresses.ts';
+import { buildProviderUrl, withDeployment } from './addresses.ts';
 import { withProviderRetryAfter } from './errors/server-errors.ts';
 import { buildProviderHeaders, type ProviderAccount } from './provider-headers.ts';
 import { WatchedRequest } from './watched-request.ts';
@@ -64,7 +64,7 @@ export class ProviderWire implements ModelWire {
       answerTokens === undefined ? request.body : capOutputTokens(protocol, request.body, answerTokens, isOpenAi);
     const model = String(body.model);
     const key = provider.apiKey?.state ?? {};
-    const response = await post(provider, request, body);
+    const response = await post(provider, request, withDeployment(provider, body));
     if (response.ok) key.refusal = undefined;
     if (response.status === 401) key.refusal = 'HTTP 401';
     if (response.status === 404 || response.status === 405) {

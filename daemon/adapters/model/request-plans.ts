@@ -1,11 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../../lib/json.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
+import { HOUR_MS } from '../../../protocols/time.ts';
 import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
 import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
 import { MCP_TOOL_PREFIX } from '../../../roles/ports/node-tools.ts';
+import type { Runtime } from '../../../roles/ports/runtime.ts';
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
+import { withDeployment } from './addresses.ts';
 import { findErrorRefusal } from './errors/policy-refusals.ts';
 import type { ServerError } from './errors/server-errors.ts';
 import { detectContextOverflow, findRefusedParts, findRefusedTools } from './errors/server-quirks.ts';
@@ -20,6 +23,8 @@ export interface RequestPlan {
   readonly tools: readonly ToolSpec[];
   /** Parts that were refused during this call, the latest last. */
   readonly refused: readonly RefusedPart[];
+  /** A request of this call was sent again unchanged, after an error that named no part. */
+  readonly isRepeated?: boolean;
 }
 
 interface RefusedPart {
@@ -30,6 +35,9 @@ interface RefusedPart {
   readonly tool?: { readonly name: string; readonly digest: string };
 }
 
+/** Servers are upgraded, and a gateway routes to changing providers. Trying again costs one rejected request. */
+const REFUSAL_TTL_MS = HOUR_MS;
+
 const NO_TOOLS_NOTE = 'No tool can be called here. Answer from what this conversation contains.';
 
 /** A refusal of these says nothing about the next transcript and its tools. */
@@ -37,16 +45,20 @@ const TRANSCRIPT_PARTS: ReadonlySet<OptionalPart> = new Set(['reasoning', 'calls
 /** Some models accept these, and accept tools, but refuse both together. */
 const TOOL_CONFLICT_PARTS: ReadonlySet<OptionalPart> = new Set(['form', 'effort', 'no effort', 'stream', 'chat']);
 
-/** Builds the requests for one provider, omitting the parts that each of its models has rejected. */
+/** Builds the requests for one provider, omitting the parts that each of its models has recently rejected. */
 export class RequestPlans {
   readonly #provider: Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>;
-  readonly #refused: RefusedPart[] = [];
+  readonly #clock: Pick<Runtime, 'monotonic'>;
+  /** `until` is monotonic time. */
+  #refused: readonly (RefusedPart & { readonly until: number })[] = [];
 
-  constructor(provider: Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>) {
+  constructor(provider: Pick<Config['model'], 'provider' | 'baseUrl' | 'protocol'>, clock: Pick<Runtime, 'monotonic'>) {
     this.#provider = provider;
+    this.#clock = clock;
   }
 
   first(call: ModelCall): RequestPlan {
+    this.#refused = this.#refused.filter(({ until }) => until > this.#clock.monotonic());
     return this.#buildPlan(call, []);
   }
 
@@ -61,21 +73,25 @@ export class RequestPlans {
     }
     const parts = findRefusedParts(error, failed.protocol);
     // A configured protocol is dropped last.
-    if (this.#provider.protocol === 'chat') parts.sort((a, b) => Number(a === 'chat') - Number(b === 'chat'));
+    if (this.#provider.protocol === 'chat') parts.sort((a, b) => Number(a.part === 'chat') - Number(b.part === 'chat'));
     // Rejections that other calls have recorded in the meantime may be enough.
     const replanned = this.#buildPlan(call, failed.refused);
     if (parts.length > 0 && !isSamePlan(replanned, failed)) return replanned;
-    for (const part of parts) {
+    for (const { part, isGuess } of parts) {
       const refused = { part, scope: computeScope(part, call, failed.protocol) };
       const plan = this.#buildPlan(call, [...failed.refused, refused]);
-      if (!isSamePlan(plan, failed)) return plan;
+      if (isSamePlan(plan, failed)) continue;
+      // Gateways also return 400 for passing failures. Only a request that fails again justifies a guess.
+      return isGuess && !failed.isRepeated ? { ...failed, isRepeated: true } : { ...plan, isRepeated: isGuess };
     }
     return undefined;
   }
 
   /** Remembers the parts that a successful request omitted. An error alone may have named a part by chance. */
   remember({ refused }: RequestPlan): void {
-    this.#refused.push(...refused.filter(({ part }) => !TRANSCRIPT_PARTS.has(part)));
+    const until = this.#clock.monotonic() + REFUSAL_TTL_MS;
+    const lasting = refused.filter(({ part }) => !TRANSCRIPT_PARTS.has(part));
+    this.#refused = [...this.#refused, ...lasting.map((each) => ({ ...each, until }))];
   }
 
   #buildPlan(call: ModelCall, refused: readonly RefusedPart[]): RequestPlan {
@@ -91,7 +107,7 @@ export class RequestPlans {
     const tools = without.has('tools') ? [] : (call.tools ?? []).filter((tool) => !isRefusedTool(tool, applying));
     const sent = tools.length === 0 ? withoutTools(flattened) : { ...flattened, tools };
     const terms = { without, isOwnServer: isOfficialEndpoint(this.#provider) };
-    return { protocol, body: PROTOCOLS[protocol].body(sent, terms), tools, refused };
+    return { protocol, body: withDeployment(this.#provider, PROTOCOLS[protocol].body(sent, terms)), tools, refused };
   }
 
   #selectProtocol(refused: ReadonlySet<OptionalPart>): ProtocolName {

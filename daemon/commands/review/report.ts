@@ -197,12 +197,14 @@ export function sumUsage(records: readonly MeshRecord[], providers: readonly Con
   const sum = (field: 'promptTokens' | 'completionTokens' | 'costNanoUsd') => sumBy(calls, (call) => call[field]);
   const models = [...new Set(calls.map(({ model }) => model))].sort();
   const choices = providers.flatMap((provider) => provider.models);
+  // A provider may report the cost of a model that has no price.
+  const costless = models.filter((name) => calls.some(({ model, costNanoUsd }) => model === name && costNanoUsd === 0));
   return {
     calls: calls.length,
     promptTokens: sum('promptTokens'),
     completionTokens: sum('completionTokens'),
     costUsd: sum('costNanoUsd') / 1e9,
     models,
-    unpriced: models.filter((name) => choices.some(({ model, isUnpriced }) => model === name && isUnpriced)),
+    unpriced: costless.filter((name) => choices.some(({ model, isUnpriced }) => model === name && isUnpriced)),
   };
 }

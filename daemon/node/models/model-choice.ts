@@ -16,14 +16,17 @@ const RETRY_TOKEN_FACTOR = 4;
 /** Timeout factor for code: a server that does not stream is silent that much longer. */
 const CODE_TIMEOUT_FACTOR = 10;
 
+/** These providers report the cost of each call. OpenRouter's `:free` models cost nothing. */
+const BILLING_HOSTS = /(^|\.)(openrouter\.ai|api\.x\.ai)$/;
+
 const SINGLE_MODELS = CATALOG.filter(({ name }) => !name.includes('*'));
 
-type Provider = Pick<Config['model']['providers'][number], 'name' | 'timeout'>;
+type Provider = Pick<Config['model']['providers'][number], 'name' | 'timeout' | 'baseUrl'>;
 type ConfiguredModel = Config['model']['providers'][number]['models'][number];
 
 /** Returns how to call a configured model. The catalog supplies what the configuration omits. */
 export function resolveModelChoice(
-  { name: provider, timeout }: Provider,
+  { name: provider, timeout, baseUrl = '' }: Provider,
   model: ConfiguredModel & Pick<KnownModel, 'context'>,
   catalog: readonly KnownModel[],
   budgets: readonly Limit[] = [],
@@ -37,11 +40,13 @@ export function resolveModelChoice(
   // The whole limit is reserved for each request, so under a small budget a high one would block other tasks.
   const affordable = deriveAnswerLimit(budgets, prices) ?? REASONING_TOKENS;
   const reasoning = known.reasons === false ? 0 : Math.min(REASONING_TOKENS, affordable);
+  const isUnpriced = known.prices === undefined && !isPriced(model.prices);
+  const isBilled = BILLING_HOSTS.test(URL.parse(baseUrl)?.hostname ?? '') && !name.endsWith(':free');
   return {
     provider,
     model: name,
     prices,
-    ...(known.prices === undefined && !isPriced(model.prices) && { isUnpriced: true }),
+    ...(isUnpriced && { isUnpriced, ...(isBilled && { isBilled }) }),
     timeoutMs: timeout,
     context,
     ...(context !== lookUpModel(name, stated, catalog, SINGLE_MODELS).context && { isFamilyContext: true }),

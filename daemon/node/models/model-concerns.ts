@@ -11,7 +11,7 @@ export function findPriceConcerns({ model, node }: Pick<Config, 'model' | 'node'
   if (!callsModels || listLimits(model.budgets).every(({ usd }) => usd === undefined)) return [];
   const models = listConfiguredProviders(model).flatMap(({ models }) => models);
   return models
-    .filter(({ isUnpriced }) => isUnpriced)
+    .filter(({ isUnpriced, isBilled }) => isUnpriced && !isBilled)
     .map((choice) => ({
       level: 'warning',
       about: 'model',

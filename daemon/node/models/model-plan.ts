@@ -41,7 +41,7 @@ export function listConfiguredProviders(config: ModelConfig): readonly Configure
     // `model.prices` and `model.context` apply only to the model in `model.name`.
     const { prices, context, ...rest } = config;
     return resolveModelChoice(
-      { name: provider, timeout },
+      { name: provider, timeout, baseUrl },
       { ...rest, name: each, ...(each === name ? { prices, context } : { prices: {} }) },
       catalog,
       limits,

@@ -18,6 +18,8 @@ export interface ModelCall<T = unknown>
   readonly timeoutMs?: number;
   /** The prompt is unlikely to be sent again, so writing it to the provider's cache would not pay off. */
   readonly isSingleUse?: boolean;
+  /** An earlier answer in this turn was unusable. */
+  readonly isRetry?: boolean;
 }
 
 /** A usable answer. */
@@ -50,6 +52,8 @@ export interface TokenCounts {
   readonly cachedTokens: number;
   /** Prompt tokens that the provider wrote to its cache, if that costs more. */
   readonly cacheWriteTokens?: number;
+  /** The cost in billionths of a US dollar, if the provider reports one. */
+  readonly billedNanoUsd?: number;
 }
 
 export interface Completion<T> {
@@ -143,12 +147,13 @@ export function isIdleTimeout(error: unknown): boolean {
 /** Returns the usage of a failed call: one that timed out, was interrupted, aborted or refused, or was truncated. */
 export function getSpentTokens(error: unknown): TokenCounts | undefined {
   if (!(error instanceof MeshError) || error.facts.promptTokens === undefined) return undefined;
-  const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens } = error.facts;
+  const { promptTokens, completionTokens = 0, cachedTokens = 0, cacheWriteTokens, billedNanoUsd } = error.facts;
   return {
     promptTokens: Number(promptTokens),
     completionTokens: Number(completionTokens),
     cachedTokens: Number(cachedTokens),
     ...(cacheWriteTokens !== undefined && { cacheWriteTokens: Number(cacheWriteTokens) }),
+    ...(billedNanoUsd !== undefined && { billedNanoUsd: Number(billedNanoUsd) }),
   };
 }
 

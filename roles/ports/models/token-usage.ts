@@ -8,6 +8,8 @@ const count = z
   .optional()
   .catch(undefined);
 
+const dollars = z.number().nonnegative().optional().catch(undefined);
+
 const DetailsSchema = z
   .object({ cached_tokens: count, cache_write_tokens: count, cache_creation_tokens: count })
   .optional()
@@ -28,6 +30,12 @@ const UsageSchema = z.object({
   // Messages, and gateways in front of Claude
   cache_read_input_tokens: count,
   cache_creation_input_tokens: count,
+  // OpenRouter
+  cost: dollars,
+  is_byok: z.boolean().optional().catch(undefined),
+  cost_details: z.object({ upstream_inference_cost: dollars }).optional().catch(undefined),
+  // xAI, in ten-billionths of a dollar
+  cost_in_usd_ticks: count,
 });
 type Usage = z.infer<typeof UsageSchema>;
 
@@ -49,7 +57,18 @@ export function parseTokenUsage(json: unknown): TokenCounts | undefined {
     completionTokens: Math.max(output ?? 0, beyondPrompt),
     cachedTokens: read,
     ...(written > 0 && { cacheWriteTokens: written }),
+    ...readBilledCost(usage),
   };
+}
+
+/** A cost of 0 is ignored, because gateways also report it for a model whose price they do not know. */
+function readBilledCost(usage: Usage): Pick<TokenCounts, 'billedNanoUsd'> {
+  const { cost = 0, cost_in_usd_ticks: ticks } = usage;
+  // With the user's own key for the provider behind OpenRouter, `cost` is only OpenRouter's fee.
+  const upstream = usage.is_byok ? usage.cost_details?.upstream_inference_cost : 0;
+  if (upstream === undefined) return {};
+  const billedNanoUsd = Math.round(ticks ? ticks / 10 : (cost + upstream) * 1e9);
+  return billedNanoUsd > 0 && Number.isSafeInteger(billedNanoUsd) ? { billedNanoUsd } : {};
 }
 
 /** Returns the tokens read from or written to the cache that the input count does not include. */

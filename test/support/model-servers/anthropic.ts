@@ -62,7 +62,7 @@ export const anthropic: Dialect = async ({ path, headers, body }, mind) => {
     stop_reason: isCut ? 'max_tokens' : calls.length > 0 ? 'tool_use' : 'end_turn',
     usage: {
       input_tokens: 10,
-      cache_read_input_tokens: turns.length > 1 ? 80 : 0,
+      cache_read_input_tokens: isConversationCached(body) ? 80 : 0,
       cache_creation_input_tokens: 10,
       output_tokens: THINKING + 10,
     },
@@ -74,6 +74,12 @@ export const bedrock: Dialect = async (request, mind) => {
   if (!request.path.startsWith('/anthropic/')) throw refusal(404, 'not_found_error', `No such path: ${request.path}`);
   return anthropic({ ...request, path: request.path.slice('/anthropic'.length) }, mind);
 };
+
+/** The cache is read only up to a mark, and under the `tool_choice` with which the earlier turns called tools. */
+function isConversationCached({ messages, tool_choice: choice }: Json): boolean {
+  const turns = listOf(messages);
+  return turns.length > 1 && Object(choice).type !== 'none' && JSON.stringify(turns.at(-1)).includes('"cache_control"');
+}
 
 const BAD = 'invalid_request_error';
 
@@ -142,11 +148,11 @@ function signatureOf({ system, tools, messages }: Json, at: number): string {
   return createHash('sha256').update(before).digest('hex');
 }
 
-function askedBy({ system, messages, tools, output_config: output }: Json): Asked {
+function askedBy({ system, messages, tools, tool_choice: choice, output_config: output }: Json): Asked {
   const blocks = [...listOf(system), ...listOf(messages).flatMap(({ content }) => listOf(content))];
   return {
     text: blocks.map(({ text, content }) => String(text ?? content ?? '')).join('\n'),
-    tools: listOf(tools).map(({ name }) => String(name)),
+    tools: listOf(Object(choice).type === 'none' ? [] : tools).map(({ name }) => String(name)),
     schema: (output as { readonly format?: { readonly schema?: Json } } | undefined)?.format?.schema,
     isToldResults: blocks.some(({ type }) => type === 'tool_result'),
   };

@@ -36,12 +36,20 @@ export type Dialect = (request: ModelRequest, mind: Mind) => Promise<Json | Even
 export class Refusal extends Error {
   readonly status: number;
   readonly body: unknown;
+  readonly headers: Readonly<Record<string, string>>;
 
-  constructor(status: number, body: unknown) {
+  constructor(status: number, body: unknown, headers: Refusal['headers'] = {}) {
     super(JSON.stringify(body));
     this.status = status;
     this.body = body;
+    this.headers = headers;
   }
+}
+
+/** Rejects one request, counted from 1, whatever it contains. */
+export function failingOnce(dialect: Dialect, refusal: Refusal, position = 1): Dialect {
+  let count = 0;
+  return (request, mind) => (++count === position ? Promise.reject(refusal) : dialect(request, mind));
 }
 
 export interface ModelServer {
@@ -79,7 +87,7 @@ export async function startModelServer(dialect: Dialect, mind: Mind): Promise<Mo
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const text = Buffer.concat(chunks).toString();
     const asked = { path: request.url ?? '', headers: request.headers, body: text === '' ? {} : JSON.parse(text) };
-    const { status, body } = await dialect(asked, mind).then(
+    const reply = await dialect(asked, mind).then(
       (answer) => {
         const isWhole = answer instanceof EventStream || asked.body.stream !== true;
         return { status: 200, body: isWhole ? answer : streamOf(answer, asked.body) };
@@ -87,6 +95,8 @@ export async function startModelServer(dialect: Dialect, mind: Mind): Promise<Mo
       (error: unknown) =>
         error instanceof Refusal ? error : { status: 500, body: { error: { message: String(error) } } },
     );
+    const { status, body } = reply;
+    if (reply instanceof Refusal) response.setHeaders(new Headers(reply.headers));
     requests.push({ ...asked, status });
     if (body instanceof EventStream) {
       response.writeHead(status, { 'content-type': 'text/event-stream' });

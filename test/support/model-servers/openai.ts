@@ -6,6 +6,10 @@ const REASONING = 3_000;
 /** https://developers.openai.com/api/docs/guides/structured-outputs */
 const STRICT = { unknown: ['minLength', 'maxLength', 'oneOf', 'default', '$schema'], isEachRequired: true };
 
+/** The filter flags harmless prompts too. Here it flags those with this text. */
+export const FLAGGED_TEXT = 'a text that the filter flags';
+export const FLAGGED = { code: 'invalid_prompt', message: 'Invalid prompt: flagged under our usage policy.' };
+
 /**
  * OpenAI with gpt-5.6 and gpt-6. These models reason, which counts as output. Tools together with reasoning need
  * /v1/responses, and only some models can turn reasoning off.
@@ -13,6 +17,7 @@ const STRICT = { unknown: ['minLength', 'maxLength', 'oneOf', 'default', '$schem
  */
 export const openAi: Dialect = async ({ path, headers, body }, mind) => {
   if (headers.authorization !== 'Bearer key') throw refusal(401, null, 'Incorrect API key provided');
+  if (JSON.stringify(body).includes(FLAGGED_TEXT)) throw new Refusal(400, { error: FLAGGED });
   if (path === '/v1/chat/completions') return chat(body, mind);
   if (path === '/v1/responses') return respond(body, mind);
   throw refusal(404, null, `Invalid URL (POST ${path})`);
@@ -22,6 +27,17 @@ export const openAi: Dialect = async ({ path, headers, body }, mind) => {
 export const chatGateway: Dialect = async (request, mind) => {
   if (request.path !== '/v1/chat/completions') throw new Refusal(404, { detail: 'Not Found' });
   return openAi(request, mind);
+};
+
+/**
+ * Azure, with gpt-6.2-sol deployed as `reviews`. Only chat completions are served below a deployment. The v1 API reads
+ * the deployment from `model`, and rejects a dated version.
+ */
+export const azure: Dialect = async ({ path, headers, body }, mind) => {
+  const dated = /^\/openai\/deployments\/(\w+)(\/chat\/completions)\?api-version=/.exec(path);
+  const [, deployment = body.model, endpoint = path.replace('/openai/v1', '')] = dated ?? [];
+  if (deployment !== 'reviews') throw refusal(404, null, 'The API deployment for this resource does not exist.');
+  return openAi({ path: `/v1${endpoint}`, headers, body: { ...body, model: 'gpt-6.2-sol' } }, mind);
 };
 
 function refusal(status: number, param: string | null, message: string): Refusal {

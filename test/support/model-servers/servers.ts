@@ -14,7 +14,7 @@ import { gemini } from './gemini.ts';
 import { mistral } from './mistral.ts';
 import type { Dialect, ModelServer } from './model-server.ts';
 import { ollama } from './ollama.ts';
-import { chatGateway, openAi } from './openai.ts';
+import { azure, chatGateway, openAi } from './openai.ts';
 import { openRouter } from './openrouter.ts';
 import { vllm } from './vllm.ts';
 
@@ -25,6 +25,7 @@ export const SERVERS: readonly { readonly id: string; readonly dialect: Dialect;
   { id: 'OpenAI, gpt-6.2-sol', dialect: openAi, settings: { protocol: 'responses', name: 'gpt-6.2-sol' } },
   { id: 'OpenAI by chat completions, gpt-5.6-luna', dialect: openAi, settings: { name: 'gpt-5.6-luna' } },
   { id: 'OpenAI by chat completions, gpt-6.2-sol', dialect: openAi, settings: { name: 'gpt-6.2-sol' } },
+  { id: 'Azure', dialect: azure, settings: { baseUrl: '/openai/deployments/reviews?api-version=2025-04-01-preview' } },
   { id: 'Mistral', dialect: mistral, settings: { name: 'mistral-small-latest' } },
   { id: 'Ollama', dialect: ollama, settings: { name: 'llama3.1' } },
   {

@@ -21,6 +21,15 @@ export function planCache({ tools = [], toolChoice, isSingleUse }: ModelCall, { 
   return { instructions, shared, conversation: shared && tools.length > 0 && toolChoice !== 'none' };
 }
 
+/**
+ * Claude's cached conversation is valid for one `tool_choice` and one response format. So a turn that must answer is
+ * sent like the turns before it: its prompt already forbids tools. Only a retry enforces that.
+ */
+export function withCachedToolChoice(call: ModelCall, { without }: RequestTerms): ModelCall {
+  const isCached = !without.has('cache') && call.messages.some(({ role }) => role === 'assistant');
+  return isCached && call.toolChoice === 'none' && !call.isRetry ? { ...call, toolChoice: undefined } : call;
+}
+
 /** Claude caches a prompt only up to a block with this mark, for five minutes. */
 export const CACHE_MARK = { cache_control: { type: 'ephemeral' } } as const;
 

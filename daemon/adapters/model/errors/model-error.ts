@@ -66,6 +66,8 @@ const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([408, 409, 425, 429]);
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof APIError) || error.status === undefined) return false;
   if (isPaymentRequired(error.error) || findExceededTokenRate(getErrorText(error)) !== undefined) return true;
+  // OpenRouter reserves credit for the requests in progress, and says when to expect it back.
+  if (error.status === 402 && error.headers?.has('retry-after')) return false;
   return error.status >= 400 && error.status < 500 && !TRANSIENT_STATUSES.has(error.status);
 }
 

@@ -1,6 +1,6 @@
-import { asList, asObject, type JsonObject } from '../../../../lib/json.ts';
+import { asList, asObject, type JsonObject, parseJson } from '../../../../lib/json.ts';
 import { truncate } from '../../../../lib/truncate.ts';
-import type { ServerError } from './server-errors.ts';
+import { getErrorText, getUpstreamError, type ServerError, unwrapError } from './server-errors.ts';
 
 /** A safety classifier, a content filter or the model itself declined the content of a request. */
 export interface PolicyRefusal {
@@ -53,15 +53,20 @@ export function findResponsesRefusal({ output, incomplete_details: incomplete }:
 
 /** The codes of Azure and OpenAI, and the exception that LiteLLM names in its message. */
 const POLICY_ERROR = /\bcontent_filter\b|content_?policy_?violation|\b(cyber|bio)_policy\b/i;
+/** OpenAI's code for a flagged prompt. OpenRouter also uses it for a malformed request, so the message decides. */
+const FLAGGED_PROMPT = { code: 'invalid_prompt', message: /flagged|usage polic|safety/i } as const;
 
 /** Returns the refusal that a server reports as an error. Its message is the explanation. */
-export function findErrorRefusal({ code, type, message, error }: ServerError): PolicyRefusal | undefined {
+export function findErrorRefusal(serverError: ServerError): PolicyRefusal | undefined {
+  const { type, message, error } = serverError;
+  const code = `${serverError.code} ${asObject(unwrapError(parseJson(getUpstreamError(serverError)))).code}`;
   const { innererror, metadata } = asObject(error);
   // OpenRouter's moderation
   const reasons = listTexts(...asList(asObject(metadata).reasons));
   // The rest of a message may quote the request.
   const match = POLICY_ERROR.exec(`${code} ${type} ${/\blitellm\.ContentPolicy\w+/.exec(message)?.[0]}`);
-  if (match === null && reasons.length === 0) return undefined;
+  const isFlagged = code.includes(FLAGGED_PROMPT.code) && FLAGGED_PROMPT.message.test(getErrorText(serverError));
+  if (match === null && !isFlagged && reasons.length === 0) return undefined;
   const filtered = listFiltered(asObject(innererror).content_filter_result);
   return { categories: [...listTexts(match?.[1]), ...reasons, ...filtered] };
 }

@@ -12,6 +12,8 @@ interface RefusalPattern {
   /** Matches the message, whichever parameter the error names. */
   readonly message?: RegExp;
   readonly unless?: RegExp;
+  /** Matches any message, so the error may have nothing to do with the part. */
+  readonly isGuess?: true;
   /** Default: all. */
   readonly protocols?: readonly ProtocolName[];
   /** Defaults to 400 and 422, which servers built on FastAPI return. */
@@ -71,7 +73,7 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
 
   // Gateways differ in where the mark of a tool result belongs.
   { part: 'result cache', protocols: CHAT, message: /\bcache_control\b.*\btool_result\b/ },
-  { part: 'cache', message: /\bcache_control\b|\bprompt_cache_/ },
+  { part: 'cache', message: /\bcache_control\b|\bprompt_cache_|\bcache breakpoint/i },
 
   { part: 'choice', parameter: /\btool_choice\b/ },
 
@@ -89,23 +91,26 @@ const REFUSAL_PATTERNS: readonly RefusalPattern[] = [
     message: /thought[_ ]signature|reasoning_content\b.*\bback\b|missing.*reasoning_content/i,
   },
   // Others reject the fields that they sent, each with its own message.
-  { part: 'reasoning', protocols: CHAT, message: /./ },
+  { part: 'reasoning', protocols: CHAT, message: /reasoning|thinking/ },
+  { part: 'reasoning', protocols: CHAT, isGuess: true },
 
   // Older models and other servers do not know cache marks, and not all of them say so.
-  { part: 'cache', protocols: [...CHAT, ...RESPONSES], message: /./ },
+  { part: 'cache', protocols: [...CHAT, ...RESPONSES], isGuess: true },
 
   // Not every gateway serves the protocol that was guessed.
-  { part: 'protocol', protocols: RESPONSES, statuses: [400, 403, 404, 405, 501], message: /./ },
+  { part: 'protocol', protocols: RESPONSES, statuses: [404, 405, 501], message: /./ },
+  { part: 'protocol', protocols: RESPONSES, statuses: [400, 403], isGuess: true },
   { part: 'protocol', protocols: MESSAGES, statuses: [404, 405, 501], message: /./, unless: /\bmodel\b/ },
 ];
 
 /** Returns the parts of a request that an error may be about, the most likely first. */
-export function findRefusedParts(error: ServerError, protocol: ProtocolName): OptionalPart[] {
+export function findRefusedParts(error: ServerError, protocol: ProtocolName): RefusalPattern[] {
   const errorText = getErrorText(error);
-  return REFUSAL_PATTERNS.filter(({ parameter, message, unless, protocols = [protocol], statuses = [400, 422] }) => {
+  return REFUSAL_PATTERNS.filter((pattern) => {
+    const { parameter, message, unless, isGuess, protocols = [protocol], statuses = [400, 422] } = pattern;
     if (!protocols.includes(protocol) || !statuses.includes(error.status ?? 0) || unless?.test(errorText)) return false;
-    return parameter?.test(error.param || errorText) || message?.test(errorText);
-  }).map(({ part }) => part);
+    return isGuess || parameter?.test(error.param || errorText) || message?.test(errorText);
+  });
 }
 
 /** Gemini lists all functions in its first tool. OpenAI writes `tools[3]`, Anthropic `tools.3`. */

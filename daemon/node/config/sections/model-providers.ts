@@ -19,7 +19,7 @@ export const PROVIDER_KEYS = {
     .enum(['responses', 'chat', 'messages'])
     .optional()
     .describe(
-      'API to use: responses, chat (chat completions) or messages. Default: responses for OpenAI, messages for Anthropic and for URLs below /anthropic/v1, chat for any other baseUrl.',
+      'API to use: responses, chat (chat completions) or messages. Default: responses for OpenAI and Azure OpenAI, messages for Anthropic and for URLs below /anthropic/v1, chat for any other baseUrl.',
     ),
   apiKey: SecretRefSchema.optional().describe('API key for the model provider. A local server may not need one.'),
   workspace: z
@@ -42,8 +42,8 @@ export const MODEL_KEYS = {
     .number()
     .min(0)
     .max(2)
-    .default(0.7)
-    .describe('Sampling temperature: 0 gives the most repeatable answers, 2 the most varied.'),
+    .optional()
+    .describe('Sampling temperature: 0 gives the most repeatable answers, 2 the most varied. Default: the provider’s.'),
   maxTokens: tokenCount(z.int().positive())
     .optional()
     .describe(

@@ -8,6 +8,9 @@ import { ANSWERS, CALL, eventsOf, providerAt, startServer } from '../../../suppo
 const REASONED = { promptTokens: 700, completionTokens: 250, cachedTokens: 0 };
 const CACHED = { promptTokens: 700, completionTokens: 50, cachedTokens: 400, cacheWriteTokens: 200 };
 const CLAUDE = { completion_tokens: 50, cache_read_input_tokens: 400, cache_creation_input_tokens: 200 };
+const PLAIN = { prompt_tokens: 700, completion_tokens: 250 };
+const BILLED = { ...REASONED, billedNanoUsd: 30_000_000 };
+const UPSTREAM = { cost_details: { upstream_inference_cost: 0.02 } };
 const THOUGHTS = { completion_tokens_details: { reasoning_tokens: 200 } };
 
 const USAGES: Readonly<Record<string, readonly [Json, TokenCounts | undefined]>> = {
@@ -54,6 +57,12 @@ const USAGES: Readonly<Record<string, readonly [Json, TokenCounts | undefined]>>
     { prompt_tokens: 700, completion_tokens: 250, total_tokens: 950, num_cached_tokens: 400 },
     { ...REASONED, cachedTokens: 400 },
   ],
+  'the cost at OpenRouter': [{ ...PLAIN, ...UPSTREAM, cost: 0.03, is_byok: false }, BILLED],
+  'the cost at OpenRouter, with the user’s own key': [{ ...PLAIN, ...UPSTREAM, cost: 0.01, is_byok: true }, BILLED],
+  'only the fee for the user’s own key': [{ ...PLAIN, cost: 0.01, is_byok: true }, REASONED],
+  'the cost at xAI': [{ ...PLAIN, cost_in_usd_ticks: 300_000_000 }, BILLED],
+  'a cost of 0': [{ ...PLAIN, cost: 0 }, REASONED],
+  'an unreadable cost': [{ ...PLAIN, cost: { total: 1 } }, REASONED],
   'only a total': [{ total_tokens: 950 }, undefined],
 };
 

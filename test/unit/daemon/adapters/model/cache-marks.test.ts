@@ -2,8 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ProtocolName } from '../../../../../daemon/adapters/model/protocol.ts';
 import { PROTOCOLS } from '../../../../../daemon/adapters/model/protocols.ts';
+import { HOUR_MS } from '../../../../../protocols/time.ts';
 import type { ModelCall } from '../../../../../roles/ports/models/model-provider.ts';
-import { type Json, listOf } from '../../../../support/model-servers/model-server.ts';
+import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
+import { anthropic } from '../../../../support/model-servers/anthropic.ts';
+import { type Json, listOf, startModelServer } from '../../../../support/model-servers/model-server.ts';
 import { ANSWERS, CALL, providerAt, sendJson, startServer, TOOL } from '../../../../support/provider-rig.ts';
 
 const FIRST: ModelCall = {
@@ -38,7 +41,8 @@ function listMarked(body: Json): string[] {
 const CLAUDE_MARKS: Readonly<Record<string, readonly [ModelCall, string[]]>> = {
   'a first turn': [FIRST, ['conduct', 'diff', 'task']],
   'a later turn': [SECOND, ['conduct', 'diff', 'file']],
-  'the last turn': [{ ...SECOND, toolChoice: 'none' }, ['conduct', 'diff']],
+  'the last turn': [{ ...SECOND, toolChoice: 'none' }, ['conduct', 'diff', 'file']],
+  'a retry of the last turn': [{ ...SECOND, toolChoice: 'none', isRetry: true }, ['conduct', 'diff']],
   'a turn without tools': [{ ...FIRST, tools: [] }, ['conduct', 'diff']],
   'a prompt that is unlikely to be sent again': [{ ...FIRST, isSingleUse: true }, ['conduct']],
 };
@@ -47,6 +51,15 @@ for (const [id, [call, marked]] of Object.entries(CLAUDE_MARKS)) {
     assert.deepEqual([listMarked(bodyOf('chat', call)), listMarked(bodyOf('messages', call))], [marked, marked]);
   });
 }
+
+test('model / cache marks / a turn that must answer reads Claude’s cached conversation', async (t) => {
+  const server = await startModelServer(anthropic, () => ({ value: 'Fine.' }));
+  t.after(() => server.close());
+  const last = { ...SECOND, toolChoice: 'none', form: CALL.form, maxTokens: 10_000 } as const;
+  const { tokens } = await providerAt(server.url, { protocol: 'messages' }).complete(last);
+  assert.equal(tokens?.cachedTokens, 80);
+  assert.deepEqual(bodyOf('chat', last), bodyOf('chat', { ...last, toolChoice: undefined }), 'also behind a gateway');
+});
 
 test('model / cache marks / in chat completions, only names of Claude get marks', () => {
   const isMarked = (model: string) => listMarked(bodyOf('chat', { ...FIRST, model })).length > 0;
@@ -76,22 +89,26 @@ test('model / cache marks / from GPT-5.6 on, a prompt that no turn follows is no
 });
 
 const REJECTED = [
-  [FIRST, 'messages.0.content.0.cache_control: Extra inputs are not permitted'],
-  [FIRST, 'Invalid request'],
-  [{ ...FIRST, model: 'gpt-6-luna', tools: [] }, 'Unrecognized request argument supplied: prompt_cache_options'],
+  [FIRST, 'messages.0.content.0.cache_control: Extra inputs are not permitted', 1],
+  [FIRST, 'Invalid request', 2],
+  [{ ...FIRST, model: 'gpt-6-luna', tools: [] }, 'Unrecognized request argument supplied: prompt_cache_options', 1],
 ] as const;
-for (const [call, message] of REJECTED) {
-  test(`model / cache marks / a server that rejects them gets none from then on: ${message}`, async (t) => {
+for (const [call, message, rejections] of REJECTED) {
+  test(`model / cache marks / a server that rejects them gets none for an hour: ${message}`, async (t) => {
     const hasMarks = (body: Json) => JSON.stringify(body).includes('cache_');
     const { url, requests } = await startServer(t, (response, { body }) =>
       hasMarks(body) ? sendJson(response, { error: { message } }, 400) : sendJson(response, ANSWERS.chat),
     );
-    const provider = providerAt(url);
-    await provider.complete(call);
-    await provider.complete(call);
+    const runtime = manualRuntime();
+    const provider = providerAt(url, {}, runtime);
+    for (const waitMs of [0, HOUR_MS - 1, 1]) {
+      await runtime.advance(waitMs);
+      await provider.complete(call);
+    }
+    const learning = [...Array(rejections).fill(true), false];
     assert.deepEqual(
       requests.map(({ body }) => hasMarks(body)),
-      [true, false, false],
+      [...learning, false, ...learning],
     );
   });
 }

@@ -5,7 +5,8 @@ import type { ProtocolName } from '../../../../../daemon/adapters/model/protocol
 import { countsAgainstGeneral } from '../../../../../roles/policy/failure.ts';
 import { getSpentTokens, isPolicyRefusal } from '../../../../../roles/ports/models/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../../../../fakes/governed.ts';
-import type { Json } from '../../../../support/model-servers/model-server.ts';
+import { type Json, startModelServer } from '../../../../support/model-servers/model-server.ts';
+import { FLAGGED, FLAGGED_TEXT, openAi } from '../../../../support/model-servers/openai.ts';
 import { DONE, dataEvent, typedEvent } from '../../../../support/model-servers/streams.ts';
 import {
   ANSWERS,
@@ -80,6 +81,7 @@ const ERRORS: Readonly<Record<string, readonly [number, Json, RegExp]>> = {
   ],
   OpenAI: [400, { code: 'cyber_policy', message: 'Flagged' }, /category: cyber/],
   OpenRouter: [403, { code: 403, message: 'Flagged', metadata: { reasons: ['violence'] } }, /category: violence/],
+  'OpenAI behind OpenRouter': [400, { code: 400, metadata: { raw: JSON.stringify({ error: FLAGGED }) } }, /flagged/],
   LiteLLM: [400, { code: '400', message: 'litellm.ContentPolicyViolationError: Filtered' }, /refused the content/],
 };
 for (const [id, [status, body, message]] of Object.entries(ERRORS)) {
@@ -90,6 +92,21 @@ for (const [id, [status, body, message]] of Object.entries(ERRORS)) {
     assert.deepEqual([isPolicyRefusal(error), getSpentTokens(error), requests.length], [true, undefined, 1]);
   });
 }
+
+test('model / refusals / a prompt that OpenAI flags is sent once, and the advice is a fallback', async (t) => {
+  const server = await startModelServer(openAi, () => assert.fail('the model was asked'));
+  t.after(() => server.close());
+  const call = { ...CALL, model: 'gpt-6-luna', messages: [{ role: 'user', text: FLAGGED_TEXT }] } as const;
+  const { fix } = await failureOf(providerAt(server.url, { protocol: 'responses' }).complete(call));
+  assert.match(fix, /Add a fallback model/);
+  assert.equal(server.requests.length, 1);
+});
+
+test('model / refusals / a malformed request with the code of a flagged prompt is no refusal', async (t) => {
+  const error = { code: FLAGGED.code, message: 'Invalid Responses API request' };
+  const { url } = await startServer(t, (response) => sendJson(response, { error }, 400));
+  assert.doesNotMatch((await failureOf(providerAt(url).complete(CALL))).message, /safety filter/);
+});
 
 const REQUEST = { messages: CALL.messages, modelClass: 'small', signal: CALL.signal } as const;
 const [REFUSING, FALLBACK] = [choiceOf('a'), choiceOf('b')];

@@ -24,7 +24,7 @@ async function serve(t: TestContext, protocol: ProtocolName, refusal: Refusal, o
   const runtime = manualRuntime();
   const log = { ...runtime.log, warn: (fields: object) => void warnings.push(asObject(fields)) };
   const options = { name: 'test', provider: 'openai', baseUrl, protocol, timeout: 60_000 } as const;
-  const client = new ModelClient(options, { runtime: { wall: runtime.wall, log } });
+  const client = new ModelClient(options, { runtime: { ...runtime, log } });
   const ask = async (tools = TOOLS) => answerOf(await client.complete({ ...CALL, tools }));
   return { ask, offered, warnings, requests };
 }

@@ -9,11 +9,13 @@ import {
   getContextOverflow,
   getSpentTokens,
 } from '../../../../../roles/ports/models/model-provider.ts';
+import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { anthropic } from '../../../../support/model-servers/anthropic.ts';
 import { deepSeek } from '../../../../support/model-servers/deepseek.ts';
 import { gemini } from '../../../../support/model-servers/gemini.ts';
 import {
   type Dialect,
+  failingOnce,
   type Json,
   listOf,
   type Mind,
@@ -21,6 +23,7 @@ import {
 } from '../../../../support/model-servers/model-server.ts';
 import { ollama, ollamaWith } from '../../../../support/model-servers/ollama.ts';
 import { chatGateway, openAi } from '../../../../support/model-servers/openai.ts';
+import { CREDIT_RESERVED, openRouter } from '../../../../support/model-servers/openrouter.ts';
 import { DONE, dataEvent } from '../../../../support/model-servers/streams.ts';
 import { vllm } from '../../../../support/model-servers/vllm.ts';
 import {
@@ -451,9 +454,10 @@ const ADDRESSES = [
   ['https://bedrock-mantle.us-east-1.api.aws/anthropic/v1/', 'messages', '/anthropic/v1/x'],
   [
     'https://acme.openai.azure.com/openai/deployments/m?api-version=2025-01-01',
-    'chat',
+    'responses',
     '/openai/deployments/m/x?api-version=2025-01-01',
   ],
+  ['https://api.groq.com/openai/v1', 'chat', '/openai/v1/x'],
   ['https://gateway.example/anthropic', 'chat', '/anthropic/x'],
 ] as const;
 for (const [baseUrl, protocol, path] of ADDRESSES) {
@@ -465,6 +469,24 @@ for (const [baseUrl, protocol, path] of ADDRESSES) {
     );
   });
 }
+
+test('model / habits / every form of Azure’s URL leads to its v1 API for responses', () => {
+  const origin = 'https://acme.cognitiveservices.azure.com';
+  const dated = ['/openai', '/openai/v1', '/openai/deployments/m/'].map((path) => `${path}?api-version=2025-01-01`);
+  for (const path of ['', '/openai/v1/', ...dated]) {
+    const { href } = buildProviderUrl({ provider: 'openai', baseUrl: origin + path }, '/responses');
+    assert.equal(href, `${origin}/openai/v1/responses`);
+  }
+});
+
+test('model / habits / a 402 with a time to retry is waited for', async (t) => {
+  const runtime = manualRuntime();
+  const provider = providerAt((await serve(t, failingOnce(openRouter, CREDIT_RESERVED))).url, {}, runtime);
+  const { code, retryAt } = await failureOf(provider.complete(CALL));
+  assert.deepEqual([code, retryAt], ['model-unavailable', runtime.wall() + 120_000]);
+  await runtime.advance(120_000);
+  assert.deepEqual(answerOf(await provider.complete(CALL)), VALUE);
+});
 
 test('model / habits / a gateway that serves only chat completions below /anthropic/v1 is asked so', async (t) => {
   const { url } = await startServer(t, (response, { path }) =>

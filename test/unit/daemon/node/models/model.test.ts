@@ -5,11 +5,13 @@ import { Secret } from '../../../../../daemon/node/config/secret.ts';
 import { modelSection } from '../../../../../daemon/node/config/sections/model.ts';
 import { withDefaultModels } from '../../../../../daemon/node/config/sections/model-defaults.ts';
 import { countSharers } from '../../../../../daemon/node/models/accounts.ts';
+import { findPriceConcerns } from '../../../../../daemon/node/models/model-concerns.ts';
 import {
   buildModelPlan,
   listConfiguredProviders,
   resolveBudgets,
 } from '../../../../../daemon/node/models/model-plan.ts';
+import { FakeProvider, governed, saying, spenderOf } from '../../../../fakes/governed.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 
 const KEY = new Secret('k', 'test');
@@ -119,7 +121,7 @@ test('node / model / the catalog fills in what the configuration leaves out', ()
   const own = chosen({ name: 'gpt-6-luna', maxTokens: 500, prices: { input: 0, output: 0 } });
   assert.deepEqual([own?.prices, own?.maxTokens, own?.retryMaxTokens], [{ input: 0, output: 0 }, 500, undefined]);
   const catalog = [{ name: 'llama-*', maxOutput: 1_000, accepts: ['temperature'], prices: { input: 1, output: 2 } }];
-  const llama = chosen({ name: 'llama-4', catalog });
+  const llama = chosen({ name: 'llama-4', catalog, temperature: 0.7 });
   assert.deepEqual([llama?.prices, llama?.maxTokens, llama?.temperature], [{ input: 1, output: 2 }, 1_000, 0.7]);
 });
 
@@ -127,6 +129,19 @@ test('node / model / an unknown model gets room to reason, but less of it under 
   assert.equal(chosen({ name: 'brand-new' })?.maxTokens, 32_768);
   assert.equal(chosen({ name: 'gpt-6.2-sol', budgets: { perGeneral: { usd: 1 } } })?.maxTokens, 12_048);
   assert.equal(chosen({ name: 'brand-new', budgets: { day: { tokens: 20_000 } } })?.maxTokens, 10_240);
+});
+
+test('node / model / a dollar budget stops a model without a price if its provider reports the cost', async () => {
+  const settings = { baseUrl: 'https://openrouter.ai/api/v1', name: 'acme/new', budgets: { day: { usd: 1 } } };
+  const node = { roles: ['general'] } as unknown as Config['node'];
+  assert.deepEqual(findPriceConcerns({ model: configured(settings), node }), []);
+  const tokens = { promptTokens: 1, completionTokens: 1, cachedTokens: 0, billedNanoUsd: 600_000_000 };
+  const providers = { openai: new FakeProvider(() => saying('Fine.', tokens)) };
+  const { model } = governed({ small: [chosen(settings) ?? assert.fail()], budgets: settings.budgets, providers });
+  const ask = () =>
+    model.turn({ messages: [], modelClass: 'small', spender: spenderOf(), signal: new AbortController().signal });
+  assert.deepEqual([(await ask()).usage.costUsd, (await ask()).usage.costUsd], [0.6, 0.6]);
+  await assert.rejects(ask(), { code: 'budget-exceeded' });
 });
 
 test('node / model / the configured context replaces that of the catalog', () => {
