@@ -60,6 +60,8 @@ const ProgressSchema = z.object({
   /** Absent if it is reviewed. */
   reason: z.enum(REASONS).optional(),
   cause: z.string().optional(),
+  /** With `unavailable`: the id of the service, such as `model` or `endpoint`. `cause` is its display name. */
+  service: z.string().optional(),
   /** Who cancelled or paused the review. */
   by: z.string().optional(),
   /** Wall-clock milliseconds at which it entered this state. */

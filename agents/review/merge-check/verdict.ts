@@ -5,7 +5,6 @@ import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../protocols/work/review-state.ts';
-import { serviceName } from '../../../roles/policy/failure.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';
 import type { ExclusionStatus } from '../queries/exclusions.ts';
@@ -129,7 +128,7 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
   const serious = findings.remarks.filter(isSerious).length;
   if (isInProgress(evidence)) return describeProgress(state);
   // Only the service can tell whether this commit fixes its earlier findings.
-  if (state.cause === serviceName('endpoint') && state.state === 'pending') return pend(formatReviewReason(state));
+  if (state.service === 'endpoint' && state.state === 'pending') return pend(formatReviewReason(state));
   if (serious > 0 && findings.areUnchecked) return PROVISIONAL;
   if (serious > 0) return { is: 'serious', title: `${plural(serious, 'serious finding')} open`, advice: ADVICE.fix };
   if (findings.hasUnlisted)

@@ -176,7 +176,7 @@ function describeWork(
   const awaited = progress.reason === 'queued' || progress.reason === 'running' ? listAwaitedNodes(task) : [];
   const isOffline = awaited.length > 0 && awaited.every((peer) => isLongOffline?.(peer));
   const isDown = awaited.length > 0 && awaited.every((peer) => isServiceDown?.(peer, task.general));
-  if (isDown && !isOffline) return { ...working, reason: 'unavailable', cause: serviceName('endpoint') };
+  if (isDown && !isOffline) return { ...working, ...describeOutage('endpoint') };
   return { ...working, ...progress, ...(isOffline && { cause: REVIEW_CAUSES.offline }) };
 }
 
@@ -192,14 +192,16 @@ function isOver({ settled }: EventHistory, now: number): boolean {
   return settled !== undefined && now > settled.at + REPLICATION_MS;
 }
 
-function describeTask(task: Task, now: number): Pick<GeneralReview, 'reason' | 'cause' | 'nextAttemptAt'> {
+function describeTask(task: Task, now: number): Pick<GeneralReview, 'reason' | 'cause' | 'service' | 'nextAttemptAt'> {
   const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
   if (failure === undefined) return { reason: task.state === 'running' ? 'running' : 'queued' };
   const { away, notBefore = 0 } = failure;
   const next = notBefore > now && { nextAttemptAt: notBefore };
-  return away === undefined
-    ? { reason: 'failed', ...next }
-    : { reason: 'unavailable', cause: serviceName(away), ...next };
+  return { ...(away === undefined ? { reason: 'failed' } : describeOutage(away)), ...next };
+}
+
+function describeOutage(service: string): Pick<GeneralReview, 'reason' | 'cause' | 'service'> {
+  return { reason: 'unavailable', cause: serviceName(service), service };
 }
 
 function describeSkip(skip: TaskEnd, facts: CommonFacts, { isRequested }: ProgressContext): GeneralProgress {

@@ -149,12 +149,12 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
     const reason = known.commit?.generals !== undefined && known.commit.isForAll ? 'no-route' : 'not-requested';
     return { state: 'skipped', reason, since: known.commit?.at ?? pull.at, canRetry: false };
   }
-  const { state, reason, cause, by, since, nextAttemptAt } = last;
+  const { state, reason, cause, service, by, since, nextAttemptAt } = last;
   return {
     state,
     reason,
     cause,
-    ...omitUndefined({ by }),
+    ...omitUndefined({ service, by }),
     since,
     nextAttemptAt,
     canRetry: generals.some(({ canRetry }) => canRetry),
