@@ -220,7 +220,7 @@ export const GeneralLoadSchema = z.object({
   capacity: z.int().positive(),
   /** Median duration of its last tasks in milliseconds; absent before the first. */
   latencyMs: z.number().nonnegative().optional(),
-  /** Share of failed tasks among the last ones, 0–1. */
+  /** Share of the last tasks that failed within the last minute, 0–1. */
   failureRate: z.number().min(0).max(1),
   rest: CircuitStatusSchema.optional(),
 });

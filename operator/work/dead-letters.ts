@@ -19,7 +19,7 @@ import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts
 import { getSessionOrders } from '../../roles/replica/queries/session-orders.ts';
 import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
 import { isPendingDeadLetter } from '../../roles/replica/tables/ends.ts';
-import { type EventHistory, getRetryTime, type Task } from '../../roles/replica/tables/event-history.ts';
+import { type EventHistory, findLastFailure, type Task } from '../../roles/replica/tables/event-history.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { listDeadTasks, toDeadLetter } from './task-lines.ts';
@@ -113,7 +113,7 @@ export class DeadLetters {
 
   /**
    * Retries slots with all attempts and the full deadline. Event and slots stay the same, and so do their effects.
-   * Postponed work continues at once, e.g. after a budget was raised. Resolves once the order is on disk.
+   * A task that has failed and waits for its next attempt continues at once. Resolves once the order is on disk.
    * @throws MeshError `not-found`
    */
   async retry(id: string, slot?: string): Promise<DeadLetterChange> {
@@ -122,14 +122,14 @@ export class DeadLetters {
     return change;
   }
 
-  /** The same, but resolves with undefined if no slot is dead or postponed. */
+  /** The same, but resolves with undefined if no slot is dead or waits after a failure. */
   retryIfStopped(id: string, slot?: string): Promise<DeadLetterChange | undefined> {
-    const { runtime, tables } = this.#parts;
+    const { tables } = this.#parts;
     return this.#applyOrder(id, slot, (task, eventId) => {
       // A cancel is final, so every attempt would fail. Only a new event repeats the work.
       if (getSessionOrders({ eventId, slot: task.slot }, tables).state === 'cancelled') return undefined;
-      const isPostponed = (getRetryTime(task) ?? 0) > runtime.wall();
-      return task.state === 'dead' || isPostponed ? ORDERS.retry(task) : undefined;
+      const isWaiting = task.state === 'failed' && findLastFailure(task) !== undefined;
+      return task.state === 'dead' || isWaiting ? ORDERS.retry(task) : undefined;
     });
   }
 

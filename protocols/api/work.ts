@@ -176,7 +176,7 @@ export const WORK_ENDPOINTS = {
   retry: {
     method: 'POST',
     path: '/v1/dlq/retry',
-    summary: 'Retry the dead letters, postponed tasks or unfinished reviews of an event',
+    summary: 'Retry the dead letters, failed tasks or unfinished reviews of an event',
     access: 'operator',
     request: DeadLetterRequestSchema,
     response: DeadLetterChangeSchema,

@@ -47,7 +47,7 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'the budget of {whose} is too low for this model call: {left} of {limit} are left for the {period}, and the call may use {wanted}',
-    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, then run `mindmesh dlq retry EVENT`. `mindmesh usage` shows what was spent. `mindmesh tasks` shows the EVENT.',
+    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, and restart them. Run `mindmesh dlq retry EVENT` for a dead letter. `mindmesh usage` shows what was spent.',
   },
   'session-over-budget': {
     retryable: false,

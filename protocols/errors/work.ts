@@ -63,6 +63,12 @@ export const WORK_ERRORS = {
     text: 'the run {run} failed: {problem}',
     fix: 'Run `mindmesh runs output {run}` to see the end of its output, and `mindmesh dlq retry EVENT` to restart it on the same branch. `mindmesh dlq ls` shows the EVENT.',
   },
+  'task-unanswered': {
+    retryable: false,
+    http: 502,
+    text: 'the general gave no answer: {problem}',
+    fix: 'Raise the limit that the message names in the general’s manifest, then run `mindmesh dlq retry EVENT`.',
+  },
   'editor-missing': {
     retryable: false,
     http: 404,

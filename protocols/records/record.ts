@@ -230,6 +230,8 @@ const AcceptedRecordSchema = z.object({
   priority: z.string(),
   owner: PeerIdSchema,
   /** As in the offer. */
+  after: EventIdSchema.optional(),
+  /** As in the offer. */
   model: z.string().optional(),
   /** As in the offer. */
   team: ReviewTeamSchema.optional(),

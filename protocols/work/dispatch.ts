@@ -56,6 +56,8 @@ export const OfferSchema = z.object({
   attempts: z.int().nonnegative(),
   /** Wall-clock time after which the task is no longer tried. */
   deadline: z.int().nonnegative(),
+  /** The event of an earlier task of this slot and subject that the node holds. If that fails, this one must wait (W2). */
+  after: EventIdSchema.optional(),
   /** `PROVIDER/MODEL` of a variant: the only model to ask. */
   model: z.string().optional(),
   /** As in the decision, so that a node follows the owner's `routing.reviewers`. */

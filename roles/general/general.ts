@@ -1,6 +1,6 @@
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
 import {
   type CircuitStatus,
   type GeneralLoad,
@@ -18,7 +18,7 @@ import type { CommittedRecord } from '../ports/store/journal.ts';
 import { isBackgroundWork } from '../replica/queries/background-work.ts';
 import type { AppliedGenerals } from './offers/applied-generals.ts';
 import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
-import { CircuitBreaker, MODEL_PROBE_MS } from './tasks/breaker.ts';
+import { CircuitBreaker } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
 import { Executions } from './tasks/executions.ts';
 import { Inbox, type InboxTask, type TaskId, taskKey } from './tasks/inbox.ts';
@@ -103,7 +103,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #inbox: Inbox;
   readonly #sessions: Sessions;
   readonly #intake: OfferIntake<ReservedJob>;
-  readonly #stats = new TaskStats();
+  readonly #stats = new TaskStats(() => this.#parts.runtime.monotonic());
   readonly #breaker: CircuitBreaker;
   readonly #halfOpenTimers = new Map<string, () => void>();
   readonly #queue: TaskQueue<InboxJob | DirectJob>;
@@ -131,7 +131,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#intake = new OfferIntake({
       inbox: this.#inbox,
       applied: parts.applied,
-      state: (general) => this.#admissionState(general),
+      state: (offer) => this.#admissionState(offer),
+      isInTurn: (offer) => this.#isInTurn(offer),
       takeUp,
       reserve: (task) => this.#reserve(task),
       accepted: (task, reserved) => (reserved === undefined ? this.#enqueue(task) : this.#begin(reserved.job)),
@@ -253,11 +254,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Releases queued tasks when the circuit opens; another node's API key may work. */
   #openCircuit(general: string): void {
-    const waiting = this.#queue.clear((job) => job instanceof InboxJob && job.general === general);
+    const isPaused = ({ repository }: InboxJob) => this.#breaker.msUntilProbe(general, repository) !== undefined;
+    const waiting = this.#queue.clear((job) => job instanceof InboxJob && job.general === general && isPaused(job));
     for (const job of waiting) void this.#release(job);
     this.#halfOpenTimers.get(general)?.();
-    const openMs = this.#breaker.msUntilProbe(general) ?? 0;
-    const timers = [openMs, openMs + MODEL_PROBE_MS].map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
+    const changesMs = [this.#breaker.msUntilProbe(general) ?? 0, this.#breaker.msUntilClosed(general)];
+    const timers = changesMs.map((ms) => this.#parts.runtime.after(ms, () => this.#onChange()));
     this.#halfOpenTimers.set(general, () => {
       for (const cancel of timers) cancel();
     });
@@ -275,7 +277,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   endpointChanged(endpoint: string): void {
     const isBack = this.#parts.endpointOutages?.has(endpoint) !== true;
     for (const general of this.#options.generals)
-      if (isBack && general.endpoint === endpoint) this.#breaker.succeeded(general.name);
+      if (isBack && general.endpoint === endpoint) this.#breaker.close(general.name);
     this.#onChange();
   }
 
@@ -390,7 +392,14 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     return new MeshError('general-not-here', { general, offered: others.join(', ') });
   }
 
-  #admissionState(general: string): AdmissionState {
+  /** The owner sends the tasks of a subject ahead, and may not know yet that an earlier one must be repeated (W2). */
+  async #isInTurn({ after, slot }: Pick<InboxTask, 'after' | 'slot'>): Promise<boolean> {
+    if (after === undefined) return true;
+    const earlier = { eventId: after, slot };
+    return this.#jobs.get(taskKey(earlier))?.hasFailed === false || this.#inbox.isFinished(earlier);
+  }
+
+  #admissionState({ general, event }: Offer): AdmissionState {
     const { self, generals } = this.#options;
     const { latencyMs } = this.#stats.of(general);
     return {
@@ -400,14 +409,14 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       phase: this.#phase === 'open' && this.#parts.mayAccept?.() === false ? 'crowded' : this.#phase,
       now: this.#parts.runtime.wall(),
       latencyMs,
-      circuit: this.#circuitState(general),
+      circuit: this.#circuitState(general, event.repository),
     };
   }
 
-  #circuitState(general: string): AdmissionState['circuit'] {
+  #circuitState(general: string, repository: string): AdmissionState['circuit'] {
     const pause = this.#findPause(general);
     if (pause !== undefined) return { ms: PAUSE_RETRY_MS, away: pause.service };
-    const ms = this.#breaker.msUntilProbe(general);
+    const ms = this.#breaker.msUntilProbe(general, repository);
     return ms === undefined ? undefined : { ms, away: this.#breaker.statusOf(general)?.service };
   }
 
@@ -425,9 +434,16 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       const { record } = entry.decoded;
       if (record.type === 'done' && entry.own)
         this.#parts.redundancy?.onDone(this.#jobs.get(taskKey(record))?.task, record.result);
+      if (record.type === 'retried') this.#endPause(generalOfSlot(record.slot));
       this.#parked.note(record);
       this.#returning.note(entry);
     }
+  }
+
+  /** An operator who retries a task expects it to run now. */
+  #endPause(general: string): void {
+    this.#breaker.close(general);
+    this.#onChange();
   }
 
   #resume({ task }: InboxJob): void {
@@ -462,6 +478,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       dispatcher,
       beginsAtOnce,
       successor,
+      isInTurn: () => this.#isInTurn(task),
     });
   }
 
@@ -482,7 +499,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
    */
   #reserve(task: InboxTask): ReservedJob | undefined {
     if (this.#phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;
-    if (this.#parts.redundancy?.mayBeRedundant(task)) return undefined;
+    // What lies ahead of such a task is checked when it leaves the queue.
+    if (task.after !== undefined || this.#parts.redundancy?.mayBeRedundant(task)) return undefined;
     const job = this.#createJob(task, true);
     if (!this.#queue.beginAtOnce(job)) return undefined;
     return { job, attempt: job.attempt, giveUp: () => this.#cancelReservation(job) };

@@ -2,6 +2,7 @@ import { abortable } from '../../lib/timeout.ts';
 import { hasCode, MeshError } from '../../protocols/errors.ts';
 import type { ModelClass } from '../../protocols/records/agent-records.ts';
 import type { AssumedContext } from '../../protocols/work/context-window.ts';
+import { BACKOFF_CAP_MS } from '../policy/backoff.ts';
 import { isTooSlow, isUnusableAnswer } from '../policy/failure.ts';
 import {
   isContextOverflow,
@@ -51,6 +52,9 @@ export interface GovernedModelParts {
   readonly meter: Meter;
 }
 
+/** Tasks that wait for the model try it at least this often, so an older failure holds up nothing. */
+const PROBLEM_TTL_MS = BACKOFF_CAP_MS;
+
 /**
  * Presents all models of this node as one. A class is a fallback chain of models; small models are asked first, and
  * large ones if those are not confident. Every call is within the budgets and recorded. If a whole chain fails, the
@@ -64,7 +68,8 @@ export class GovernedModel implements Model {
   readonly #reported: ReportedContexts;
   readonly #windows: ContextWindows;
   readonly #timeouts: TimeoutProber;
-  #problem: string | undefined;
+  /** The last call, if it failed for a reason that other calls may meet too. `at` is monotonic. */
+  #problem: { readonly message: string; readonly at: number } | undefined;
 
   constructor({ plan, budgets }: GovernedModelOptions, parts: GovernedModelParts) {
     const { runtime, meter, cache } = parts;
@@ -91,7 +96,8 @@ export class GovernedModel implements Model {
   }
 
   get problem(): string | undefined {
-    return this.#problem;
+    const { message, at = 0 } = this.#problem ?? {};
+    return this.#parts.runtime.monotonic() - at < PROBLEM_TTL_MS ? message : undefined;
   }
 
   get retiring(): readonly RetiringModel[] {
@@ -151,7 +157,8 @@ export class GovernedModel implements Model {
     );
     // A caller that aborts knows why, and a refused key is reported for as long as it is in use.
     const isKnown = request.signal.aborted || result.errors.every(isKeyRefused);
-    if (!isKnown && !isTaskSpecific(error)) this.#problem = error.message;
+    if (!isKnown && !isTaskSpecific(error))
+      this.#problem = { message: error.message, at: this.#parts.runtime.monotonic() };
     throw error;
   }
 

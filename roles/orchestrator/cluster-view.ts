@@ -1,6 +1,7 @@
 import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
 import { borrowedName } from '../../protocols/orgs/lent-work.ts';
 import {
+  type CircuitStatus,
   type Feature,
   findAwaitedEndpoint,
   hasFeature,
@@ -9,6 +10,7 @@ import {
 } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
+import { serviceName } from '../policy/failure.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -282,10 +284,18 @@ export class ClusterView {
         failureRate: reported?.failureRate ?? 0,
         isCircuitOpen: reported?.rest !== undefined && reported.rest.trial !== true,
         awaitedEndpoint: member && findAwaitedEndpoint(member.presence, general),
+        outage: describeOutage(reported?.rest, offered),
         heardAt: member?.heardAt ?? 0,
       },
     ];
   }
+}
+
+/** A partner's quota is renewed each day, so its tasks only wait for their turn. */
+function describeOutage(circuit: CircuitStatus | undefined, { endpoint }: OfferedGeneral): string | undefined {
+  if (circuit === undefined || circuit.service === 'quota') return undefined;
+  if (circuit.service === undefined) return 'the general was paused after several failures';
+  return `${circuit.service === 'endpoint' ? `the service ${endpoint}` : serviceName(circuit.service)} was unavailable`;
 }
 
 function isSlot(general: string, cluster: string): boolean {

@@ -251,6 +251,7 @@ export class EventWorker {
       this.#parts.scheduler.update({ eventId: event.id, subject, number, deadline, ...terms }, task, {
         ...(head && !isReview && { head }),
         needs,
+        repository: history.event?.repository,
         deadlines: () => {
           const abandonAt = this.#abandonDeadline(history, task.retried?.at);
           // The briefs of a campaign are approved together, and may be queued for days.

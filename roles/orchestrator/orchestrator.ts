@@ -274,7 +274,10 @@ export class Orchestrator {
       if (record.type === 'kept') this.#applyCopy(record);
       const eventId = getRecordEventId(record);
       if (eventId !== undefined && !ended.has(eventId)) this.#flow.applyRecord(eventId, position, record);
-      if (record.type === 'card' && !record.isGoodbye) this.#clusterView.addCard(record.card, record.at);
+      if (record.type === 'card' && !record.isGoodbye) {
+        this.#clusterView.addCard(record.card, record.at);
+        if (record.card.roles.includes('general')) this.#scheduler.endPostponements();
+      }
       if (record.type === 'general-status' || record.type === 'node-forgotten') hasNodeChanged = true;
       if (record.type === 'distribution') {
         this.#numbers.markCommitted(record.subject, record.number);

@@ -105,22 +105,30 @@ export function isUnavailable(error: unknown): boolean {
 /** Messages of git for a repository that does not exist, or that the server hides. */
 const GIT_NOT_FOUND = /repository .*not found|does not appear to be a git repository|returned error: 404/i;
 
-/** Whether access to a repository was denied. That may apply to this repository alone, or to all. */
+/**
+ * Whether access to a repository was denied. That may apply to this repository alone, or to all. A deleted or hidden
+ * repository does not count: an App may be installed on only some of the repositories that send webhooks.
+ */
 export function isAccessRefused(error: MeshError): boolean {
-  return hasCategory(error, 'forbidden') || hasCode(error, 'git-failed');
+  return hasCategory(error, 'forbidden') || (hasCode(error, 'git-failed') && !GIT_NOT_FOUND.test(error.message));
 }
 
+/** Values of `reason` with which a model or a service rejects the node, whatever its request. */
+const ACCOUNT_REASONS: readonly unknown[] = ['key', 'workspace', 'account'];
+
 /**
- * Whether a failure counts against the general. A person's decision and a fault of a single task do not, nor does a
- * deleted or hidden repository: an App may be installed on only some of the repositories that send webhooks.
+ * Returns what keeps every task from an answer: an outage, or a rejected key. The task waits for it to end, and uses no
+ * attempt (W4).
  */
-export function countsAgainstGeneral(error: MeshError): boolean {
-  if (hasCategory(error, 'not-found')) return false;
-  if (hasCode(error, 'git-failed') && GIT_NOT_FOUND.test(error.message)) return false;
-  if (isTooSlow(error) || isUnusableAnswer(error)) return false;
-  // The rest of the budget is there for the general's other tasks.
-  if (hasCode(error, 'budget-exceeded') && error.facts.reason === 'share') return false;
-  return !hasCode(error, 'session-cancelled') && !isFinal(error);
+export function detectBlockage(error: MeshError): ServiceOutage | undefined {
+  if (!ACCOUNT_REASONS.includes(error.facts.reason)) return detectOutage(error);
+  if (hasCode(error, 'model-refused')) return { service: 'model' };
+  return hasCode(error, 'endpoint-failed') ? { service: 'endpoint' } : detectOutage(error);
+}
+
+/** An execution that only found a service unavailable or a budget spent is no attempt (W4). */
+export function usesAttempt({ away, notBefore }: Pick<Failure, 'away' | 'notBefore'>): boolean {
+  return away === undefined && notBefore === undefined;
 }
 
 /**
@@ -131,7 +139,7 @@ export function countsAgainstGeneral(error: MeshError): boolean {
  */
 export function toFailure(error: MeshError, wall: number, retryAt?: number): Failure {
   const { code, message, fix } = error;
-  const outage = detectOutage(error);
+  const outage = detectBlockage(error);
   if (outage === undefined) return { code, message, fix, ...decideRetry(error, wall) };
   const notBefore = retryAt ?? outage.until;
   return {
@@ -169,6 +177,7 @@ const FINAL_CODES = [
   'workspace-full',
   'record-too-large',
   'run-failed',
+  'task-unanswered',
   'endpoint-question',
   'org-unshared',
   'org-refused',

@@ -16,6 +16,7 @@ import type { Agent } from '../../runtime/loop/agent.ts';
 import { think } from '../../runtime/loop/think.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../runtime/loop/transcript.ts';
 import { NO_MODEL, toFallbackReason } from '../../runtime/rules/offline-rules.ts';
+import { isFutile } from '../../runtime/rules/stand-in.ts';
 import { toToolSpecs } from '../../runtime/tools/tools.ts';
 import { listCodeTools } from './code-tools.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis, type IssueReply, SPLITTING_FORM } from './form.ts';
@@ -75,6 +76,8 @@ export async function analyseIssue(
   if (turn.next === 'stop') {
     if (turn.error === undefined && turn.cause === 'answer')
       throw tooSlowError('of this general', turn.reason, TIMEOUT_FIX);
+    // The issue waits for a key or a budget, because the rules would ask questions that a model need not ask.
+    if (turn.error !== undefined && !isFutile(turn.error)) throw turn.error;
     const { reason, cause } = turn.error === undefined ? turn : toFallbackReason(turn.error, context, runtime);
     return { ...byRules(reason, cause), actions };
   }

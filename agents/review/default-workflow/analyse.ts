@@ -23,6 +23,7 @@ import { type StopReason, type Turn, think } from '../../runtime/loop/think.ts';
 import { restartConversation } from '../../runtime/loop/transcript.ts';
 import { answerOffline } from '../../runtime/rules/offline-answer.ts';
 import { toFallbackReason } from '../../runtime/rules/offline-rules.ts';
+import { requireAnswer } from '../../runtime/rules/stand-in.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { hasOpenRemarks } from '../reviewing.ts';
 import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
@@ -161,7 +162,7 @@ const TOO_LARGE: StopReason = {
 async function fallBack(stop: StopReason, { reviewing }: AnalysisState, step: StepContext): Promise<StopReason> {
   if (stop.error === undefined) return stop;
   if (isUnavailable(stop.error)) await markCheckPending(reviewing, step);
-  return toFallbackReason(stop.error, step.task, step.parts.runtime);
+  return { ...stop, ...toFallbackReason(stop.error, step.task, step.parts.runtime) };
 }
 
 /** A model that has seen only the event may have found something, but it has reviewed nothing and settles nothing. */
@@ -187,7 +188,12 @@ async function concludeReview(
   caveats: readonly string[] = [],
 ): Promise<ThinkResult> {
   const { batches, usage, reviewing } = transcript;
-  if (batches === undefined) return { transcript, analysis: await answerOffline(step, stop) };
+  if (batches === undefined) {
+    const analysis = await answerOffline(step, stop);
+    // An incomplete review stays pending, and has retries of its own (W10).
+    if (stop !== undefined && reviewing === undefined) requireAnswer(analysis, stop, step.task);
+    return { transcript, analysis };
+  }
   const incomplete = assessCompleteness(scope, batches, stop?.cause);
   const skipped = listSkippedFiles(scope?.files ?? []);
   const analysis: Analysis = {

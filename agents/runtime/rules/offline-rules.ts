@@ -54,7 +54,7 @@ export function toFallbackReason(error: unknown, context: TaskContext, { log }: 
   if (signal.aborted) throw shutdownError({ cause: error });
   if (!isModelFailure(error) || (assignment !== undefined && isUnavailable(error))) throw error;
   const { code, message } = error;
-  log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'model failed; continuing without it');
+  log.warn({ general: general.name, eventId: event.id, code, problem: message }, 'the model gave no answer');
   return describeModelFailure(error);
 }
 

@@ -13,7 +13,7 @@ export function createHttpEndpoint(options: EndpointOptions): Endpoint {
   return {
     send: async (request, signal) => {
       const headers = { 'content-type': 'application/json', 'idempotency-key': request.key };
-      const init = { method: 'POST', headers, body: JSON.stringify(request), signal };
+      const init = { method: 'POST', headers, body: JSON.stringify(request), signal, isTask: true };
       const { status, type, text } = await fetchService(options, url, init);
       // Another 2xx, such as 202, means that the work is not done.
       if (status !== 200)

@@ -1,3 +1,4 @@
+import { asObject } from '../../../lib/json.ts';
 import { truncate } from '../../../lib/truncate.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { Config } from '../../node/config/config.ts';
@@ -16,15 +17,18 @@ export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 const MAX_RETRY_AFTER_SECONDS = 300;
 /** Of a service's own words in an error. */
 const MAX_QUOTE_CHARS = 300;
+/** A connection was open, and the other side closed it. */
+const DROPPED_CODES: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'];
 
 /**
  * Sends a request to a service, and reads its response. It always goes to the configured origin, and follows no
  * redirect, so that a service cannot make the node call another address (T14).
+ * @param init `isTask`: the service does the whole task before it responds
  */
 export async function fetchService(
   { name, url, token }: EndpointOptions,
   target: URL,
-  init: RequestInit,
+  { isTask, ...init }: RequestInit & { readonly isTask?: boolean },
 ): Promise<ServiceResponse> {
   const headers = new Headers(init.headers);
   if (token !== undefined) headers.set('authorization', `Bearer ${token.reveal()}`);
@@ -39,10 +43,13 @@ export async function fetchService(
     await response.body?.cancel();
     throw refusal;
   } catch (cause) {
+    if (cause instanceof MeshError) throw cause;
     // The error of fetch only says that it failed.
-    throw cause instanceof MeshError
-      ? cause
-      : unavailable(name, cause instanceof TypeError ? (cause.cause ?? cause) : cause);
+    const reason = cause instanceof TypeError ? (cause.cause ?? cause) : cause;
+    // The task may have crashed the service, and would do so again, so this uses an attempt (W4).
+    if (isTask && DROPPED_CODES.includes(asObject(reason).code))
+      throw failed(name, `it closed the connection without an answer: ${errorMessage(reason)}`);
+    throw unavailable(name, reason);
   }
 }
 
@@ -58,12 +65,10 @@ function classifyStatus(endpoint: string, { status, headers }: Response): MeshEr
       retryAt: seconds > 0 ? Date.now() + seconds * 1_000 : undefined,
     });
   }
-  if (status === 401 || status === 403)
-    return failed(
-      endpoint,
-      `it denied access with HTTP ${status}`,
-      'Correct its token under `endpoints` in mindmesh.yaml.',
-    );
+  if (status === 401 || status === 403) {
+    const facts = { endpoint, problem: `it denied access with HTTP ${status}`, reason: 'key' };
+    return new MeshError('endpoint-failed', facts, { fix: 'Correct its token under `endpoints` in mindmesh.yaml.' });
+  }
   if (status < 300 || status >= 400) return undefined;
   return failed(endpoint, `it redirected with HTTP ${status}`, 'Set its url under `endpoints` to the final URL.');
 }

@@ -14,6 +14,7 @@ import type { RetentionHold } from '../../../roles/replica/retention/holds.ts';
 import type { PressureFacts } from '../../pressure-watch.ts';
 import type { StalledReviews } from '../../reviews/review-view.ts';
 import type { Unposted } from '../../unposted.ts';
+import type { PostponedTask } from '../../work/waiting-work.ts';
 
 export interface RefusedKey {
   readonly about: 'model' | 'github' | 'gitea';
@@ -189,6 +190,7 @@ export interface ConcernFacts {
   readonly missingSandbox?: MissingSandbox | undefined;
   /** Waiting tasks by general; known while one of the generals accepts no work. */
   readonly waiting?: ReadonlyMap<string, number>;
+  readonly postponed?: readonly PostponedTask[];
   /** Tasks that were dead-lettered and neither retried nor dropped since. */
   readonly deadLetters?: number;
   /** Alerts of the last hour that the hourly limit has left uninvestigated, the most recent first. */

@@ -2,6 +2,7 @@ import { plural } from '../../../lib/plural.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { MeshError } from '../../../protocols/errors.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
 import { type CircuitStatus, findAwaitedEndpoint } from '../../../protocols/presence.ts';
 import { serviceName } from '../../../roles/policy/failure.ts';
@@ -135,6 +136,15 @@ export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
     const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
     const fix = 'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.';
     return { ...warning(service, problem, fix), id: endpoint, explains: ['oldest-open-event'] };
+  });
+}
+
+/** The fix names the key of the budget, so each spent budget is one concern. */
+export function checkPostponedTasks({ postponed = [] }: ConcernFacts): Concern[] {
+  return [...Map.groupBy(postponed, ({ fix }) => fix)].map(([fix, tasks]) => {
+    const { problem, until = 0 } = tasks[0] ?? {};
+    const text = `${plural(tasks.length, 'task is', 'tasks are')} postponed until ${formatTime(until)}: ${problem}`;
+    return { ...warning('work', text, fix), id: computeDigest([fix], 8), explains: ['oldest-open-event'] };
   });
 }
 

@@ -1,10 +1,11 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
-import { serviceBackoffMs } from '../../policy/backoff.ts';
-import { countsAgainstGeneral, detectOutage, isAccessRefused } from '../../policy/failure.ts';
+import { BACKOFF_CAP_MS, serviceBackoffMs } from '../../policy/backoff.ts';
+import { detectBlockage, isAccessRefused } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
-/** After this many different tasks failed in a row, the next ones would fail too. */
+/** After this many repositories refused access in a row, the fault is in the node's credential. */
 export const FAILURE_THRESHOLD = 3;
 /** Time between probes of a general that keeps failing. */
 export const PROBE_INTERVAL_MS = 60_000;
@@ -14,90 +15,116 @@ const MIN_PAUSE_MS = 1_000;
  * A model that is down fails a task within this time. A working one may need an hour, which other tasks must not wait
  * for.
  */
-export const MODEL_PROBE_MS = 10_000;
+const MODEL_PROBE_MS = 10_000;
+/** A failure that follows the last one after more than this time belongs to a new incident. */
+const MEMORY_MS = 2 * BACKOFF_CAP_MS;
 
 interface OpenCircuit extends CircuitStatus {
   /** Monotonic milliseconds. */
   readonly until: number;
   /** Number of failed probes. */
   readonly tries: number;
+  /** The repositories whose tasks have met the failure. Absent: the service itself has asked all to wait. */
+  readonly repositories?: ReadonlySet<string>;
 }
 
 /**
- * Circuit breaker for each general. Opens while a service that the general needs is unavailable, and after several
- * tasks failed in a row. No work is accepted until the pause has passed, then one task at a time until one succeeds
- * or, after an outage of the model or the endpoint, until `MODEL_PROBE_MS` have passed without a failure.
+ * Circuit breaker for each general. Opens only for a failure that any task may meet: a service that the general needs
+ * is unavailable, or rejects the node's credential. No work is accepted until the pause has passed, then one task at a
+ * time, until one succeeds or none has failed for a while.
+ *
+ * One repository's inputs can look like an outage, as when they make a server respond with 500. So a repository is
+ * paused only after one of its own tasks has met the failure.
  */
 export class CircuitBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
   readonly #open = new Map<string, OpenCircuit>();
-  /** General → tasks that failed, and repositories that refused access, since the last success. */
-  readonly #failed = new Map<string, Set<string>>();
+  /** General → the repositories that refused access since the last success, and when. */
+  readonly #refusals = new Map<string, Map<string, number>>();
 
   constructor(runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>) {
     this.#runtime = runtime;
   }
 
+  /** A task that was in flight when the service named a time does not show that the service takes new requests. */
   succeeded(general: string): void {
-    this.#open.delete(general);
-    this.#failed.delete(general);
+    if (!this.#isOpen(general) || this.#open.get(general)?.repositories !== undefined) this.close(general);
   }
 
-  /**
-   * @param repository of the task. If it refuses access, all its tasks count as one failure, so that it blocks no other
-   * repository.
-   * @returns wall clock, milliseconds, before which the general accepts no work; undefined if the circuit stays closed
-   */
-  failed(general: string, task: string, error: MeshError, repository = ''): number | undefined {
-    const outage = detectOutage(error);
-    if (outage !== undefined)
-      return this.#openCircuit(general, this.#computePause(general, outage.until), outage.service);
-    if (!countsAgainstGeneral(error)) return undefined;
-    const culprit = repository !== '' && isAccessRefused(error) ? repository : task;
-    const failed = (this.#failed.get(general) ?? new Set()).add(culprit);
-    this.#failed.set(general, failed);
-    if (failed.size >= FAILURE_THRESHOLD) return this.#openCircuit(general, PROBE_INTERVAL_MS);
-    // The service that was unavailable has answered.
+  close(general: string): void {
     this.#open.delete(general);
-    return undefined;
+    this.#refusals.delete(general);
   }
 
-  /** Milliseconds until the next probe: 0 when it is due, undefined while the breaker is closed. */
-  msUntilProbe(general: string): number | undefined {
+  /** Returns the wall-clock time before which the general accepts no work; undefined if the circuit stays closed. */
+  failed(general: string, error: MeshError, repository: string): number | undefined {
+    const { wall, random } = this.#runtime;
+    const outage = detectBlockage(error);
+    if (outage?.until !== undefined)
+      return this.#openCircuit(general, Math.max(MIN_PAUSE_MS, outage.until - wall()), outage.service);
+    if (outage !== undefined) {
+      // Executions that were in flight when the service failed do not extend the pause.
+      const ms = this.#isOpen(general) ? 0 : serviceBackoffMs(this.#findCircuit(general)?.tries ?? 0, random());
+      return this.#openCircuit(general, ms, outage.service, [repository]);
+    }
+    if (!isAccessRefused(error)) return undefined;
+    const refusing = this.#addRefusal(general, repository);
+    if (refusing.length < FAILURE_THRESHOLD) return undefined;
+    return this.#openCircuit(general, PROBE_INTERVAL_MS, undefined, refusing);
+  }
+
+  /** Milliseconds until the next probe: 0 when it is due, undefined while the breaker is closed for the repository. */
+  msUntilProbe(general: string, repository?: string): number | undefined {
     const open = this.#open.get(general);
-    if (open === undefined) return undefined;
-    const remainingMs = open.until - this.#runtime.monotonic();
-    // The entry stays, so that the backoff keeps growing if the model fails again.
-    const mayTakeLong = open.service === 'model' || open.service === 'endpoint';
-    return mayTakeLong && remainingMs <= -MODEL_PROBE_MS ? undefined : Math.max(0, remainingMs);
+    if (open === undefined || this.msUntilClosed(general) === 0) return undefined;
+    if (repository !== undefined && open.repositories?.has(repository) === false) return undefined;
+    return Math.max(0, open.until - this.#runtime.monotonic());
+  }
+
+  /** Milliseconds until the circuit closes by itself, unless a probe fails. It may never get one. */
+  msUntilClosed(general: string): number {
+    const open = this.#open.get(general);
+    if (open === undefined) return 0;
+    const probeMs = open.service === 'model' || open.service === 'endpoint' ? MODEL_PROBE_MS : PROBE_INTERVAL_MS;
+    return Math.max(0, open.until + probeMs - this.#runtime.monotonic());
   }
 
   /** The circuit's state as advertised to other nodes. */
   statusOf(general: string): CircuitStatus | undefined {
     const open = this.#open.get(general);
-    if (open === undefined || this.msUntilProbe(general) === undefined) return undefined;
+    if (open === undefined || this.msUntilClosed(general) === 0) return undefined;
     const { since, retryAt, service } = open;
-    const isDue = this.msUntilProbe(general) === 0;
-    return { since, retryAt, service, ...(isDue && { trial: true }) };
+    return { since, retryAt, service, ...(!this.#isOpen(general) && { trial: true }) };
   }
 
-  /** Executions that were in flight when the service failed do not extend the pause. */
-  #computePause(general: string, until: number | undefined): number {
-    const { wall, random } = this.#runtime;
-    if (until !== undefined) return Math.max(MIN_PAUSE_MS, until - wall());
-    const isOpen = (this.msUntilProbe(general) ?? 0) > 0;
-    return isOpen ? 0 : serviceBackoffMs(this.#open.get(general)?.tries ?? 0, random());
+  #isOpen(general: string): boolean {
+    return (this.msUntilProbe(general) ?? 0) > 0;
   }
 
-  #openCircuit(general: string, ms: number, service?: string): number {
+  /** A circuit that closed by itself is remembered for a while, so that the backoff keeps growing if it opens again. */
+  #findCircuit(general: string): OpenCircuit | undefined {
+    const open = this.#open.get(general);
+    return open !== undefined && this.#runtime.monotonic() < open.until + MEMORY_MS ? open : undefined;
+  }
+
+  #addRefusal(general: string, repository: string): string[] {
+    const now = this.#runtime.monotonic();
+    const refusals = getOrCreate(this.#refusals, general, () => new Map<string, number>()).set(repository, now);
+    return [...refusals].flatMap(([name, at]) => (now - at < MEMORY_MS ? name : []));
+  }
+
+  /** @param affected default: all repositories */
+  #openCircuit(general: string, ms: number, service?: string, affected?: readonly string[]): number {
     const { monotonic, wall } = this.#runtime;
-    const before = this.#open.get(general);
-    const isOpen = (this.msUntilProbe(general) ?? 0) > 0;
+    const before = this.#findCircuit(general);
+    const isOpen = this.#isOpen(general);
     const until = Math.max(before?.until ?? 0, monotonic() + ms);
-    const since = before?.service === service ? (before?.since ?? wall()) : wall();
+    const since = Math.round(before?.service === service ? (before?.since ?? wall()) : wall());
     const retryAt = Math.round(wall() + until - monotonic());
     const tries = (before?.tries ?? 0) + (isOpen ? 0 : 1);
-    this.#open.set(general, { since: Math.round(since), retryAt, until, tries, ...(service && { service }) });
+    const isForAll = affected === undefined || (isOpen && before?.repositories === undefined);
+    const repositories = isForAll ? undefined : new Set([...(before?.repositories ?? []), ...affected]);
+    this.#open.set(general, { since, retryAt, until, tries, repositories, service });
     return retryAt;
   }
 }

@@ -28,6 +28,10 @@ export class DirectJob implements Job {
     return this.event.subject;
   }
 
+  get repository() {
+    return this.event.repository;
+  }
+
   /** People cannot control it, because it is not in the log. */
   orders() {
     return NO_ORDERS;

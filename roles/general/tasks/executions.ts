@@ -163,7 +163,7 @@ export class Executions<J extends Job> {
 
   #failed(job: J, error: MeshError): Promise<void> {
     const { breaker, onCircuitOpen } = this.#parts;
-    const retryAt = breaker.failed(job.general, job.event.id, error, job.event.repository);
+    const retryAt = breaker.failed(job.general, error, job.repository);
     if (retryAt !== undefined) onCircuitOpen(job.general);
     return job.failed(error, retryAt);
   }

@@ -14,6 +14,8 @@ export interface InboxJobParts {
   readonly dispatcher: Dispatcher;
   /** Returns the event that makes this task obsolete (W2). */
   readonly successor: () => EventId | undefined | Promise<EventId | undefined>;
+  /** False if the task that goes before this one has failed here, or was handed back (W2). */
+  readonly isInTurn: () => Promise<boolean>;
   /** The task starts at once: its acceptance also records the start. Default: false. */
   readonly beginsAtOnce?: boolean;
   readonly isBackground?: boolean;
@@ -29,6 +31,7 @@ export class InboxJob implements Job {
   readonly #sessions: Sessions;
   readonly #dispatcher: Dispatcher;
   readonly #successor: InboxJobParts['successor'];
+  readonly #isInTurn: InboxJobParts['isInTurn'];
   /** Keeps counting across crashes and nodes. A resumed session is the same execution. */
   readonly #attempt: number;
   /** The acceptance recorded the start. */
@@ -46,6 +49,7 @@ export class InboxJob implements Job {
     // Cancelling or pausing takes effect when the task leaves the queue.
     this.isDeferred = () => parts.isDeferred?.() === true && this.orders().state === 'go';
     this.#successor = parts.successor;
+    this.#isInTurn = parts.isInTurn;
     this.#owner = task.owner;
     this.#inbox = parts.inbox;
     this.#sessions = parts.sessions;
@@ -72,6 +76,10 @@ export class InboxJob implements Job {
 
   get event() {
     return this.task.event;
+  }
+
+  get repository() {
+    return this.task.event.repository;
   }
 
   get actorPermission() {
@@ -140,6 +148,12 @@ export class InboxJob implements Job {
   async #beginLate(): Promise<boolean> {
     if (await this.#inbox.isDone(this.task)) {
       await this.#inbox.failed(this.task, this.#attempt, DONE_ELSEWHERE);
+      return false;
+    }
+    // Its owner offers it again after the earlier task. A task that has begun before has had its turn.
+    if (this.task.lastOwn === undefined && !(await this.#isInTurn())) {
+      this.#hasFailed = true;
+      await this.released();
       return false;
     }
     const by = (await this.#successor()) ?? (await this.#inbox.supersededBy(this.task));

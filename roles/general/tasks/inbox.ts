@@ -10,7 +10,7 @@ import { timestamp } from '../../../protocols/time.ts';
 import { LEASE_MS, type Offer, type Priority } from '../../../protocols/work/dispatch.ts';
 import type { Result } from '../../../protocols/work/result.ts';
 import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
-import { toFailure } from '../../policy/failure.ts';
+import { toFailure, usesAttempt } from '../../policy/failure.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { WRITER_ASSOCIATION, withRecordedTrust } from '../../policy/trust.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -43,6 +43,8 @@ export interface InboxTask extends Attempts {
   readonly number: number;
   readonly priority: Priority;
   readonly owner: PeerId;
+  /** The event of the task that must not fail before this one starts (W2). */
+  readonly after?: EventId;
   /** The only model to ask. */
   readonly model?: string;
   readonly team?: ReviewTeam;
@@ -121,6 +123,7 @@ export class Inbox {
       number,
       priority,
       owner,
+      after: task.after,
       model,
       team,
       definitions: task.definitions,
@@ -151,6 +154,11 @@ export class Inbox {
   /** Returns the operators' orders for a task, as far as this node knows. */
   ordersFor(task: TaskId): SessionOrders {
     return getSessionOrders(task, this.#parts.tables);
+  }
+
+  /** Whether the task is done or obsolete, as far as this node knows. */
+  async isFinished({ eventId, slot }: TaskId): Promise<boolean> {
+    return (await loadFacts(eventId, this.#parts, { types: ['done', 'superseded'], slot })).length > 0;
   }
 
   /** Whether any node has done the task, as far as this node knows. */
@@ -245,11 +253,11 @@ export class Inbox {
     }
     const attempts = await this.loadAttempts(row);
     const priority = parsePriority(row.priority);
-    const { owner, model, team, definitions, actorPermission, trust } = accepted;
+    const { owner, after, model, team, definitions, actorPermission, trust } = accepted;
     const task = { eventId, slot, general, subject, number, priority, owner, ...(model && { model }) };
     return {
       ...task,
-      ...omitUndefined({ team, definitions }),
+      ...omitUndefined({ after, team, definitions }),
       actorPermission,
       event: withRecordedTrust(event, trust),
       ...attempts,
@@ -272,7 +280,7 @@ export class Inbox {
 function countSpentAttempts(facts: readonly Fact[], starts: readonly ExecutionStart[]): number {
   const forgiven = Math.max(0, ...filterByType(facts, 'retried').map(({ record }) => record.attempts));
   const waited = new Set(
-    filterByType(facts, 'failed').flatMap(({ record }) => (record.away === undefined ? [] : record.attempt)),
+    filterByType(facts, 'failed').flatMap(({ record }) => (usesAttempt(record) ? [] : record.attempt)),
   );
   return new Set(starts.map(({ attempt }) => attempt).filter((each) => each > forgiven && !waited.has(each))).size;
 }

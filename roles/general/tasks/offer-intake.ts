@@ -16,8 +16,10 @@ export interface CapacityReservation {
 export interface OfferIntakeParts<R extends CapacityReservation> {
   readonly inbox: Inbox;
   readonly applied?: Pick<AppliedGenerals, 'decline' | 'chooseSet'>;
-  /** Returns the current state of a general. */
-  readonly state: (general: string) => AdmissionState;
+  /** Returns the current state of the offered general. */
+  readonly state: (offer: Offer) => AdmissionState;
+  /** False if the task that goes before this one has failed here, or was handed back (W2). */
+  readonly isInTurn: (offer: Offer) => Promise<boolean>;
   /** Continues a task of the inbox, unless it runs already. */
   readonly takeUp: (task: InboxTask) => Promise<void>;
   /** Reserves capacity if nothing blocks the task; undefined if it has to wait. */
@@ -25,6 +27,8 @@ export interface OfferIntakeParts<R extends CapacityReservation> {
   /** Called once the record is synced, with the reservation. */
   readonly accepted: (task: InboxTask, reserved: R | undefined) => void;
 }
+
+const OUT_OF_TURN: OfferReply = { type: 'refuse', reason: 'an earlier task of the subject goes first', final: false };
 
 /** Decides each offer once. A duplicate that arrives meanwhile gets the same reply. */
 export class OfferIntake<R extends CapacityReservation> {
@@ -54,10 +58,11 @@ export class OfferIntake<R extends CapacityReservation> {
     if (existing !== undefined) await this.#parts.takeUp(existing);
     // This offer repeats an earlier one and gets the same answer.
     if (existing !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
+    if (offer.after !== undefined && !(await this.#parts.isInTurn(offer))) return OUT_OF_TURN;
     const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
     // No await between reading the state and reserving capacity.
-    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, this.#parts.state(offer.general));
+    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, this.#parts.state(offer));
     return reply.type === 'accept' ? this.#accept(from, offer, attempts) : reply;
   }
 
@@ -65,7 +70,7 @@ export class OfferIntake<R extends CapacityReservation> {
     const { eventId, slot, general, subject, number, priority, model, team, actorPermission, event } = offer;
     const offered = { eventId, slot, general, subject, number, priority, model, team, actorPermission, event };
     const definitions = this.#parts.applied?.chooseSet(offer)?.stamp;
-    const task = { ...offered, definitions, owner: from, ...attempts };
+    const task = { ...offered, after: offer.after, definitions, owner: from, ...attempts };
     const reserved = this.#parts.reserve(task);
     if (reserved === undefined) this.#count(general, 1);
     try {

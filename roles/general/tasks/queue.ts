@@ -1,9 +1,11 @@
 import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank, limitBackground } from '../../policy/priority.ts';
+import { Turns } from '../../policy/turns.ts';
 
 export interface QueueItem {
   readonly general: string;
+  readonly repository: string;
   readonly subject: string;
   /** Number among the events of its subject, assigned by their owner. */
   readonly number: number;
@@ -29,12 +31,22 @@ interface GeneralTasks<T> {
   readonly waiting: Set<Entry<T>>;
   /** Subject → running task: one at a time. */
   readonly running: Map<string, T>;
+  readonly turns: Turns;
+}
+
+/** The next task of a subject, with the urgency of the most urgent task that waits for that subject. */
+interface Head<T> {
+  readonly entry: Entry<T>;
+  readonly repository: string;
+  readonly priority: string;
+  readonly since: number;
+  readonly rank: number;
 }
 
 /**
  * Queues the tasks of each general (W2). At most `concurrency` run at once, and one of each subject, in the order of
- * their numbers. Between subjects the more urgent goes first, and waiting makes a task more urgent; ties go by arrival.
- * A subject is as urgent as its most urgent waiting task: otherwise that task would wait behind a low one of its own
+ * their numbers. Between subjects the more urgent goes first, and waiting makes a task more urgent. Within a priority,
+ * repositories take turns. A subject is as urgent as its most urgent waiting task: otherwise that task would wait behind a low one of its own
  * subject, and that one behind all others.
  */
 export class TaskQueue<T extends QueueItem> {
@@ -68,11 +80,13 @@ export class TaskQueue<T extends QueueItem> {
   next(general: string): T | undefined {
     const tasks = this.#tasksOf(general);
     if (tasks.waiting.size === 0 || !this.#hasRoom(general)) return undefined;
-    const best = this.#heads(tasks)
-      .sort((a, b) => a.rank - b.rank || a.entry.arrived - b.entry.arrived)
-      .find(({ rank, entry }) => rank !== BACKGROUND_RANK || this.#mayBeginBackground(entry.item));
+    const heads = this.#heads(tasks)
+      .filter(({ rank, entry }) => rank !== BACKGROUND_RANK || this.#mayBeginBackground(entry.item))
+      .sort((a, b) => a.entry.arrived - b.entry.arrived);
+    const best = tasks.turns.pick(heads);
     if (best === undefined) return undefined;
     const { item } = best.entry;
+    tasks.turns.take(item.repository, this.#now());
     tasks.waiting.delete(best.entry);
     tasks.running.set(item.subject, item);
     return item;
@@ -112,23 +126,23 @@ export class TaskQueue<T extends QueueItem> {
   }
 
   #tasksOf(general: string): GeneralTasks<T> {
-    return getOrCreate(this.#generals, general, () => ({ waiting: new Set(), running: new Map() }));
+    return getOrCreate(this.#generals, general, () => ({ waiting: new Set(), running: new Map(), turns: new Turns() }));
   }
 
-  /** Returns the first waiting task of each idle subject, with the best rank of all that wait for that subject. */
-  #heads({ waiting, running }: GeneralTasks<T>): { entry: Entry<T>; rank: number }[] {
-    const heads = new Map<string, { entry: Entry<T>; rank: number }>();
+  /** Returns the first waiting task of each idle subject. */
+  #heads({ waiting, running }: GeneralTasks<T>): Head<T>[] {
+    const heads = new Map<string, Head<T>>();
     const now = this.#now();
     for (const entry of waiting) {
-      const { subject, number, priority } = entry.item;
+      const { subject, number, repository, priority, isBackground } = entry.item;
       if (running.has(subject)) continue;
-      const rank = entry.item.isBackground ? BACKGROUND_RANK : effectiveRank(priority, now - entry.since);
-      const head = heads.get(subject) ?? { entry, rank };
+      const urgency = isBackground
+        ? { priority: 'background work', rank: BACKGROUND_RANK }
+        : { priority, rank: effectiveRank(priority, now - entry.since) };
+      const own = { entry, repository, since: entry.since, ...urgency };
+      const head = heads.get(subject) ?? own;
       const order = number - head.entry.item.number || entry.arrived - head.entry.arrived;
-      heads.set(subject, {
-        entry: order < 0 ? entry : head.entry,
-        rank: Math.min(head.rank, rank),
-      });
+      heads.set(subject, { ...(own.rank < head.rank ? own : head), entry: order < 0 ? entry : head.entry });
     }
     return [...heads.values()];
   }

@@ -29,6 +29,8 @@ export interface Offering extends Assets {
   readonly isCircuitOpen?: boolean;
   /** The service whose outage has opened it. */
   readonly awaitedEndpoint?: string;
+  /** Why it has failed, while its circuit breaker is open or half-open. Continues "because". */
+  readonly outage?: string;
   /** The general belongs to this org, although its name looks like a partner's. */
   readonly own?: true;
   /** The model that the task needs, if the node does not have it. */
@@ -84,6 +86,11 @@ export function isKnownFull({ assigned, capacity }: Offering): boolean {
 
 export function hasCapacity({ load, capacity, isCircuitOpen }: Offering): boolean {
   return isCircuitOpen !== true && load < capacity;
+}
+
+/** Returns why the general is paused, if it is paused on all of these nodes. */
+export function findCommonOutage(offerings: readonly Offering[]): string | undefined {
+  return offerings.every(({ outage }) => outage !== undefined) ? offerings[0]?.outage : undefined;
 }
 
 /** Says why a node has no capacity. */

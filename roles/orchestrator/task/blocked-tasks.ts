@@ -1,39 +1,50 @@
+import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { SlotId } from '../../../protocols/ids.ts';
-import { PRIORITIES, type Priority } from '../../../protocols/work/dispatch.ts';
-import { effectiveRank, priorityRank } from '../../policy/priority.ts';
+import type { Priority } from '../../../protocols/work/dispatch.ts';
+import { effectiveRank } from '../../policy/priority.ts';
+import { Turns } from '../../policy/turns.ts';
 import { SortedQueue } from './sorted-queue.ts';
 
 export interface BlockedTask {
   readonly key: string;
+  readonly repository: string;
   readonly priority: Priority;
   /** Monotonic milliseconds at which the wait began. A task that again finds no capacity keeps its position. */
   readonly since: number;
 }
 
+/** The tasks of one priority and repository, with the longest wait first. */
+interface Line extends Pick<BlockedTask, 'priority' | 'repository'> {
+  readonly tasks: SortedQueue<string>;
+}
+
 /**
- * Tasks that wait for capacity, by slot. When capacity is freed, the most urgent task goes first; urgency grows with
- * the wait.
+ * Tasks that wait for capacity, by slot. When capacity is freed, the most urgent priority goes first, and its
+ * repositories take turns. Urgency grows with the wait.
  */
 export class BlockedTasks {
   readonly #now: () => number;
-  /** One queue per priority, each with the longest wait first. */
-  readonly #queues = new Map<SlotId, readonly SortedQueue<string>[]>();
+  readonly #queues = new Map<SlotId, Map<string, Line>>();
+  readonly #turns = new Map<SlotId, Turns>();
 
   /** @param now monotonic milliseconds */
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  add(slot: SlotId, { key, priority, since }: BlockedTask): void {
-    const queues = this.#queues.get(slot) ?? PRIORITIES.map(() => new SortedQueue<string>());
-    this.#queues.set(slot, queues);
-    queues[priorityRank(priority)]?.add(key, since);
+  add(slot: SlotId, task: BlockedTask): void {
+    const { key, priority, repository, since } = task;
+    const lines = getOrCreate(this.#queues, slot, () => new Map<string, Line>());
+    const create = () => ({ priority, repository, tasks: new SortedQueue<string>() });
+    getOrCreate(lines, lineKey(task), create).tasks.add(key, since);
   }
 
-  remove(slot: SlotId, { key, priority, since }: BlockedTask): void {
-    const queues = this.#queues.get(slot);
-    queues?.[priorityRank(priority)]?.remove(key, since);
-    if (queues?.every(({ length }) => length === 0)) this.#queues.delete(slot);
+  remove(slot: SlotId, task: BlockedTask): void {
+    const lines = this.#queues.get(slot);
+    const tasks = lines?.get(lineKey(task))?.tasks;
+    tasks?.remove(task.key, task.since);
+    if (tasks?.length === 0) lines?.delete(lineKey(task));
+    if (lines?.size === 0) this.#queues.delete(slot);
   }
 
   /** Slots that tasks wait for. */
@@ -41,29 +52,29 @@ export class BlockedTasks {
     return [...this.#queues.keys()];
   }
 
-  /** Returns at most `limit` keys, in the order in which they should be tried. */
-  listWaiting(slot: SlotId, limit: number): string[] {
-    const lines = this.#queues.get(slot) ?? [];
-    const next = lines.map(() => 0);
-    const keys: string[] = [];
-    while (keys.length < limit) {
-      const best = findMostUrgent(lines, next, this.#now());
-      if (best === undefined) break;
-      keys.push(best.key);
-      next[best.line] = (next[best.line] ?? 0) + 1;
+  /**
+   * Yields at most `limit` keys, in the order in which they should be tried. A repository has had its turn when the
+   * caller asks for the next key.
+   */
+  *iterateWaiting(slot: SlotId, limit: number): Iterable<string> {
+    const turns = getOrCreate(this.#turns, slot, () => new Turns());
+    const tried = new Set<string>();
+    while (tried.size < limit) {
+      const now = this.#now();
+      const heads = [...(this.#queues.get(slot)?.values() ?? [])].flatMap(({ priority, repository, tasks }) => {
+        const head = tasks[Symbol.iterator]().find(({ item }) => !tried.has(item));
+        if (head === undefined) return [];
+        return { key: head.item, priority, repository, since: head.at, rank: effectiveRank(priority, now - head.at) };
+      });
+      const next = turns.pick(heads);
+      if (next === undefined) return;
+      tried.add(next.key);
+      yield next.key;
+      turns.take(next.repository, now);
     }
-    return keys;
   }
 }
 
-/** Compares the heads of the queues, where `next` is the position of each head. */
-function findMostUrgent(lines: readonly SortedQueue<string>[], next: readonly number[], now: number) {
-  let best: { readonly key: string; readonly line: number; readonly rank: number } | undefined;
-  for (const [line, priority] of PRIORITIES.entries()) {
-    const head = lines[line]?.get(next[line] ?? 0);
-    if (head === undefined) continue;
-    const rank = effectiveRank(priority, now - head.at);
-    if (best === undefined || rank < best.rank) best = { key: head.item, line, rank };
-  }
-  return best;
+function lineKey({ priority, repository }: BlockedTask): string {
+  return `${priority} ${repository}`;
 }

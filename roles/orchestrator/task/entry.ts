@@ -12,6 +12,7 @@ export interface TaskEntry {
   readonly cluster: string | undefined;
   /** Set if only the newest event of its kind counts (W2). */
   readonly head: HeadState | undefined;
+  readonly repository: string;
   readonly priority: Priority;
   needs: TaskNeeds | undefined;
   /** Monotonic time since which no node has held the task. Unsuccessful offers do not reset it. */
@@ -25,6 +26,7 @@ export interface TaskEntry {
 /** What the scheduler needs to know about a task besides its records. */
 export interface TaskTerms {
   readonly head?: HeadState;
+  readonly repository?: string;
   /** Absent until the event itself has arrived. */
   readonly needs?: TaskNeeds;
   /** Monotonic deadlines for retries; called only for a new task. */

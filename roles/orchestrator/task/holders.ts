@@ -1,8 +1,9 @@
 import type { PeerId } from '../../../protocols/ids.ts';
 import { MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
+import { usesAttempt } from '../../policy/failure.ts';
 import { grantLease } from '../../policy/lease.ts';
-import { findLastFailure, isEnded, type Task } from '../../replica/tables/event-history.ts';
+import { findLastFailure, getRetryTime, isEnded, type Task } from '../../replica/tables/event-history.ts';
 import { isRanked } from '../routing/distribution.ts';
 import {
   clearPhaseFields,
@@ -71,7 +72,8 @@ function reconcileHolder(
     return { state: toHeld(state, holder, context), effects: [{ type: 'remind', peer: holder }] };
   }
   const isNew = before.ranked.length === 0;
-  if (isNew && task.state === 'failed') return handleFailure(state, task, context);
+  // This node may have started with a higher budget, and finding that out costs nothing.
+  if (isNew && task.state === 'failed' && getRetryTime(task) === undefined) return handleFailure(state, task, context);
   if (state.phase === 'put-off') return stay(state);
   const hasNewCandidate = !isNew && state.ranked.some((peer) => !before.ranked.includes(peer));
   return stay(hasNewCandidate ? toReady(state) : state);
@@ -93,7 +95,7 @@ function countFailures(task: Task): ReadonlyMap<PeerId, number> {
 }
 
 function countOutageAttempts({ attempts, retried }: Task): number {
-  return attempts.slice(retried?.attempts ?? 0).filter(({ failed }) => failed?.away !== undefined).length;
+  return attempts.slice(retried?.attempts ?? 0).filter(({ failed }) => failed && !usesAttempt(failed)).length;
 }
 
 function countByPeer(peers: readonly PeerId[]): ReadonlyMap<PeerId, number> {
@@ -154,5 +156,5 @@ function postpone(
     return endAsDeadLetter(state, `no retry is possible before the deadline: ${why}`);
   const jitterMs = Math.floor(random * Math.min(delayMs, BACKOFF_CAP_MS));
   const dueAt = Math.min(now + delayMs + jitterMs, state.giveUpAt);
-  return stay({ ...clearPhaseFields(state), phase: 'put-off', declined: [], dueAt });
+  return stay({ ...clearPhaseFields(state), phase: 'put-off', isPostponed: true, declined: [], dueAt });
 }

@@ -34,6 +34,8 @@ export interface OfferedTask {
   readonly assignment: Assignment;
   readonly slot: SlotId;
   readonly priority: Priority;
+  /** Returns the earlier task of the subject that the node must finish first. */
+  readonly after: () => EventId | undefined;
   /** Returns the current state; undefined if this node no longer owns the task. */
   readonly state: () => TaskState | undefined;
   readonly onReply: (answer: OfferOutcome) => void;
@@ -109,12 +111,17 @@ export class OfferSender {
     return stateIfAssigned(peer, task) && (await this.#parts.loadEvent(task.assignment.eventId));
   }
 
-  #buildOffer(peer: PeerId, { assignment, slot, priority }: OfferedTask, state: TaskState, event: MeshEvent): Offer {
+  #buildOffer(
+    peer: PeerId,
+    { assignment, slot, priority, after }: OfferedTask,
+    state: TaskState,
+    event: MeshEvent,
+  ): Offer {
     // Offers are made after the deadline only if no node could be asked before (W4). A node that appears then gets time
     // to answer.
     const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
     const attempts = countPriorAttempts(state, peer);
-    const task = { ...assignment, deadline, slot, general: state.general, priority, attempts };
+    const task = { ...assignment, deadline, slot, general: state.general, priority, attempts, after: after() };
     return { type: 'offer', ...task, actorPermission: this.#parts.getActorPermission(event.id), event };
   }
 

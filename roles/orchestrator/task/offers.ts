@@ -76,15 +76,14 @@ function byTrackRecord({ failures, lapsed }: TaskState): (a: PeerId, b: PeerId) 
   return (a, b) => silent(a) - silent(b) || (failures.get(a) ?? 0) - (failures.get(b) ?? 0);
 }
 
-/** Nobody took the task in this round. Backs off with full jitter until the deadline (W4). */
+/**
+ * Nobody took the task in this round. Backs off with full jitter until the deadline (W4). Only a task that waits for
+ * a node, or for room on one, gets the later deadline.
+ */
 function backOff(state: TaskState, view: PeerAvailability, { now, random }: TransitionContext): TransitionResult {
-  const isOffered = view.askable.length > 0;
-  const end = isOffered ? state.giveUpAt : Math.max(state.giveUpAt, state.abandonAt);
-  if (now >= end)
-    return endAsDeadLetter(
-      state,
-      isOffered ? formatDeadlineReason(state) : 'no node running the general was available before the deadline',
-    );
+  const isStuck = view.askable.length > 0 || view.outage !== undefined;
+  const end = isStuck || now < state.giveUpAt ? state.giveUpAt : state.abandonAt;
+  if (now >= end) return endAsDeadLetter(state, formatDeadlineReason(state, view));
   const wait = Math.max(backoffMs(state.tries, random), state.retryAfterMs);
   return stay({
     ...clearPhaseFields(state),
@@ -96,9 +95,13 @@ function backOff(state: TaskState, view: PeerAvailability, { now, random }: Tran
   });
 }
 
-function formatDeadlineReason({ waitsFor }: TaskState): string {
+function formatDeadlineReason({ waitsFor }: TaskState, { askable, hasLiveNode, outage }: PeerAvailability): string {
   const reason = 'no node accepted the task before the deadline';
-  return waitsFor === undefined ? reason : `${reason}; it was waiting for an unavailable service: ${waitsFor}`;
+  if (outage !== undefined) return `${reason}, because ${outage}${waitsFor === undefined ? '' : `: ${waitsFor}`}`;
+  if (askable.length > 0) return reason;
+  return hasLiveNode
+    ? `${reason}, because all were busy`
+    : 'no node running the general was available before the deadline';
 }
 
 function recordRejection(state: TaskState, peer: PeerId, answer: Exclude<OfferOutcome, { type: 'accept' }>): TaskState {

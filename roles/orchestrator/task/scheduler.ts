@@ -1,7 +1,8 @@
 // Each task must reach a node that can run it, in the order of its subject, although nodes fill up, fail or vanish and
 // their reported loads are out of date (W2–W4). A task is a pure state machine (state.ts). This file feeds it records,
 // replies and timers, and sends the offers that it returns.
-// 1. A task waits for its turn in its subject. While a node holds an earlier one, only that node may get it.
+// 1. A task waits for its turn in its subject, also behind one that has failed and will be retried. While a node holds
+//    an earlier one, only that node may get it.
 // 2. It is offered to one node at a time, in the order that the decision ranked them, skipping those without room.
 //    Nodes that have failed it go last. If only an unranked node could take it, the event is decided again.
 // 3. A node that accepts holds a lease, which its heartbeats renew. After a failure or an expired lease, offers resume.
@@ -15,13 +16,21 @@ import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { matchNodes } from '../routing/match.ts';
-import { hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
+import { findCommonOutage, hasCapacity, isKnownFull, type Offering } from '../routing/offering.ts';
 import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { FullMarks } from './full-marks.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
 import { isEligible } from './offers.ts';
 import type { OfferNote } from './offers-log.ts';
-import type { OfferOutcome, PeerAvailability, TaskEffect, TaskFact, TaskPhase, TaskState } from './state.ts';
+import {
+  type OfferOutcome,
+  type PeerAvailability,
+  type TaskEffect,
+  type TaskFact,
+  type TaskPhase,
+  type TaskState,
+  toReady,
+} from './state.ts';
 import { TaskStore } from './store.ts';
 import type { OfferGate } from './subject-queues.ts';
 import { transition } from './transition.ts';
@@ -113,6 +122,12 @@ export class TaskScheduler {
     this.#runTries();
   }
 
+  /** Call when a node has started. It may have a higher budget, so the tasks that wait for one are tried again. */
+  endPostponements(): void {
+    for (const entry of this.#store.listPostponed()) this.#store.setState(entry, toReady(entry.state));
+    this.#runTries();
+  }
+
   /** Call when tasks of the subject may no longer be held back. */
   retry(subject: string): void {
     this.#store.retry(subject);
@@ -195,7 +210,7 @@ export class TaskScheduler {
   #fillCapacity(): void {
     for (const slot of this.#woken) {
       this.#woken.delete(slot);
-      for (const entry of this.#store.listWaiting(slot)) {
+      for (const entry of this.#store.iterateWaiting(slot)) {
         if (entry.state.phase !== 'waiting') continue;
         if (!this.#parts.clusterView.hasRoom(entry.state.general, entry.cluster)) break;
         this.#advance(entry, false, true);
@@ -252,7 +267,9 @@ export class TaskScheduler {
       .filter(
         (each) => (asksFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
       );
-    return { askable: askable.map(({ peer }) => peer), known: offerings.map(({ peer }) => peer) };
+    const toPeers = (nodes: readonly Offering[]) => nodes.map(({ peer }) => peer);
+    const hasLiveNode = takers.length > 0;
+    return { askable: toPeers(askable), known: toPeers(offerings), hasLiveNode, outage: findCommonOutage(takers) };
   }
 
   /**
@@ -271,13 +288,19 @@ export class TaskScheduler {
   }
 
   /**
-   * An earlier task that waits for room on the same nodes goes first. A task that none of these nodes may run blocks
-   * nobody (W2).
+   * An earlier task that waits goes first (W2). One that no live node may run blocks nobody, because it may wait for
+   * days.
    */
   #isBehind(entry: TaskEntry, takers: readonly Offering[]): boolean {
     if (takers.length === 0) return false;
-    for (const { state } of this.#store.waitingBefore(entry)) {
-      if (takers.some(({ peer }) => state.ranked.includes(peer))) return true;
+    const { clusterView } = this.#parts;
+    for (const earlier of this.#store.waitingBefore(entry)) {
+      const { ranked, refused } = earlier.state;
+      const mayRun = (node: Offering) =>
+        ranked.includes(node.peer) &&
+        !refused.includes(node.peer) &&
+        clusterView.canTake(node, earlier.assignment.model);
+      if (this.#listFit(earlier).some(mayRun)) return true;
     }
     return false;
   }
@@ -306,6 +329,7 @@ export class TaskScheduler {
       assignment: entry.assignment,
       slot: entry.slot,
       priority: entry.priority,
+      after: () => this.#store.heldBefore(entry),
       state: () => (this.#store.get(entry.key) === entry ? entry.state : undefined),
       onReply: (answer: OfferOutcome) => {
         this.#apply(entry, { type: 'answered', peer, answer, view: this.#buildView(entry, false) });

@@ -31,7 +31,12 @@ export class SortedQueue<T> implements Iterable<SortedEntry<T>> {
     return this.#entries[index];
   }
 
-  [Symbol.iterator](): IterableIterator<SortedEntry<T>> {
+  /** Returns the last item with a lower number. */
+  findBelow(at: number): SortedEntry<T> | undefined {
+    return this.#entries.findLast((entry) => entry.at < at);
+  }
+
+  [Symbol.iterator](): ArrayIterator<SortedEntry<T>> {
     return this.#entries.values();
   }
 

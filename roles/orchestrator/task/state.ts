@@ -43,9 +43,9 @@ export interface TaskState {
   /** How often an operator retried the task, and how many executions no longer count since then. */
   readonly round: number;
   readonly discountedAttempts: number;
-  /** Executions since then that only found a service unavailable. They do not count as attempts. */
+  /** Executions since then that only found a service unavailable or a budget spent. They do not count as attempts. */
   readonly outageAttempts: number;
-  /** Message of the last of them. */
+  /** Message of the last outage. */
   readonly waitsFor?: string;
   /** How often each node handed the task back before it began. */
   readonly handedBack: ReadonlyMap<PeerId, number>;
@@ -58,9 +58,11 @@ export interface TaskState {
    * missing (W2).
    */
   readonly isUndecided?: true;
-  /** Deadline for retries. */
+  /** The task is put off until a budget is renewed. */
+  readonly isPostponed?: true;
+  /** Deadline for retries, and while an outage lasts. */
   readonly giveUpAt: number;
-  /** Deadline while nobody offers the general. */
+  /** Deadline while the task waits for a node, or for room on one. */
   readonly abandonAt: number;
 }
 
@@ -69,6 +71,10 @@ export interface PeerAvailability {
   readonly askable: readonly PeerId[];
   /** All nodes that offer the general, in any state. */
   readonly known: readonly PeerId[];
+  /** Whether some node could take the task if it had room and the task were in turn. */
+  readonly hasLiveNode?: boolean;
+  /** Set if the general is paused on all those nodes: what they wait for. */
+  readonly outage?: string;
 }
 
 /** The reply to an offer, or its absence. */
@@ -192,8 +198,9 @@ export function clearPhaseFields({
   lease: _lease,
   dueAt: _dueAt,
   isUndecided: _isUndecided,
+  isPostponed: _isPostponed,
   ...rest
-}: TaskState): Omit<TaskState, 'offeredTo' | 'lease' | 'dueAt' | 'isUndecided'> {
+}: TaskState): Omit<TaskState, 'offeredTo' | 'lease' | 'dueAt' | 'isUndecided' | 'isPostponed'> {
   return rest;
 }
 

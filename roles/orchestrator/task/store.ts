@@ -48,14 +48,14 @@ export class TaskStore {
     return this.#entries.get(key);
   }
 
-  open(assignment: Assignment, task: Task, { head, needs, deadlines }: TaskTerms): TaskEntry {
+  open(assignment: Assignment, task: Task, { head, needs, repository = '', deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
     // Background work must not overtake other tasks by waiting.
     const since = this.#parts.runtime.monotonic() + (needs?.isBackground ? DAY_MS : 0);
     const state = createTaskState(task, deadlines());
     const priority = parsePriority(plan.priority);
-    const entry = { key, slot, cluster, head, needs, priority, since, assignment, state, isParked: false };
+    const entry = { key, slot, cluster, head, needs, repository, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
     this.#keys.set(assignment.eventId, (this.#keys.get(assignment.eventId) ?? new Set()).add(key));
     return entry;
@@ -91,6 +91,10 @@ export class TaskStore {
     return states.some((state) => state?.phase === 'waiting' && state.general === general);
   }
 
+  listPostponed(): TaskEntry[] {
+    return [...this.#entries.values()].filter(({ state }) => state.isPostponed);
+  }
+
   /** Slots that tasks wait for. */
   awaitedSlots(): SlotId[] {
     return this.#waiting.slots();
@@ -102,16 +106,18 @@ export class TaskStore {
   }
 
   /**
-   * Returns the tasks that wait for a slot, in the order in which they should be offered: subjects by urgency, tasks of
-   * one subject by number (W2).
+   * Yields the tasks that wait for a slot, in the order in which they should be offered: subjects by urgency and by the
+   * turn of their repository, tasks of one subject by number (W2).
    */
-  listWaiting(slot: SlotId): TaskEntry[] {
+  *iterateWaiting(slot: SlotId): Iterable<TaskEntry> {
     const inTurn = new Set<TaskEntry>();
-    for (const key of this.#waiting.listWaiting(slot, MAX_WAKE_BATCH)) {
+    for (const key of this.#waiting.iterateWaiting(slot, MAX_WAKE_BATCH)) {
       const entry = this.#entries.get(key);
-      if (entry !== undefined) inTurn.add(this.#earliest(entry, inTurn));
+      const earliest = entry && this.#earliest(entry, inTurn);
+      if (earliest === undefined || inTurn.has(earliest)) continue;
+      inTurn.add(earliest);
+      yield earliest;
     }
-    return [...inTurn];
   }
 
   /** Returns the first waiting task of the same slot and subject that has not had its turn. */
@@ -130,11 +136,16 @@ export class TaskStore {
     return this.#queues.gate(subject, slot, eventId);
   }
 
-  /** Yields untried tasks of the same slot and subject with a lower number, which wait for room or for a node. */
+  /** Returns the event of the task that must end on the subject's node before this one starts (W2). */
+  heldBefore({ assignment: { subject, number }, slot }: TaskEntry): EventId | undefined {
+    return this.#queues.heldBefore(subject, slot, number);
+  }
+
+  /** Yields the tasks of the same slot and subject with a lower number, which wait for room or for a node. */
   *waitingBefore(entry: TaskEntry): Iterable<TaskEntry> {
     for (const other of this.#waitingSiblings(entry)) {
       if (other.assignment.number >= entry.assignment.number) return;
-      if (isUntried(other.state)) yield other;
+      yield other;
     }
   }
 
@@ -253,11 +264,6 @@ function isSupersededBy(older: TaskEntry, newer: TaskEntry): boolean {
   return newer.assignment.number > older.assignment.number && supersedes(newer.head, older.head);
 }
 
-/** A node that had the task in its inbox and became unreachable did not try it. */
-function isUntried({ attempts, refused, handedBack }: TaskState): boolean {
-  return attempts === 0 && refused.length === 0 && handedBack.size === 0;
-}
-
 function toQueueStatus({ phase, isUndecided }: TaskState): QueueStatus {
   switch (phase) {
     case 'ready':
@@ -267,6 +273,7 @@ function toQueueStatus({ phase, isUndecided }: TaskState): QueueStatus {
     case 'waiting':
       return isUndecided ? 'undecided' : 'aside';
     case 'put-off':
+      return 'delayed';
     case 'dying':
     case 'ended':
       return 'aside';

@@ -8,9 +8,10 @@ import { type SortedEntry, SortedQueue } from './sorted-queue.ts';
  * - undecided: becomes ready with a new decision
  * - offering: an offer is out
  * - held: a node works on the task or has it in its inbox
- * - aside: waits for something else and blocks nobody (W2: a parked or dead task does not block)
+ * - delayed: has failed, and keeps its position until its next attempt
+ * - aside: waits for room or for a node, or is ending. The scheduler decides whether later tasks wait for it
  */
-export type QueueStatus = 'ready' | 'undecided' | 'offering' | 'held' | 'aside';
+export type QueueStatus = 'ready' | 'undecided' | 'delayed' | 'offering' | 'held' | 'aside';
 
 export interface QueuedTask {
   readonly number: number;
@@ -60,7 +61,12 @@ export class SubjectQueues {
     return this.#findQueue(subject, slot)?.waiting() ?? [];
   }
 
-  /** The ready task with the lowest number. */
+  /** The task with the next lower number that a node holds. */
+  heldBefore(subject: string, slot: SlotId, number: number): EventId | undefined {
+    return this.#findQueue(subject, slot)?.heldBefore(number);
+  }
+
+  /** The ready or delayed task with the lowest number. */
   next(subject: string, slot: SlotId): EventId | undefined {
     return this.#findQueue(subject, slot)?.next()?.item;
   }
@@ -81,9 +87,10 @@ export class SubjectQueues {
  */
 class SlotQueue {
   readonly #tasks = new Map<EventId, QueuedTask>();
-  /** Tasks that can be offered and tasks that wait, by number. An undecided task is in both. */
+  /** Tasks that later ones must not overtake, and tasks that wait, by number. An undecided task is in both. */
   readonly #ready = new SortedQueue<EventId>();
   readonly #waiting = new SortedQueue<EventId>();
+  readonly #held = new SortedQueue<EventId>();
   #offers = 0;
   /** Number of tasks that each node holds. */
   readonly #holders = new Map<PeerId, number>();
@@ -104,9 +111,10 @@ class SlotQueue {
     this.delete(eventId);
     this.#tasks.set(eventId, task);
     const { status, number, holder } = task;
-    if (status === 'ready' || status === 'undecided') this.#ready.add(eventId, number);
+    if (blocksLaterTasks(status)) this.#ready.add(eventId, number);
     if (status === 'undecided' || status === 'aside') this.#waiting.add(eventId, number);
     if (status === 'offering') this.#offers++;
+    if (status === 'held') this.#held.add(eventId, number);
     if (status === 'held' && holder !== undefined) this.#holders.set(holder, (this.#holders.get(holder) ?? 0) + 1);
   }
 
@@ -115,9 +123,10 @@ class SlotQueue {
     if (task === undefined) return;
     this.#tasks.delete(eventId);
     const { status, number, holder } = task;
-    if (status === 'ready' || status === 'undecided') this.#ready.remove(eventId, number);
+    if (blocksLaterTasks(status)) this.#ready.remove(eventId, number);
     if (status === 'undecided' || status === 'aside') this.#waiting.remove(eventId, number);
     if (status === 'offering') this.#offers--;
+    if (status === 'held') this.#held.remove(eventId, number);
     if (status === 'held' && holder !== undefined) this.#release(holder);
   }
 
@@ -133,6 +142,10 @@ class SlotQueue {
     return only === undefined ? 'go' : { only };
   }
 
+  heldBefore(number: number): EventId | undefined {
+    return this.#held.findBelow(number)?.item;
+  }
+
   next(): SortedEntry<EventId> | undefined {
     return this.#ready.get(0);
   }
@@ -142,4 +155,8 @@ class SlotQueue {
     if (remaining > 0) this.#holders.set(holder, remaining);
     else this.#holders.delete(holder);
   }
+}
+
+function blocksLaterTasks(status: QueueStatus): boolean {
+  return status === 'ready' || status === 'undecided' || status === 'delayed';
 }

@@ -57,16 +57,16 @@ const endless: Respond = (response) => {
 /** The response, whether the task waits without using an attempt, and the message. */
 const FAULTS: Readonly<Record<string, readonly [Respond, boolean, RegExp]>> = {
   overloaded: [send('', 429, { 'retry-after': '7' }), true, /unavailable: .*429/],
-  'a broken connection': [(response) => response.destroy(), true, /unavailable/],
+  'a broken connection': [(response) => response.destroy(), false, /without an answer/],
   'a truncated answer': [
     (response) => response.writeHead(200, { 'content-length': 99 }).write('Fine', () => response.destroy()),
-    true,
-    /unavailable/,
+    false,
+    /without an answer/,
   ],
   'an error': [send('KeyError: issue', 500), false, /HTTP 500: "KeyError: issue"/],
   'a timeout of its proxy': [send('', 504), false, /HTTP 504/],
   'accepted, but not done': [send({ analysis: 'Queued.' }, 202), false, /HTTP 202/],
-  'a wrong token': [send('', 401), false, /denied access/],
+  'a wrong token': [send('', 401), true, /denied access/],
   'a redirect': [send('', 307, { location: '/elsewhere' }), false, /redirected/],
   'an endless answer': [endless, false, /exceeds 4 MiB/],
   'broken JSON as text': [

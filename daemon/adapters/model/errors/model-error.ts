@@ -56,7 +56,10 @@ export function toModelError(error: unknown, { model, key, now, tokens }: Failed
     const facts = { model, problem, reason: 'workspace' };
     return new MeshError('model-refused', facts, { cause: error, fix: WORKSPACE_FIX });
   }
-  if (isRefusal(error)) return new MeshError('model-refused', { model, problem, ...tokens }, { cause: error });
+  if (isRefusal(error)) {
+    const facts = { model, problem, ...tokens, ...(concernsAccount(error) && { reason: 'account' }) };
+    return new MeshError('model-refused', facts, { cause: error });
+  }
   const retryAt = error instanceof APIError ? parseRetryAt(error.headers, now) : undefined;
   return new MeshError('model-unavailable', { model, problem, ...tokens }, { cause: error, retryAt });
 }
@@ -69,6 +72,11 @@ function isRefusal(error: unknown): boolean {
   // OpenRouter reserves credit for the requests in progress, and says when to expect it back.
   if (error.status === 402 && error.headers?.has('retry-after')) return false;
   return error.status >= 400 && error.status < 500 && !TRANSIENT_STATUSES.has(error.status);
+}
+
+/** The key, its credit or the model's name is at fault, so every request would be rejected. */
+function concernsAccount(error: unknown): boolean {
+  return error instanceof APIError && ([401, 402, 403, 404].includes(error.status) || isPaymentRequired(error.error));
 }
 
 const MAX_PROBLEM_CHARS = 300;

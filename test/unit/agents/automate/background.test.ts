@@ -10,7 +10,7 @@ import { createNoteAnalysis } from '../../../../roles/general/workflow/analysis.
 import { RateLimit } from '../../../../roles/models/rate-limit.ts';
 import { Spending } from '../../../../roles/models/spending.ts';
 import { mergeRoutes } from '../../../../roles/orchestrator/routing/routes.ts';
-import { countsAgainstGeneral } from '../../../../roles/policy/failure.ts';
+import { detectBlockage } from '../../../../roles/policy/failure.ts';
 import { AGEING_MS } from '../../../../roles/policy/priority.ts';
 import { isBackgroundWork } from '../../../../roles/replica/queries/background-work.ts';
 import { put } from '../../../../roles/replica/tables/projection.ts';
@@ -55,7 +55,7 @@ test('background / leaves a slot of the general free, and does not overtake by w
   let now = 0;
   const queue = new TaskQueue(new Map([['dev', 2]]), () => now);
   const toItem = (subject: string, isBackground = true) =>
-    ({ general: 'dev', subject, number: 1, priority: 'low', isBackground }) as const;
+    ({ general: 'dev', repository: 'acme/app', subject, number: 1, priority: 'low', isBackground }) as const;
   const [first, second, fix, proof] = [toItem('a'), toItem('b'), toItem('c', false), toItem('d', false)];
   assert.deepEqual([queue.beginAtOnce(first), queue.beginAtOnce(second)], [true, false]);
   queue.add(second);
@@ -115,7 +115,7 @@ for (const [period, tokens] of [
     };
     const reserve = (isBackground: boolean) =>
       spending.reserve({ ...spender, isBackground }, { nanoUsd: 0, tokens: 10 }, signal);
-    await assert.rejects(reserve(true), (error) => hasCode(error, 'budget-exceeded') && !countsAgainstGeneral(error));
+    await assert.rejects(reserve(true), (error) => hasCode(error, 'budget-exceeded') && !detectBlockage(error));
     await reserve(false);
   });
 }

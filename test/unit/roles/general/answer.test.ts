@@ -67,7 +67,7 @@ for (const failure of FAILURES) {
     assert.equal(analysis.degraded, failure.message);
     assert.deepEqual(
       runtime.lines.map(({ level, phrase }) => [level, phrase]),
-      [['warn', 'model failed; continuing without it']],
+      [['warn', 'the model gave no answer']],
     );
   });
 }

@@ -252,7 +252,7 @@ export const WORK_COMMANDS: CommandTable = [
     name: 'dlq retry',
     summary: 'Retry dead letters, or an unfinished review',
     about:
-      'Keeps the event and its tasks, and resets the attempt count and the deadline. Tasks postponed by an exhausted budget resume immediately. With a pull request instead of EVENT, retries its pending or permanently failed review now.',
+      'Keeps the event and its tasks, and resets the attempt count and the deadline. Also starts a failed task that waits for its next attempt, and ends the pause of its general. With a pull request instead of EVENT, retries its pending or permanently failed review now.',
     ...DEAD_LETTERS,
     examples: [
       ['mindmesh dlq retry acme/api#7', 'Retry the review of a pull request now'],

@@ -388,8 +388,8 @@ test('product owner / follows its issue into development and to its end', async 
 const WITHOUT: readonly { id: string; turns: readonly Turn[] | undefined; why: RegExp }[] = [
   { id: 'without a model', turns: undefined, why: /no model is configured/ },
   {
-    id: 'when the model fails',
-    turns: [new MeshError('model-refused', { model: 'm', problem: 'it is away' })],
+    id: 'when the answer is unusable',
+    turns: [new MeshError('model-nonsense', { model: 'm', problem: 'it is away' })],
     why: /it is away/,
   },
 ];

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeModelFailure } from '../../../../../agents/runtime/rules/offline-rules.ts';
 import type { ProtocolName } from '../../../../../daemon/adapters/model/protocol.ts';
-import { countsAgainstGeneral } from '../../../../../roles/policy/failure.ts';
+import { detectBlockage } from '../../../../../roles/policy/failure.ts';
 import { getSpentTokens, isPolicyRefusal } from '../../../../../roles/ports/models/model-provider.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../../../../fakes/governed.ts';
 import { type Json, startModelServer } from '../../../../support/model-servers/model-server.ts';
@@ -130,5 +130,5 @@ test('model / refusals / without a fallback, the task says how to add one, and o
   const { model } = governed({ small: [REFUSING], providers: { a: providerAt(url, { protocol: 'messages' }) } });
   const error = await failureOf(model.turn(REQUEST));
   assert.match(describeModelFailure(error).reason, /category: cyber.*Add a fallback model.*model\.classes/);
-  assert.deepEqual([requests.length, model.problem, countsAgainstGeneral(error)], [1, undefined, false]);
+  assert.deepEqual([requests.length, model.problem, detectBlockage(error)], [1, undefined, undefined]);
 });

@@ -80,11 +80,13 @@ test('general / applied / a general has only the effects of the node (T12)', asy
   assert.deepEqual(effects, ['comment']);
 });
 
-test('general / applied / the budget of the node ends a general that has turns left (T9)', async () => {
+test('general / applied / the budget of the node stops a general that has turns left (T9)', async () => {
   const model = new ScriptedModel(BUDGET_ERROR);
   const node = await startNode({ model, applied: optedIn() });
-  const { answer, incomplete } = await node.run('greedy', issueEvent(), SET);
-  assert.deepEqual([incomplete?.cause, answer.findings, model.requests.length], ['budget', [], 1]);
+  await node.offer('greedy', issueEvent(), { definitions: SET.stamp });
+  await until('the task waits', async () => (await storyOn(node.disk)).includes('failed'));
+  const codes = (await recordsOn(node.disk)).flatMap((record) => (record.type === 'failed' ? record.code : []));
+  assert.deepEqual([codes, model.requests.length], [['budget-exceeded'], 1]);
 });
 
 test('general / applied / an extension keeps the approvals of its general (T12)', async () => {

@@ -8,7 +8,6 @@ const MINUTE_MS = 60_000;
 const WALL = Date.UTC(2026, 11, 1);
 
 const DOWN = new MeshError('github-unavailable', { request: 'GET /', problem: '503' });
-const BROKEN = new MeshError('template-failed', { template: 'x', problem: 'a name is missing' });
 
 function limitedUntil(retryAt: number): MeshError {
   return new MeshError('github-rate-limited', { request: 'GET /', seconds: 1 }, { retryAt });
@@ -22,7 +21,7 @@ suite('general / breaker', () => {
   test('a rate limit pauses the general until the time that the service named, and no longer', () => {
     const clock = { now: 0 };
     const breaker = breakerAt(clock);
-    assert.equal(breaker.failed(GENERAL, 'a', limitedUntil(WALL + 50 * MINUTE_MS)), WALL + 50 * MINUTE_MS);
+    assert.equal(breaker.failed(GENERAL, limitedUntil(WALL + 50 * MINUTE_MS), 'acme/a'), WALL + 50 * MINUTE_MS);
     assert.deepEqual(breaker.statusOf(GENERAL), { since: WALL, retryAt: WALL + 50 * MINUTE_MS, service: 'github' });
     clock.now = 50 * MINUTE_MS - 1;
     assert.equal(breaker.msUntilProbe(GENERAL), 1);
@@ -36,7 +35,7 @@ suite('general / breaker', () => {
     const clock = { now: 0 };
     const breaker = breakerAt(clock);
     const pauses = Array.from({ length: 12 }, () => {
-      breaker.failed(GENERAL, 'a', DOWN);
+      breaker.failed(GENERAL, DOWN, 'acme/a');
       const pause = breaker.msUntilProbe(GENERAL) ?? 0;
       clock.now += pause;
       return pause;
@@ -48,21 +47,8 @@ suite('general / breaker', () => {
 
   test('work that was under way when the service failed does not extend the pause', () => {
     const breaker = breakerAt({ now: 0 });
-    for (const task of ['a', 'b', 'c', 'd', 'e', 'f']) breaker.failed(GENERAL, task, DOWN);
+    for (const name of ['a', 'b', 'c', 'd', 'e', 'f']) breaker.failed(GENERAL, DOWN, `acme/${name}`);
     assert.equal(breaker.msUntilProbe(GENERAL), 2_500);
-  });
-
-  test('after three failed tasks in a row there is one trial a minute, until one succeeds', () => {
-    const clock = { now: 0 };
-    const breaker = breakerAt(clock);
-    for (const task of ['a', 'b', 'a', 'b']) assert.equal(breaker.failed(GENERAL, task, BROKEN), undefined);
-    assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + MINUTE_MS);
-    clock.now = MINUTE_MS;
-    assert.equal(breaker.msUntilProbe(GENERAL), 0);
-    assert.equal(breaker.failed(GENERAL, 'c', BROKEN), WALL + 2 * MINUTE_MS);
-    breaker.succeeded(GENERAL);
-    assert.equal(breaker.msUntilProbe(GENERAL), undefined);
-    assert.equal(breaker.failed(GENERAL, 'd', BROKEN), undefined);
   });
 
   test('repositories that are gone or hidden pause nothing', () => {
@@ -74,7 +60,7 @@ suite('general / breaker', () => {
         problem: "fatal: repository 'https://github.com/acme/a/' not found",
       }),
     ]) {
-      for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, name, error, `acme/${name}`);
+      for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, error, `acme/${name}`);
     }
     assert.equal(breaker.msUntilProbe(GENERAL), undefined);
   });
@@ -82,9 +68,9 @@ suite('general / breaker', () => {
   test('a repository that refuses access counts once, and three of them pause the general', () => {
     const breaker = breakerAt({ now: 0 });
     const refused = new MeshError('github-forbidden', { request: 'POST /repos/acme/a/labels', problem: 'archived' });
-    for (const task of ['a', 'b', 'c', 'd']) assert.equal(breaker.failed(GENERAL, task, refused, 'acme/a'), undefined);
-    assert.equal(breaker.failed(GENERAL, 'e', refused, 'acme/b'), undefined);
-    assert.equal(breaker.failed(GENERAL, 'f', refused, 'acme/c'), WALL + MINUTE_MS);
+    for (let task = 0; task < 4; task++) assert.equal(breaker.failed(GENERAL, refused, 'acme/a'), undefined);
+    assert.equal(breaker.failed(GENERAL, refused, 'acme/b'), undefined);
+    assert.equal(breaker.failed(GENERAL, refused, 'acme/c'), WALL + MINUTE_MS);
   });
 
   test('an error of one task alone, or a person’s decision, does not count against the general', () => {
@@ -93,9 +79,10 @@ suite('general / breaker', () => {
       new MeshError('session-cancelled', { by: 'ada' }),
       new MeshError('record-too-large', { bytes: 2, limit: 1 }),
       new MeshError('model-nonsense', { model: 'm', problem: 'the answer is not JSON' }),
+      new MeshError('endpoint-failed', { endpoint: 'lint', problem: 'it responded with HTTP 422' }),
       new MeshError('model-cut', { model: 'm', limit: 100 }),
     ];
-    for (const task of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, task, error);
+    for (const name of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, error, `acme/${name}`);
     assert.equal(breaker.msUntilProbe(GENERAL), undefined);
   });
 });

@@ -15,6 +15,7 @@ let ids = 0;
 const task = (subject: string, number = 0, priority: Priority = 'normal', general = A): Task => ({
   id: ids++,
   general,
+  repository: 'acme/app',
   subject,
   number,
   priority,

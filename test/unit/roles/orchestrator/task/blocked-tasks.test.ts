@@ -11,7 +11,8 @@ const DEV = buildSlotId('triage-general', 'dev');
 /** Blocked tasks at time `now`. `waiting`: key, priority and since when. */
 function roomOf(now: number, waiting: readonly (readonly [key: string, priority: Priority, since?: number])[]) {
   const room = new BlockedTasks(() => now);
-  for (const [key, priority, since = 0] of waiting) room.add(TRIAGE, { key, priority, since });
+  for (const [key, priority, since = 0] of waiting)
+    room.add(TRIAGE, { key, repository: key.split('#')[0] ?? '', priority, since });
   return room;
 }
 
@@ -52,6 +53,18 @@ const ORDERS: readonly {
     order: 'sooner low later',
   },
   {
+    id: 'repositories take turns, but only within a priority',
+    now: 10,
+    waiting: [
+      ['a#1', 'normal', 1],
+      ['a#2', 'normal', 2],
+      ['a#3', 'normal', 3],
+      ['b#1', 'normal', 4],
+      ['c#1', 'low', 5],
+    ],
+    order: 'a#1 b#1 a#2 a#3 c#1',
+  },
+  {
     id: 'returns no more than the limit',
     waiting: [
       ['a', 'low'],
@@ -64,17 +77,17 @@ const ORDERS: readonly {
 ];
 for (const { id, now = 0, waiting, limit = 64, order } of ORDERS) {
   test(`orchestrator / blocked tasks / ${id}`, () => {
-    assert.equal(roomOf(now, waiting).listWaiting(TRIAGE, limit).join(' '), order);
+    assert.equal([...roomOf(now, waiting).iterateWaiting(TRIAGE, limit)].join(' '), order);
   });
 }
 
 test('orchestrator / blocked tasks / slots are independent, and an empty slot is not listed', () => {
   const room = roomOf(0, [['a', 'normal']]);
-  room.add(DEV, { key: 'd', priority: 'blocker', since: 0 });
-  assert.deepEqual(room.listWaiting(DEV, 64), ['d']);
-  room.remove(TRIAGE, { key: 'a', priority: 'normal', since: 0 });
+  room.add(DEV, { key: 'd', repository: 'd', priority: 'blocker', since: 0 });
+  assert.deepEqual([...room.iterateWaiting(DEV, 64)], ['d']);
+  room.remove(TRIAGE, { key: 'a', repository: 'a', priority: 'normal', since: 0 });
   assert.deepEqual(room.slots(), [DEV]);
-  assert.deepEqual(room.listWaiting(TRIAGE, 64), []);
+  assert.deepEqual([...room.iterateWaiting(TRIAGE, 64)], []);
 });
 
 test('orchestrator / blocked tasks / removing a task leaves others with the same time', () => {
@@ -83,7 +96,7 @@ test('orchestrator / blocked tasks / removing a task leaves others with the same
     0,
     names.map((key) => [key, 'normal'] as const),
   );
-  room.remove(TRIAGE, { key: 'b', priority: 'normal', since: 0 });
-  room.remove(TRIAGE, { key: 'x', priority: 'normal', since: 0 });
-  assert.deepEqual(room.listWaiting(TRIAGE, 64), ['a', 'c', 'd']);
+  room.remove(TRIAGE, { key: 'b', repository: 'b', priority: 'normal', since: 0 });
+  room.remove(TRIAGE, { key: 'x', repository: 'x', priority: 'normal', since: 0 });
+  assert.deepEqual([...room.iterateWaiting(TRIAGE, 64)], ['a', 'c', 'd']);
 });

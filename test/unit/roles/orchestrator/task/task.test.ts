@@ -505,12 +505,6 @@ const CASES: readonly Case[] = [
     effects: [{ type: 'bury', reason: 'no retry is possible before the deadline: budget-exceeded: all is spent' }],
   },
   {
-    id: 'an inherited postponed task stays postponed',
-    facts: [untilHour(10)],
-    phase: 'put-off',
-    due: 10 * HOUR + 150_000,
-  },
-  {
     id: 'a node may still report that it runs a postponed task',
     facts: [...held, untilHour(10), { type: 'running', peer: A }],
     phase: 'held',

@@ -3,12 +3,7 @@ import { test } from 'node:test';
 import type { ErrorCategory } from '../../../../../protocols/errors/entry.ts';
 import type { GITHUB_ERRORS } from '../../../../../protocols/errors/github.ts';
 import { ERRORS, type ErrorCode, forgeErrorOf, hasCategory, restoreError } from '../../../../../protocols/errors.ts';
-import {
-  countsAgainstGeneral,
-  detectOutage,
-  isAccessRefused,
-  serviceName,
-} from '../../../../../roles/policy/failure.ts';
+import { detectOutage, isAccessRefused, serviceName } from '../../../../../roles/policy/failure.ts';
 import { FORGES } from '../../../../../roles/policy/forges/forges.ts';
 
 const CATEGORIES: Readonly<Record<keyof typeof GITHUB_ERRORS, ErrorCategory>> = {
@@ -30,7 +25,6 @@ for (const [code, category] of Object.entries(CATEGORIES)) {
     const isOutage = category === 'rate-limited' || category === 'unavailable';
     assert.deepEqual(detectOutage(error), isOutage ? { service: 'github', until: undefined } : undefined);
     assert.equal(isAccessRefused(error), category === 'forbidden');
-    assert.equal(countsAgainstGeneral(error), category !== 'not-found');
   });
 }
 

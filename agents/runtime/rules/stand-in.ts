@@ -1,0 +1,32 @@
+import { MeshError } from '../../../protocols/errors.ts';
+import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
+import { getQuestionText } from '../../../protocols/work/question.ts';
+import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import { isUnusableAnswer } from '../../../roles/policy/failure.ts';
+import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
+import { isContextOverflow } from '../../../roles/ports/models/model.ts';
+import type { StopReason } from '../loop/think.ts';
+
+/**
+ * Lets the answer of the fixed rules stand in for a model's only if it has findings, or if somebody waits for it and
+ * must learn that there is no answer. Otherwise the task fails, so that it waits or becomes a dead letter (W4).
+ * @throws MeshError the error of the model, or `task-unanswered`, which is not retried
+ */
+export function requireAnswer({ answer }: Analysis, { error, reason }: StopReason, task: TaskContext): void {
+  const isQuestion = getQuestionText(task.event) !== undefined;
+  if (isAwaited(task) || (answer.findings.length > 0 && !isQuestion)) return;
+  if (error !== undefined && !isFutile(error)) throw error;
+  throw new MeshError('task-unanswered', { problem: error?.message ?? reason }, { fix: error?.fix, cause: error });
+}
+
+/** Whether another attempt would only pay the model for the same result. */
+export function isFutile(error: MeshError): boolean {
+  return isUnusableAnswer(error) || isContextOverflow(error);
+}
+
+/** Whether a client, an operator, another general or another org waits for the answer. */
+function isAwaited({ assignment, isTrial, event }: TaskContext): boolean {
+  const isAsked = getQuestionText(event) !== undefined && event.type !== SCHEDULE_TYPE;
+  return assignment === undefined || isTrial === true || isAsked || isFromOtherOrg(event);
+}
