@@ -1,20 +1,12 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
 import { type Mind, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { openAi } from '../support/model-servers/openai.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { PATIENT, prepareTwoBuilds, type TwoBuilds } from './two-builds.ts';
 
-const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
-/** Both daemons may have to be built first. */
-const BUILD_MS = 400_000;
 const SETTLE_MS = 100_000;
 /** Only the general in `eu` knows it. */
 const CAUSE = 'postgres-0 is out of memory';
@@ -34,9 +26,8 @@ const NODES = [
 
 describe('generals of this build that ask each other, beside an orchestrator and a general of b05bbc6', () => {
   let mesh: DevMesh;
-  let dir: string;
+  let builds: TwoBuilds;
   let server: ModelServer;
-  let files: { readonly old: string; readonly now: string };
   /** The general in `eu` answers once this resolves. */
   let gate = Promise.resolve();
 
@@ -49,25 +40,17 @@ describe('generals of this build that ask each other, beside an orchestrator and
     return { calls: [{ name: 'ask_general', arguments: '{"question":"Is the database up?","cluster":"*"}' }] };
   };
 
-  before(
-    async () => {
-      const [old, now] = [await daemonOfRelease('b05bbc6'), await releasedDaemon()];
-      files = { old: old.args[0] ?? '', now: now.args[0] ?? '' };
-      server = await startModelServer(openAi, mind);
-      dir = await mkdtemp(join(tmpdir(), 'mindmesh-asking-'));
-      const env = { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: server.url };
-      const overrides = { model: { name: 'gpt-5.6-luna' } };
-      mesh = await DevMesh.prepare({ dir, preferPorts: false, launcher: LAUNCHER, nodes: NODES, env, overrides });
-      for (const { name } of NODES) start(name);
-      await mesh.waitUntilReady();
-    },
-    { timeout: BUILD_MS },
-  );
-  after(async () => {
-    await mesh?.stop();
-    await server?.close();
-    await rm(dir, { recursive: true, force: true });
-  });
+  before(async () => {
+    server = await startModelServer(openAi, mind);
+    const env = { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: server.url };
+    builds = await prepareTwoBuilds('b05bbc6', { nodes: NODES, env, overrides: { model: { name: 'gpt-5.6-luna' } } });
+    mesh = builds.mesh;
+    await builds.startAll('old-orchestrator', 'old-general');
+  }, PATIENT);
+  after(() => builds?.end());
+  after(() => server?.close());
+
+  const run = (...args: readonly string[]) => builds.run(...args, '--socket', mesh.sockets.orchestrator ?? '');
 
   it('host / asking / mindmesh ask prints what another cluster knows, and explain shows the tree', async () => {
     const { code, stdout } = await run('ask', 'why is checkout slow?');
@@ -110,19 +93,14 @@ describe('generals of this build that ask each other, beside an orchestrator and
     const listChildren = async () =>
       (await mesh.client('orchestrator').explain(eventId)).tasks[0]?.tree?.children ?? [];
     await waitFor('the child to run', async () => (await listChildren())[0]?.state === 'running', SETTLE_MS);
-    const killed = ['us', 'orchestrator'].map((name) => ({ name, child: mesh.child(name) }));
-    for (const { child } of killed) child?.signal('SIGKILL');
-    await Promise.all(killed.map(({ child }) => child?.exited));
+    const killed = ['us', 'orchestrator'];
+    await Promise.all(killed.map((name) => mesh.kill(name)));
     opened.resolve();
-    for (const { name } of killed) start(name);
+    for (const name of killed) builds.start(name, 'new');
     const { tasks } = await waitForEnd(eventId);
     assert.equal(tasks[0]?.result?.answer.summary, `In eu, ${CAUSE}.`);
     assert.equal((await listChildren()).length, 1);
   });
-
-  function start(name: string): void {
-    mesh.start(name, { MINDMESH_BUILD: name.startsWith('old-') ? files.old : files.now });
-  }
 
   function waitForEnd(eventId: string) {
     const probe = async () => {
@@ -130,12 +108,5 @@ describe('generals of this build that ask each other, beside an orchestrator and
       return view.settled && view;
     };
     return waitFor(`the end of ${eventId}`, probe, SETTLE_MS);
-  }
-
-  function run(...args: string[]): Promise<{ code: unknown; stdout: string; stderr: string }> {
-    const line = [files.now, ...args, '--socket', mesh.sockets.orchestrator ?? ''];
-    return new Promise((done) =>
-      execFile(process.execPath, line, (error, stdout, stderr) => done({ code: error?.code ?? 0, stdout, stderr })),
-    );
   }
 });

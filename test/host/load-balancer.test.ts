@@ -1,21 +1,17 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
-import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
 import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { openBrowser } from '../support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
+import { prepareTwoBuilds } from './two-builds.ts';
 
 /** The last release whose nodes do not share sign-ins. */
 const OLD_RELEASE: Release = '17d5b54b';
@@ -27,14 +23,8 @@ const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
 
 /** Every event becomes a dead letter, because no node offers its general. */
 async function startMesh(t: TestContext): Promise<DevMesh> {
-  const [old, current] = [await daemonOfRelease(OLD_RELEASE), await releasedDaemon()];
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-balancer-'));
-  const mesh = await DevMesh.prepare({
-    dir,
+  const { mesh, startAll, end } = await prepareTwoBuilds(OLD_RELEASE, {
     nodes: NODES,
-    preferPorts: false,
-    launcher: { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] },
-    env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
     overrides: {
       routing: { defaults: false, waitingDeadline: '2s' },
       routes: [{ name: 'audit', generals: ['auditor'] }],
@@ -42,12 +32,8 @@ async function startMesh(t: TestContext): Promise<DevMesh> {
       http: { auth: { openLoopbackReads: false } },
     },
   });
-  t.after(async () => {
-    await mesh.stop();
-    await rm(dir, { recursive: true, force: true });
-  });
-  for (const { name } of NODES) mesh.start(name, { MINDMESH_BUILD: (name === 'old' ? old : current).args[0] ?? '' });
-  await mesh.waitUntilReady();
+  t.after(end);
+  await startAll('old');
   return mesh;
 }
 
@@ -103,9 +89,7 @@ test('host / load balancer / a person signs in, applies a remedy and stays signe
   await waitFor('the release is ready', async () => (await fetch(`${mesh.url('old')}/ready`)).ok);
 
   backends.pop();
-  const issuer = mesh.child('first') ?? assert.fail();
-  issuer.signal('SIGKILL');
-  await issuer.exited;
+  await mesh.kill('first');
   await view.page.reload();
   await view.press('Sign out');
   await view.page.getByLabel('Token').waitFor();

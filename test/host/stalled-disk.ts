@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmod, mkdir, readdir, rename, truncate, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
@@ -14,12 +14,12 @@ import { testMesh } from '../e2e/mesh.ts';
 import { postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needRoot, runTool } from './need.ts';
+import { LAUNCHER } from './two-builds.ts';
 
 export const HEALTHY = 'healthy';
 export const TROUBLED = 'troubled';
 
 const GENERAL = 'metrics-general';
-const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9 };
 const TAKEOVER_MS = 180_000;
 /** Includes building the daemons. */

@@ -1,37 +1,34 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
-import { testMesh } from '../e2e/mesh.ts';
 import { makeBareRepository, startGitServer } from '../support/git-server.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needTool } from './need.ts';
 import { processesWith } from './processes-with.ts';
+import { PATIENT, prepareTwoBuilds } from './two-builds.ts';
 
 const WAIT_MS = 90_000;
 const MARK = `56${process.pid}.5`;
 const FILE = '.taskmaster/docs/task-1/task.md';
 
-test('host / two builds / a run that 59284aba has stranded continues after the upgrade, and that release agrees', {
-  timeout: 400_000,
-}, async (t) => {
+test('host / two builds / a run that 59284aba has stranded continues after the upgrade', PATIENT, async (t) => {
   needTool('bwrap');
-  const [old = '', current = ''] = [(await daemonOfRelease('59284aba')).args[0], (await releasedDaemon()).args[0]];
   const dir = await mkdtemp('/var/tmp/mindmesh-runs-');
   await chmod(dir, 0o711);
   const writeAgent = (script: string) =>
     writeFile(join(dir, 'test-agent'), `#!/bin/sh\ncat > /dev/null\n${script}\n`, { mode: 0o755 });
   await writeAgent(`exec sleep ${MARK}`);
   const git = await startGitServer(dir);
-  const bare = makeBareRepository(dir, 'acme/platform', { '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}' });
-  const { mesh, end } = await testMesh({
-    launcher: { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] },
-    env: { PATH: `${dir}:${process.env.PATH}`, MINDMESH_BUILD: old },
+  const bare = makeBareRepository(dir, 'acme/platform', {
+    '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}',
+  });
+  const { mesh, start, startAll, end } = await prepareTwoBuilds('59284aba', {
+    withoutCredentials: false,
+    env: { PATH: `${dir}:${process.env.PATH}` },
     overrides: { model: { baseUrl: `${git.url}/no-model`, name: 'opus' }, jobs: { agent: 'test-agent' } },
   });
   t.after(async () => {
@@ -41,13 +38,12 @@ test('host / two builds / a run that 59284aba has stranded continues after the u
   });
   const upgrade = async (name: string) => {
     await mesh.kill(name);
-    mesh.start(name, { MINDMESH_BUILD: current });
+    start(name, 'new');
     await mesh.waitUntilReady();
   };
   const listProblems = async (name: string) =>
     (await mesh.status(name)).concerns.filter(({ about }) => about === 'runs' || about === 'log');
-  mesh.startAll();
-  await mesh.waitUntilReady();
+  await startAll('aggregator', 'orchestrator', 'general');
 
   const client = mesh.client('orchestrator');
   const spec = { repositoryUrl: `${git.url}/acme/platform`, sourceBranch: 'main', githubUser: 'octocat' };

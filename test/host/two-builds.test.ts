@@ -1,31 +1,22 @@
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readFile, writeFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import { parse } from 'yaml';
-import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/commands/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
-import { RELEASES } from '../../scripts/rigs/surface/releases.ts';
+import { MIXED_RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import { exampleWebhooks, postWebhook, signatureOf, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { type Build, PATIENT, prepareTwoBuilds, type TwoBuilds } from './two-builds.ts';
 
-const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
 /** Not a reviewer, because those look at each commit only once, whatever the event. */
 const GENERAL = 'metrics-general';
 const SETTLE_MS = 100_000;
-/** Both daemons may have to be built first. */
-const BUILD_MS = 400_000;
-/** Cards then have a field that the first two releases do not know. */
-const COMMIT = '1a2b3c4';
 
 const BUILDS = ['old', 'new'] as const;
-type Build = (typeof BUILDS)[number];
 
 /** One example of every event that GitHub sends. */
 const WEBHOOKS = [...new Map(exampleWebhooks().map((webhook) => [webhook.event, webhook])).values()];
@@ -44,49 +35,35 @@ function node(build: Build, role: DevNode['role']): DevNode {
   return { name: build, role, cluster: build, region: 'test', generals: [], preferredPort: 0 };
 }
 
-const MESHES = RELEASES.flatMap((release) => [
+const MESHES = MIXED_RELEASES.flatMap((release) => [
   { release, aggregator: 'old', orchestrator: 'new' } as const,
   { release, aggregator: 'new', orchestrator: 'old' } as const,
 ]);
 
+// The upgrade of such a node is in upgrade.test.ts.
 for (const { release, aggregator, orchestrator } of MESHES) {
   describe(`${release} and this build: an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
     let mesh: DevMesh;
-    let dir: string;
-    let files: Readonly<Record<Build, string>>;
-    let told: readonly ExplainView[];
+    let builds: TwoBuilds;
 
-    before(
-      async () => {
-        const [old, now] = [await daemonOfRelease(release), await releasedDaemon(COMMIT)];
-        files = { old: old.args[0] ?? '', new: now.args[0] ?? '' };
-        dir = await mkdtemp(join(tmpdir(), 'mindmesh-two-builds-'));
-        mesh = await DevMesh.prepare({
-          dir,
-          preferPorts: false,
-          launcher: LAUNCHER,
-          nodes: [node(aggregator, 'aggregator'), node(orchestrator, 'orchestrator')],
-          env: { OPENAI_API_KEY: '', OPENAI_BASE_URL: '' },
-          overrides: {
-            http: { general: { port: 0 } },
-            generals: [GENERAL],
-            routing: { defaults: false },
-            routes: [{ name: 'all', generals: [GENERAL], strategy: 'broadcast' }],
-          },
-        });
-        for (const each of mesh.nodes) await completeConfig(each);
-        for (const build of BUILDS) mesh.start(build, { MINDMESH_BUILD: files[build] });
-        await mesh.waitUntilReady();
-      },
-      { timeout: BUILD_MS },
-    );
-    after(async () => {
-      await mesh?.stop();
-      await rm(dir, { recursive: true, force: true });
-    });
+    before(async () => {
+      builds = await prepareTwoBuilds(release, {
+        nodes: [node(aggregator, 'aggregator'), node(orchestrator, 'orchestrator')],
+        overrides: {
+          http: { general: { port: 0 } },
+          generals: [GENERAL],
+          routing: { defaults: false },
+          routes: [{ name: 'all', generals: [GENERAL], strategy: 'broadcast' }],
+        },
+      });
+      mesh = builds.mesh;
+      for (const each of mesh.nodes) await completeConfig(each);
+      await builds.startAll('old');
+    }, PATIENT);
+    after(() => builds?.end());
 
     it('host / two builds / both generals process every event once, and every node reports the same', async () => {
-      told = await tellAll(await send(WEBHOOKS));
+      const told = await tellAll(await send(WEBHOOKS));
       assert.ok(told.length > 40, `only ${told.length} events`);
     });
 
@@ -114,17 +91,6 @@ for (const { release, aggregator, orchestrator } of MESHES) {
         assert.equal(story?.subject, 'git.example.com/acme/app#1');
       });
     }
-
-    it('host / two builds / the old node continues where it was after a restart with the new build', async () => {
-      const child = mesh.child('old');
-      child?.signal('SIGTERM');
-      await child?.exited;
-      mesh.start('old', { MINDMESH_BUILD: files.new });
-      await mesh.waitUntilReady();
-      const ids = told.map(({ eventId }) => eventId);
-      assert.deepEqual((await tellAll(ids)).map(factsOf), told.map(factsOf));
-      await tellAll(await send(WEBHOOKS.slice(0, 5)));
-    });
 
     /** @returns the accepted events */
     async function send(webhooks: readonly Webhook[]): Promise<string[]> {

@@ -1,31 +1,21 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
-import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
 import { RELEASES } from '../../scripts/rigs/surface/releases.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { PATIENT, prepareTwoBuilds } from './two-builds.ts';
 
-const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
 const NODE = 'node';
 const WAIT_MS = 90_000;
 const CODE = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
 const FINDING = { severity: 'high', title: 'Timing leak', detail: 'Use timingSafeEqual.', where: 'login.ts', line: 2 };
 const ANSWER = { summary: 'A login.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 
-const [current = ''] = (await releasedDaemon()).args;
-
 for (const release of RELEASES) {
-  const [old = ''] = (await daemonOfRelease(release)).args;
-  test(`host / upgrade / a review that ${release} began is finished by this build, and published once`, async (t) => {
-    const dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-review-'));
+  test(`host / upgrade / a review that ${release} began is finished, and published once`, PATIENT, async (t) => {
     const lab = await startGitHubLab({ repositories: [{ name: 'acme/app', files: { 'README.md': '# App\n' } }] });
     const model = new LLMock({ port: 0 });
     const upgraded = Promise.withResolvers<void>();
@@ -40,12 +30,14 @@ for (const release of RELEASES) {
       return { content: JSON.stringify(ANSWER) };
     });
     await model.start();
-    const mesh = await DevMesh.prepare({
-      dir,
-      preferPorts: false,
-      launcher: LAUNCHER,
+    const { mesh, startAll, end } = await prepareTwoBuilds(release, {
       nodes: [{ name: NODE, role: 'aggregator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 }],
-      env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
+      env: {
+        GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token,
+        OPENAI_API_KEY: 'key',
+        OPENAI_BASE_URL: `${model.url}/v1`,
+        MINDMESH_DASHBOARD_LISTEN_PORT: '0',
+      },
       overrides: {
         node: { roles: ['aggregator', 'orchestrator', 'general'] },
         http: { orchestrator: { port: 0 }, general: { port: 0 } },
@@ -56,25 +48,21 @@ for (const release of RELEASES) {
         github: { baseUrl: lab.url, token: { env: 'GITHUB_TOKEN' }, throttle: false },
       },
     });
-    t.after(async () => {
+    t.after(() => {
       upgraded.resolve();
-      await mesh.stop();
-      await Promise.all([lab.stop(), model.stop(), rm(dir, { recursive: true, force: true })]);
+      return end().finally(() => Promise.all([lab.stop(), model.stop()]));
     });
-    const child = mesh.start(NODE, { MINDMESH_BUILD: old, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
-    await mesh.waitUntilReady();
+    await startAll(NODE);
     lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
     const alice = lab.as('alice');
     await alice.push({ branch: 'login', files: { 'login.ts': CODE } });
     const number = await alice.openPull({ head: 'login' });
     await waitFor('the second turn', () => isInSecondTurn, WAIT_MS);
 
-    child.signal('SIGKILL');
-    await child.exited;
+    await mesh.kill(NODE);
     isUpgraded = true;
     upgraded.resolve();
-    mesh.start(NODE, { MINDMESH_BUILD: current, MINDMESH_DASHBOARD_LISTEN_PORT: '0' });
-    await mesh.waitUntilReady();
+    await startAll();
     const client = mesh.client(NODE);
     const events = await client.events({ limit: 50 });
     const { eventId } = events.find(({ kind }) => kind === 'pr_created') ?? assert.fail('the event is lost');
@@ -98,7 +86,9 @@ for (const release of RELEASES) {
       },
       WAIT_MS,
     );
-    const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', { pull_number: number });
+    const remarks = await alice.all('GET /repos/{owner}/{repo}/pulls/{pull_number}/comments', {
+      pull_number: number,
+    });
     const bodies = [...remarks, ...comments].map(({ body }) => String(body));
     assert.equal(bodies.filter((body) => body.includes(FINDING.detail)).length, 1, bodies.join('\n\n'));
   });

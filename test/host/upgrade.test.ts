@@ -1,18 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readFile, writeFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { promisify } from 'node:util';
 import { LLMock } from '@copilotkit/aimock';
-import { readLogTail } from '../../daemon/commands/dev/child.ts';
-import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
-import { nodeFilePaths, type PlannedNode } from '../../daemon/commands/dev/plan.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
-import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
-import { RELEASES, type Release } from '../../scripts/rigs/surface/releases.ts';
+import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
+import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
+import { MIXED_RELEASES, type Release } from '../../scripts/rigs/surface/releases.ts';
 import { ONE_OF_EACH, settledStory } from '../e2e/mesh.ts';
 import type { Webhook } from '../support/github.ts';
 import { type Sender, startSender } from '../support/sender.ts';
@@ -21,11 +14,9 @@ import { sameLogs, storiesAt } from '../torture/at-rest.ts';
 import { chanceOf } from '../torture/chance.ts';
 import { judge } from '../torture/judge.ts';
 import { Outside } from '../torture/outside.ts';
+import { type Build, PATIENT, prepareTwoBuilds, type TwoBuilds } from './two-builds.ts';
 
-const LAUNCHER = { command: process.execPath, args: [resolve(import.meta.dirname, '../surface/either-build.js')] };
 const GENERAL = 'general-purpose-general';
-/** Both daemons may have to be built first. */
-const BUILD_MS = 400_000;
 const WAIT_MS = 60_000;
 const PAUSE_MS = 150;
 /** Events that must be acknowledged before the first upgrade and after each one. */
@@ -43,7 +34,7 @@ const FINDING = { severity: 'high', title: 'Orders fail', detail: 'The last rele
 const ANSWER = { summary: 'Orders fail.', findings: [FINDING], recommendations: [], confidence: 0.9 };
 
 // These nodes admit each other by one secret. Peer lists are in two-builds.test.ts.
-for (const release of RELEASES) describe(`a mesh of ${release} while events flow`, () => upgradeFrom(release));
+for (const release of MIXED_RELEASES) describe(`a mesh of ${release} while events flow`, () => upgradeFrom(release));
 
 function upgradeFrom(release: Release): void {
   const model = new LLMock({ port: 0 });
@@ -51,37 +42,29 @@ function upgradeFrom(release: Release): void {
   const webhooks = issuesOf(REPOSITORY);
   const acknowledged: string[] = [];
   let mesh: DevMesh;
-  let dir: string;
-  let old: string;
-  let now: string;
+  let builds: TwoBuilds;
 
-  before(
-    async () => {
-      [old = '', now = ''] = [...(await daemonOfRelease(release)).args, ...(await releasedDaemon()).args];
-      dir = await mkdtemp(join(tmpdir(), 'mindmesh-upgrade-'));
-      model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
-      await Promise.all([model.start(), outside.listen()]);
-      mesh = await prepare();
-      for (const { name } of mesh.nodes) mesh.start(name, { MINDMESH_BUILD: old });
-      await mesh.waitUntilReady();
-    },
-    { timeout: BUILD_MS },
-  );
-  after(async () => {
-    await mesh?.stop();
-    await Promise.all([model.stop(), rm(dir, { recursive: true, force: true })]);
-    outside.close();
-  });
+  before(async () => {
+    model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
+    await Promise.all([model.start(), outside.listen()]);
+    await prepare();
+    await builds.startAll(...ORDER);
+  }, PATIENT);
+  after(() => builds?.end());
+  after(() => Promise.all([model.stop(), outside.close()]));
 
-  it('host / upgrade / node by node to this build: it goes on, and does each event once', () => rollOut(now));
+  it('host / upgrade / node by node to this build: it goes on, and does each event once', () => rollOut('new'));
 
   it('host / upgrade / and back, with the data that this build wrote', async () => {
-    await rollOut(old);
+    await rollOut('old');
     await mesh.stop();
-    for (const node of mesh.nodes) await assertUndamaged(node);
+    for (const { dir } of mesh.nodes) {
+      const { code, stdout, stderr } = await builds.run('check', '--data-dir', nodeFilePaths(dir).data);
+      assert.equal(code, 0, stdout + stderr);
+    }
   });
 
-  async function rollOut(build: string): Promise<void> {
+  async function rollOut(build: Build): Promise<void> {
     const sender = startSender({
       url: mesh.url('aggregator'),
       secret: mesh.secret,
@@ -92,7 +75,7 @@ function upgradeFrom(release: Release): void {
     try {
       await goesOn(mesh, sender);
       for (const name of ORDER) {
-        await replace(name, build);
+        await builds.replace(name, build);
         await goesOn(mesh, sender);
       }
     } finally {
@@ -104,12 +87,9 @@ function upgradeFrom(release: Release): void {
   }
 
   /** Prepares one node per role, with a configuration that both builds accept. */
-  async function prepare(): Promise<DevMesh> {
-    const prepared = await DevMesh.prepare({
-      dir,
+  async function prepare(): Promise<void> {
+    builds = await prepareTwoBuilds(release, {
       nodes: ONE_OF_EACH.map((node) => (node.role === 'general' ? { ...node, generals: [GENERAL] } : node)),
-      preferPorts: false,
-      launcher: LAUNCHER,
       env: {
         OPENAI_API_KEY: 'test',
         OPENAI_BASE_URL: `${model.url}/v1`,
@@ -124,22 +104,13 @@ function upgradeFrom(release: Release): void {
         github: { baseUrl: outside.urlFor('general'), token: { env: 'OUTSIDE_TOKEN' }, throttle: false },
       },
     });
-    const seeds = prepared.nodes.map(({ meshPort }) => `127.0.0.1:${meshPort}`);
-    for (const node of prepared.nodes) {
+    mesh = builds.mesh;
+    const seeds = mesh.nodes.map(({ meshPort }) => `127.0.0.1:${meshPort}`);
+    for (const node of mesh.nodes) {
       const { config: file } = nodeFilePaths(node.dir);
       const settings = { host: '127.0.0.1', port: node.meshPort, secret: { env: 'MESH_SECRET' }, join: seeds };
       await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), mesh: settings }));
     }
-    return prepared;
-  }
-
-  /** Replaces the build of one node; its configuration and data stay. */
-  async function replace(name: string, build: string): Promise<void> {
-    const child = mesh.child(name);
-    child?.signal('SIGTERM');
-    assert.equal(await child?.exited, 0, await readLogTail(nodeFilePaths(mesh.node(name).dir).log));
-    mesh.start(name, { MINDMESH_BUILD: build });
-    await mesh.waitUntilReady();
   }
 
   /** Checks that all nodes have the same records, can read them, and report no problem. */
@@ -165,10 +136,6 @@ function upgradeFrom(release: Release): void {
     const verdict = judge({ acknowledged: deliveries, stories, comments: outside.comments(), effects: true });
     assert.deepEqual(verdict, { lost: [], doubled: [], unwritten: [] });
     for (const { eventId, tasks } of stories.values()) assert.equal(tasks.length, 1, eventId);
-  }
-
-  async function assertUndamaged({ dir: home }: PlannedNode): Promise<void> {
-    await promisify(execFile)(process.execPath, [now, 'check', '--data-dir', nodeFilePaths(home).data]);
   }
 }
 
