@@ -56,12 +56,6 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
     );
   }
 
-  async function assertTestsPass(tests: Running): Promise<void> {
-    assert.equal(await tests.exitCode(), 0, tests.stdout() + tests.stderr());
-    assert.match(tests.stdout(), /^\d{4,} passed, 0 failed\n.*npm run suite -- integration/ms);
-    assert.ok(`${tests.stdout()}${tests.stderr()}`.split('\n').length < 120, tests.stdout());
-  }
-
   // With today's date, because the registry's certificate will have expired in two years.
   it('host / newcomer / npm start installs the packages and runs the demo', LONG, () =>
     assertDemo(type('npm', 'start')),
@@ -77,13 +71,12 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
     await assertDemo(type(...shiftedDate, 'npm', 'start'));
   });
 
-  it('host / newcomer / npm test passes in two years', LONG, () =>
-    assertTestsPass(type(...shiftedDate, 'npm', 'test')),
-  );
-
-  it('host / newcomer / npm test passes beside eight busy processes', LONG, () => {
+  it('host / newcomer / npm test passes in two years, beside eight busy processes', LONG, async () => {
     // In one terminal, because Linux may divide the processors between sessions first.
     const busy = 'for _ in 1 2 3 4 5 6 7 8; do (while :; do :; done) & busy="$busy $!"; done';
-    return assertTestsPass(type('sh', '-c', `${busy}; trap "kill $busy" EXIT; npm test`));
+    const tests = type(...shiftedDate, 'sh', '-c', `${busy}; trap "kill $busy" EXIT; npm test`);
+    assert.equal(await tests.exitCode(), 0, tests.stdout() + tests.stderr());
+    assert.match(tests.stdout(), /^\d{4,} passed, 0 failed\n.*npm run suite -- integration/ms);
+    assert.ok(`${tests.stdout()}${tests.stderr()}`.split('\n').length < 120, tests.stdout());
   });
 });

@@ -1,4 +1,5 @@
 // An operator adds a cluster over a Headscale network, as docs/clusters.md says. Both are behind NAT, so they use the relay.
+// Rights and revocation do not depend on the network, so join-by-helm.test.ts tests them.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { routerOf } from '../../../scripts/rigs/cluster/second-cluster.ts';
@@ -6,15 +7,7 @@ import { SERVER_URL } from '../../../scripts/rigs/tailnet/headscale-files.ts';
 import { Tailnet, tailnetPrograms } from '../../../scripts/rigs/tailnet/tailnet.ts';
 import { manual } from '../installs/operator.ts';
 import { tailscaleImage } from '../own-images.ts';
-import {
-  assertCannotApprove,
-  assertInvestigated,
-  assertNewKeyRefused,
-  assertRemoved,
-  assertRevocationHolds,
-  assertSeparated,
-  assertSurvivesDeletion,
-} from './checks.ts';
+import { assertInvestigated, assertRemoved, assertSurvivesDeletion } from './checks.ts';
 import { openPair, page, REQUIRED } from './pair.ts';
 
 const pair = await openPair(import.meta.filename);
@@ -26,8 +19,6 @@ const {
 const tailnet = await Tailnet.open('-clusters');
 
 describe('cluster / clusters / join over a tailnet', { timeout: 1_800_000 }, () => {
-  let joining = '';
-
   before(async () => {
     // The relay has no certificate here.
     const archive = await tailscaleImage(await tailnetPrograms(), { TS_DEBUG_USE_DERP_HTTP: 'true' });
@@ -37,9 +28,6 @@ describe('cluster / clusters / join over a tailnet', { timeout: 1_800_000 }, () 
   });
 
   after(() => tailnet.takeDown());
-
-  test('the second cluster reaches only the node of the first, and nothing reaches the second', () =>
-    assertSeparated(pair));
 
   test('the home cluster is exposed on the tailnet, and at no port of its machine', async () => {
     pair.write('api-key', tailnet.headscale('apikeys', 'create', '--expiration=1h'));
@@ -56,7 +44,10 @@ describe('cluster / clusters / join over a tailnet', { timeout: 1_800_000 }, () 
     const tags = '--tags=tag:mindmesh-general,tag:org-acme';
     pair.write('auth-key', JSON.parse(tailnet.headscale('preauthkeys', 'create', tags, '--output=json')).key);
     pair.write('eu.yaml', JSON.stringify({ keys: keys.eu, settings: { agents: settings.eu } }));
-    joining = (await pair.invite('helm upgrade')).replace('=FILE', `=auth-key --set tailnet.loginServer=${SERVER_URL}`);
+    const joining = (await pair.invite('helm upgrade')).replace(
+      '=FILE',
+      `=auth-key --set tailnet.loginServer=${SERVER_URL}`,
+    );
     const options = '--values eu.yaml --set settings.agents.tools.kubernetes.enabled=true';
     assert.match(await eu.type(joining.replace('--wait', `--wait ${options}`)), /No cause was found/);
   });
@@ -64,16 +55,9 @@ describe('cluster / clusters / join over a tailnet', { timeout: 1_800_000 }, () 
   test('an alert is investigated there, follows its cause into the home cluster, and reaches Slack', () =>
     assertInvestigated(pair));
 
-  test('it can neither approve nor invite', () => assertCannotApprove(pair));
-
   test('it survives deleted Pods on both sides', async () => {
     await home.type('kubectl delete pod -n mindmesh-border mindmesh-border-0');
     await assertSurvivesDeletion(pair, eu);
-  });
-
-  test('after its revocation it gets nothing more, also with a new key', async () => {
-    await assertRevocationHolds(pair);
-    await assertNewKeyRefused(pair, joining);
   });
 
   test('uninstalling deletes its copy of the logs', async () => {

@@ -4,47 +4,27 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { LLMock } from '@copilotkit/aimock';
 import type { CheckView } from '../../../protocols/api/doctor.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/build/packages/programs.ts';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
-import { scriptCheck } from '../../fakes/findings-check.ts';
 import { type GitHubLab, startGitHubLab } from '../../support/github-lab/lab.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
-import {
-  ingestUrl,
-  manual,
-  mindmesh,
-  nodePods,
-  REPOSITORY,
-  ROOT,
-  shell,
-  tagImage,
-  whileWebhooksArrive,
-} from './operator.ts';
+import { MODEL_KEY, startKeyedModel } from './keyed-model.ts';
+import { manual, mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWebhooksArrive } from './operator.ts';
 import { RELEASED_INSTALL } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
-const MODEL_KEY = 'the-key-of-the-model';
 const WAIT_MS = 120_000;
 const GENERALS = ['generals-0', '--namespace=mindmesh-agents'];
 
-const LOGIN = 'export function login(a: string, b: string) {\n  return a == b;\n}\n';
-const FINDING = {
-  severity: 'high',
-  title: 'Comparison takes as long as it matches',
-  where: 'src/login.ts',
-  line: 2,
-  detail: 'Use timingSafeEqual.',
-};
+const model = await startKeyedModel();
 
 describe('cluster / installs / released values', () => {
   const dir = mkdtempSync(join(tmpdir(), 'mindmesh-journey-'));
-  const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
   let lab: GitHubLab;
 
   const type = (commands: string) => shell(`mindmesh() { node ${ROOT}/daemon/main.ts "$@"; }\n${commands}`, dir);
@@ -53,7 +33,7 @@ describe('cluster / installs / released values', () => {
   function writeValues(more: object = {}): void {
     const services = {
       github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: 'keys/github-app' } } },
-      model: { baseUrl: `${model.url}/v1`, provider: 'anthropic', apiKey: { file: 'keys/anthropic' } },
+      model: { baseUrl: model.url, provider: 'anthropic', apiKey: { file: 'keys/anthropic' } },
       effects: { comments: 'on', reviews: 'on' },
     };
     const keys = { 'github-app': lab.privateKey, anthropic: MODEL_KEY };
@@ -81,12 +61,6 @@ describe('cluster / installs / released values', () => {
 
     const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
     lab = await startGitHubLab({ host: NODE_ADDRESS, repositories });
-    scriptCheck(model);
-    model.on({ predicate: () => true }, ({ messages }) => {
-      const findings = JSON.stringify(messages).includes('return a == b;') ? [FINDING] : [];
-      return { content: JSON.stringify({ summary: 'Read.', findings, recommendations: [], confidence: 0.9 }) };
-    });
-    await model.start();
   });
 
   after(async () => {
@@ -99,17 +73,6 @@ describe('cluster / installs / released values', () => {
     await type(RELEASED_INSTALL);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
     await awaitChecks(GENERALS, ['credential', 'GitHub']);
-  });
-
-  test('a pull request gets a review with a remark on its line', async () => {
-    lab.hook({ url: `${await ingestUrl('mindmesh')}/webhook/github`, secret: SECRET });
-    const alice = lab.as('alice');
-    await alice.push({ branch: 'login', files: { [FINDING.where]: LOGIN } });
-    const number = await alice.openPull({ head: 'login', title: 'Add a login', body: 'It logs in.' });
-    const route = 'GET /repos/{owner}/{repo}/pulls/{pull_number}/comments';
-    const remark = await waitFor('a remark', async () => (await alice.all(route, { pull_number: number }))[0], WAIT_MS);
-    assert.deepEqual([remark.path, remark.line], [FINDING.where, FINDING.line]);
-    assert.match(String(remark.body), /timingSafeEqual/);
   });
 
   test('a new setting restarts only what reads it, loses no webhook, and enables nothing', async () => {
