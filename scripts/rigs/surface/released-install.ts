@@ -10,15 +10,17 @@ import type { Release } from './releases.ts';
 export const INSTALLED_RELEASE: Release = 'b05bbc6';
 export const RELEASED_IMAGE = imageOf(INSTALLED_RELEASE);
 
+/** Up to 0.3.0, the build scripts lie directly in `scripts/`. */
 const BUILD_CHART = `
+import { copyFileSync, existsSync } from 'node:fs';
 import packageJson from './package.json' with { type: 'json' };
-import { writeChart } from './scripts/packages/kubernetes.ts';
+const scripts = existsSync('scripts/build/packages') ? './scripts/build' : './scripts';
+const { writeChart } = await import(scripts + '/packages/kubernetes.ts');
 const [folder, image] = process.argv.slice(1);
 writeChart(folder + '/chart.tgz', packageJson.version, image);`;
 
 const BUILD_INSTALL = `${BUILD_CHART}
-import { copyFileSync } from 'node:fs';
-import { daemonImage } from './scripts/images/daemon-image.ts';
+const { daemonImage } = await import(scripts + '/images/daemon-image.ts');
 copyFileSync(await daemonImage(image), folder + '/image.tar');`;
 
 /** Returns the name of a release's image, in its archive and in its chart. */
