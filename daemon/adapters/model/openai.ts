@@ -73,6 +73,12 @@ export class OpenAiProvider implements ModelProvider {
     }
   }
 
+  /** Lets the next call through, although the provider has asked for a pause or has failed repeatedly. */
+  endPause(): void {
+    this.#unavailableUntil.clear();
+    this.#circuitOpenUntil = 0;
+  }
+
   contextWindow(model: string, mayLoad: boolean): Promise<ReportedContext> {
     return fetchContextWindow(this.#options, model, mayLoad);
   }

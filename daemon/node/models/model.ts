@@ -1,5 +1,5 @@
 import type { Accounts } from '../../../roles/models/accounts.ts';
-import { GovernedModel, type GovernedModelParts } from '../../../roles/models/governed-model.ts';
+import { GovernedModel } from '../../../roles/models/governed-model.ts';
 import { canOffer } from '../../../roles/policy/pressure.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { ModelCache } from '../../../roles/ports/models/model-cache.ts';
@@ -29,9 +29,15 @@ export function composeModel(config: ModelConfig, core: Core, accounts: Accounts
     cache: createModelCache(config, core),
     accounts,
   };
+  const providers = openProviders(offered, { runtime });
+  // An operator who retries a task expects a call now.
+  replica.onCommit((entries) => {
+    if (entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'retried'))
+      for (const { provider } of providers.values()) provider.endPause();
+  });
   return new GovernedModel(
     { plan: buildModelPlan(config, offered), budgets: resolveBudgets(config) },
-    { ...parts, providers: openProviders(offered, { runtime }) },
+    { ...parts, providers },
   );
 }
 
@@ -50,7 +56,7 @@ function createModelCache({ cache }: ModelConfig, { store, runtime, pressure, re
 export function openProviders(
   offered: readonly ConfiguredProvider[],
   parts: ProviderParts,
-): GovernedModelParts['providers'] {
+): ReadonlyMap<string, { readonly provider: OpenAiProvider; readonly requestsPerMinute?: number }> {
   return new Map(
     offered.map(({ requestsPerMinute, models: _, ...options }) => {
       const provider = new OpenAiProvider({ halfOpenAfterMs: CIRCUIT_HALF_OPEN_MS, ...options }, parts);
