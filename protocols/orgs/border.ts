@@ -136,7 +136,13 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
     limits: QuotaFiguresSchema.optional(),
   }),
   /** `final`: a later offer gets the same answer. */
-  z.object({ type: z.literal('refused'), reason: z.string().max(1_000), final: z.boolean() }),
+  z.object({
+    type: z.literal('refused'),
+    reason: z.string().max(1_000),
+    final: z.boolean(),
+    /** The org has ended the partnership, and cancelled the task. compat: 0.4.0 ignores this, and has a dead letter. */
+    ended: z.literal(true).optional(),
+  }),
   /** `waiting`: for a person of the receiving org. */
   z.object({ type: z.literal('open'), state: z.enum(['waiting', 'running']) }),
   /**

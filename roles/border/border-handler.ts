@@ -99,7 +99,18 @@ export class BorderHandler {
     this.#parts = parts;
   }
 
-  async answer({ org, peer }: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
+  /** A removed partner stays connected for a moment, only to send and to receive cancellations. */
+  async answer(from: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
+    const isRemoved = () => this.#parts.policy.orgs().every(({ name }) => name !== from.org);
+    if (isRemoved() && request.type !== 'result' && request.type !== 'cancel')
+      return { type: 'busy', retryAfterMs: BUSY_RETRY_MS };
+    const reply = await this.#handle(from, request, signal);
+    // A task stays open until all orchestrators have removed the partner.
+    if (request.type !== 'result' || reply.type === 'open' || !isRemoved()) return reply;
+    return { type: 'refused', reason: 'the partnership has ended', final: true, ended: true };
+  }
+
+  async #handle({ org, peer }: CredentialHolder, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
     switch (request.type) {
       case 'generals':
         return this.#listGenerals(org);

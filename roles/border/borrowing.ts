@@ -33,6 +33,7 @@ import {
 import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { parsePriority } from '../policy/priority.ts';
+import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Border } from '../ports/orgs/border.ts';
 import type { Credentials } from '../ports/orgs/credentials.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -40,6 +41,7 @@ import type { Blobs } from '../ports/store/blobs.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { loadEventHistory } from '../replica/queries/event-histories.ts';
+import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { cleanJson } from '../text/markdown/untrusted.ts';
 import { type Redact, redactJson } from '../text/secrets/redact.ts';
@@ -255,6 +257,7 @@ async function handleFinalReply(
       throw new MeshError('org-busy', { org, reason }, { retryAt });
     }
     case 'refused':
+      if (reply.ended) await cancelTask(context, `${org}, which has ended the partnership`, parts);
       throw new MeshError(reply.final ? 'org-refused' : 'org-busy', { org, reason: reply.reason });
     case 'failed':
       throw new MeshError(
@@ -268,6 +271,15 @@ async function handleFinalReply(
     case 'code':
       throw new MeshError('org-result-invalid', { org, problem: `unexpected response type ${reply.type}` });
   }
+}
+
+/** A dead letter would ask for a retry that cannot succeed. */
+async function cancelTask({ assignment }: BorrowingContext, by: string, parts: BorrowingParts): Promise<void> {
+  if (assignment === undefined) return;
+  const open = selectTasksForOrder(await loadEventHistory(assignment.eventId, parts), 'cancel');
+  const task = open.find(({ slot }) => slot === assignment.slot);
+  const records = task ? buildOrderRecords(task, { order: 'cancel', by, at: timestamp(parts.runtime) }) : [];
+  await Promise.all(records.map((record) => parts.journal.append(record)));
 }
 
 async function verifyResult(

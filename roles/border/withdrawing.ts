@@ -19,8 +19,8 @@ export interface WithdrawalParts {
 }
 
 /**
- * Notifies the other org when a person here cancels a task that it works on. A lost message only costs that org the
- * rest of the work.
+ * Notifies the other org when a task that it works on is cancelled here, by a person or by the end of the partnership.
+ * A lost message only costs that org the rest of the work.
  */
 export function withdrawCancelled({ journal, ...parts }: WithdrawalParts): void {
   journal.onCommit((entries) => {

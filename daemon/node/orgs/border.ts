@@ -67,7 +67,7 @@ export function composePartnerServices(config: Config, core: Core): PartnerServi
         );
       });
       // Needed even without a border: the last partner may have been removed while the node was down.
-      const revocations = composeRevocationWatch(config, core);
+      const revocations = composeRevocationWatch(config, core, () => work?.releaseRemoved());
       return {
         name: 'other orgs',
         start: async () => {
@@ -88,7 +88,7 @@ function describePartners(work: OpenBorder): Omit<PartnerFacts, 'own'> {
   return { states, quotas: new Map(states.map(({ name }) => [name, work.quotasOf(name)])) };
 }
 
-function composeRevocationWatch(config: Config, core: Core): RevocationWatch {
+function composeRevocationWatch(config: Config, core: Core, cancelled: () => void): RevocationWatch {
   const { card, orgPolicy: policy, replica: journal, store, roster, runtime } = core;
   return new RevocationWatch(
     { self: card.peer, routes: mergeRoutes(config.routes, { defaults: false }) },
@@ -100,6 +100,7 @@ function composeRevocationWatch(config: Config, core: Core): RevocationWatch {
       members: () => roster.members(),
       digest: () => digestSharedSettings(config, policy)?.['orgs.yaml'],
       isReady: () => core.isReady(),
+      cancelled,
     },
   );
 }

@@ -1,6 +1,5 @@
 import { loadShareableChange } from '../../../agents/repository/diff/shareable-change.ts';
-import type { PartnerState } from '../../../roles/ports/orgs/border.ts';
-import { createBorder } from '../../adapters/mesh/border/border.ts';
+import { type BorderNode, createBorder } from '../../adapters/mesh/border/border.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
@@ -8,9 +7,7 @@ import { grantRepositoryRead } from '../runs/git-tokens.ts';
 import { composeOrgWork, type OrgWork, type OrgWorkParts } from './org-work.ts';
 import { withOverlay } from './overlay.ts';
 
-export interface OpenBorder extends OrgWork {
-  partners(): readonly PartnerState[];
-}
+export type OpenBorder = OrgWork & Pick<BorderNode, 'partners' | 'releaseRemoved'>;
 
 /** Builds this node's border and the cross-org work that uses it. */
 export async function openBorder(
@@ -38,5 +35,5 @@ export async function openBorder(
     repository: (name) => grantRepositoryRead(name, core.platform),
     loadChange: (event, signal) => loadShareableChange(event, core.platform.client?.forge, signal),
   });
-  return { ...work, partners: () => border.partners() };
+  return { ...work, partners: () => border.partners(), releaseRemoved: () => border.releaseRemoved() };
 }

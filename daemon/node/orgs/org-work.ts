@@ -86,6 +86,7 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   const logs = { journal, tables: store.tables, runtime };
   const undecided = new PartnerApprovals({ border });
   const handlers = new Map<string, AgentHandler>();
+  // Keeps the generals of removed partners, whose tasks must still be cancelled there.
   const orgs = new Map<string, string>();
   const pauses: QuotaPauses = new QuotaPauses({
     runtime,
@@ -119,7 +120,6 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
   let offers: readonly OfferedGeneral[] = [];
   const refreshOffers = () => {
     handlers.clear();
-    orgs.clear();
     handlers.set(APPROVAL_GENERAL, approve);
     for (const { org, general: name, offered } of others) {
       const workflow = createBorrowingWorkflow(

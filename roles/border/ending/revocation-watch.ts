@@ -20,6 +20,8 @@ export interface RevocationWatchParts extends RevokedTasksParts {
   /** Returns the digest of the policy, as a presence has it. */
   readonly digest: () => string | undefined;
   readonly isReady: () => boolean;
+  /** Called when no revoked task is left. */
+  readonly cancelled?: () => void;
 }
 
 /** After a start, the node has to discover the other orchestrators first. */
@@ -72,6 +74,7 @@ export class RevocationWatch {
       writtenBy: this.#hasSeenChange ? undefined : self,
     };
     await cancelRevokedTasks(options, this.#parts);
+    this.#parts.cancelled?.();
   }
 
   /** compat: 0.1.0. Older nodes report no digest. While one is present, only a change that this node saw counts. */

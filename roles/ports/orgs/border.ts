@@ -5,7 +5,8 @@ import type { CredentialHolder } from './credentials.ts';
 /** The connection with other orgs, as roles see it. */
 export interface Border {
   /**
-   * Sends a request to a node of the org, dialling it if no connection is open.
+   * Sends a request to a node of the org, dialling it if no connection is open. A partner that was just removed gets
+   * only cancellations, and is not dialled.
    * @throws MeshError `org-unreachable`, `org-unknown`
    */
   ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply>;

@@ -208,11 +208,14 @@ test('border / validity / after a renewal the caller shows its new credential, w
   assert.deepEqual(await called.border.ask('acme', GENERALS, never), refusedAs('globex'));
 });
 
-test('border / validity / an org that the policy no longer names loses its connection at once', async () => {
+test('border / validity / an org that the policy no longer names is sent nothing but cancellations', async () => {
   const [caller, called] = await pair();
   await caller.border.ask('globex', GENERALS, never);
   called.know([initech]);
-  await waitFor('acme is out', () => caller.border.connections().get('globex') === 0);
+  assert.deepEqual(
+    await called.border.ask('acme', { type: 'cancel', task: 'a'.repeat(32) }, never),
+    refusedAs('globex'),
+  );
   await assert.rejects(called.border.ask('acme', GENERALS, never), (error) => hasCode(error, 'org-unknown'));
 });
 

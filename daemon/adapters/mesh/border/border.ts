@@ -56,6 +56,8 @@ export interface BorderNode extends Border {
   /** Number of open connections with each org that the policy names. */
   connections(): ReadonlyMap<string, number>;
   partners(): readonly PartnerState[];
+  /** Call when the tasks of removed partners are cancelled. Disconnects those partners shortly afterwards. */
+  releaseRemoved(): void;
 }
 
 export function createBorder(
@@ -98,6 +100,8 @@ export class OrgBorder implements BorderNode {
   readonly #limiters = new Map<string, OrgLimiter>();
   readonly #open = new Set<OrgConnection>();
   readonly #handshakes = new WeakMap<OrgConnection, HandshakeState>();
+  /** When each connection with a removed partner is closed, in monotonic milliseconds. */
+  readonly #closesAt = new Map<OrgConnection, number>();
   #handler: BorderRequestHandler = async () => ({ type: 'busy', retryAfterMs: 60_000 });
   #host: OpenHost | undefined;
   #running = false;
@@ -130,7 +134,11 @@ export class OrgBorder implements BorderNode {
 
   async ask(org: string, request: BorderRequest, signal: AbortSignal): Promise<BorderReply> {
     const knownOrg = this.#parts.policy.orgs().find(({ name }) => name === org);
-    if (knownOrg === undefined) throw new MeshError('org-unknown', { org });
+    if (knownOrg === undefined) {
+      const connection = request.type === 'cancel' ? this.#findLeastLoaded(org) : undefined;
+      if (connection === undefined) throw new MeshError('org-unknown', { org });
+      return connection.ask(request, signal);
+    }
     const count = (outcome: string) =>
       this.#parts.meter.count('mindmesh_border_requests_total', { org, direction: 'out', outcome });
     const policyVersion = this.#policyVersion;
@@ -184,6 +192,12 @@ export class OrgBorder implements BorderNode {
     }));
   }
 
+  releaseRemoved(): void {
+    const latest = this.#parts.runtime.monotonic() + LIMITS.farewellMs;
+    for (const [connection, at] of this.#closesAt) this.#closesAt.set(connection, Math.min(at, latest));
+    this.#check();
+  }
+
   #listObstacles(org: KnownOrg): ConnectionProblem[] {
     if (this.#parts.credentials.own() === undefined) return [{ cause: 'no-credential', detail: '' }];
     if (this.#host === undefined && this.#listenProblem !== undefined)
@@ -233,10 +247,11 @@ export class OrgBorder implements BorderNode {
 
   #reconcile(): Promise<void> {
     this.#cancelCheck?.();
-    if (this.#running) this.#cancelCheck = this.#parts.runtime.after(LIMITS.checkMs, () => this.#check());
     const { policy, runtime } = this.#parts;
     this.#seenAt = new Map(policy.orgs().map(({ name }) => [name, this.#seenAt.get(name) ?? runtime.monotonic()]));
     this.#closeInvalid();
+    const delayMs = Math.min(LIMITS.checkMs, ...[...this.#closesAt.values()].map((at) => at - runtime.monotonic()));
+    if (this.#running) this.#cancelCheck = runtime.after(delayMs, () => this.#check());
     this.#sendRevocations();
     const done = this.#transition.then(() => this.#openOrClose());
     this.#transition = done.catch(() => undefined);
@@ -247,7 +262,14 @@ export class OrgBorder implements BorderNode {
     const { credentials, runtime } = this.#parts;
     for (const connection of this.#open) {
       const { holder } = connection;
-      const problem = this.#isKnown(holder.org) ? credentials.problemOf(holder) : 'the policy no longer lists its org';
+      const closesAt = this.#closesAt.get(connection) ?? runtime.monotonic() + LIMITS.removalMs;
+      const isKnown = this.#isKnown(holder.org);
+      if (!isKnown && closesAt > runtime.monotonic()) {
+        this.#closesAt.set(connection, closesAt);
+        continue;
+      }
+      this.#closesAt.delete(connection);
+      const problem = isKnown ? credentials.problemOf(holder) : 'the policy no longer lists its org';
       if (problem === undefined) continue;
       runtime.log.info({ org: holder.org, peer: holder.peer, problem }, 'connection with another org ended');
       connection.close(problem);
@@ -257,7 +279,7 @@ export class OrgBorder implements BorderNode {
   async #openOrClose(): Promise<void> {
     const { credentials, policy, runtime } = this.#parts;
     const orgs = policy.orgs();
-    if (!this.#running || orgs.length === 0 || credentials.own() === undefined) {
+    if (!this.#running || orgs.length + this.#closesAt.size === 0 || credentials.own() === undefined) {
       const host = this.#host;
       this.#host = undefined;
       for (const connection of this.#open) connection.close('the port for partner orgs is closing');
@@ -290,6 +312,7 @@ export class OrgBorder implements BorderNode {
   #sendRevocations(): void {
     const revocations = this.#parts.credentials.revocations();
     for (const connection of this.#open) {
+      if (!this.#isKnown(connection.holder.org)) continue;
       const sentRevocations = this.#handshakes.get(connection)?.sentRevocations;
       for (const signed of revocations) {
         if (sentRevocations === undefined || sentRevocations.has(signed.list)) continue;
@@ -429,6 +452,7 @@ export class OrgBorder implements BorderNode {
     this.#obstacles.forget(holder.org);
     const ended = () => {
       this.#open.delete(connection);
+      this.#closesAt.delete(connection);
       // A caller receives the credential of this node last, and disconnects at once if it rejects it.
       const isRefused =
         this.#handshakes.get(connection)?.isOutbound === false && runtime.monotonic() - admittedAt < EARLY_CLOSE_MS;

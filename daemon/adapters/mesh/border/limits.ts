@@ -25,6 +25,13 @@ export const LIMITS = {
    * policy and revocations act at once.
    */
   checkMs: 30_000,
+  /**
+   * A removed partner stays connected until the open tasks are cancelled, but no longer than this. That waits for all
+   * orchestrators to load the policy, which takes up to two minutes in Kubernetes.
+   */
+  removalMs: 180_000,
+  /** The time in which the removed partner then receives the cancellations. */
+  farewellMs: 15_000,
   /** One stream for frames, and a few for pings. Each can buffer 256 KiB. */
   streams: 4,
 } as const;
