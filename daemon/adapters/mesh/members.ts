@@ -49,7 +49,7 @@ export class Members {
   readonly #verifying = new Set<PeerId>();
   readonly #missed = new Map<PeerId, number>();
   #loggedAt = Number.NEGATIVE_INFINITY;
-  #refusal: { readonly at: number; readonly error: MeshError } | undefined;
+  #refusal: { readonly at: number; readonly error: MeshError; readonly shown?: string } | undefined;
   #cancel = () => {};
 
   constructor(parts: MembersParts) {
@@ -82,10 +82,11 @@ export class Members {
     return check?.isRequiredOf(peer) !== true || this.#holders.has(peer) || connections.isAdmitted(peer);
   }
 
-  /** Returns why another node rejects this one, or undefined if none did recently. */
+  /** Returns why another node rejects this one, or undefined if none has recently rejected its current credential. */
   refusal(): MeshError | undefined {
-    const { at = Number.NEGATIVE_INFINITY, error } = this.#refusal ?? {};
-    return this.#parts.runtime.monotonic() - at < LOG_THROTTLE_MS ? error : undefined;
+    const { at = Number.NEGATIVE_INFINITY, error, shown } = this.#refusal ?? {};
+    const { runtime, check } = this.#parts;
+    return runtime.monotonic() - at < LOG_THROTTLE_MS && shown === check?.own()?.node ? error : undefined;
   }
 
   #checkAll(): void {
@@ -181,15 +182,18 @@ export class Members {
   #serveCredential(stream: Stream, peer: PeerId): void {
     const { check, runtime } = this.#parts;
     const link = new StreamLink({ peer, limits: FRAME_LIMITS }, { stream, log: runtime.log });
-    link.attach({ frame: (bytes) => this.#handleRefusal(decodeMemberFrame(bytes, peer), peer), closed: () => {} });
     const own = check?.own();
+    link.attach({
+      frame: (bytes) => this.#handleRefusal(decodeMemberFrame(bytes, peer), peer, own?.node),
+      closed: () => {},
+    });
     link.send(encodeMemberFrame({ type: 'shown', credential: own })).catch((error: unknown) => {
       runtime.log.debug({ peer, problem: errorMessage(error) }, 'cannot send the credential');
     });
   }
 
   /** Handles another node's refusal of this one. */
-  #handleRefusal(frame: MemberFrame, sender: PeerId): void {
+  #handleRefusal(frame: MemberFrame, sender: PeerId, shown: string | undefined): void {
     const { check, runtime } = this.#parts;
     if (frame.type !== 'refused' || check?.revocationOf(sender) !== undefined) return;
     if (frame.revocation !== undefined) {
@@ -205,7 +209,7 @@ export class Members {
     const fix = frame.problem === NODE_REVOKED ? { fix: REVOKED_FIX } : {};
     const error = new MeshError('member-refused', { peer: sender, problem: frame.problem }, fix);
     const at = runtime.monotonic();
-    this.#refusal = { at, error };
+    this.#refusal = { at, error, shown };
     if (at - this.#loggedAt < LOG_THROTTLE_MS) return;
     this.#loggedAt = at;
     runtime.log.error({ peer: sender, problem: error.message, fix: error.fix }, 'a peer rejected this node');

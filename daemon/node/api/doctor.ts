@@ -151,7 +151,7 @@ async function checkPeers(core: Core): Promise<string> {
 }
 
 function checkClock({ roster, card }: Core, { partnerServices }: HealthParts['roles']): string {
-  const members = roster.members();
+  const members = roster.announced();
   assertNoFailures(checkClockDrift({ members, self: card }).map(({ problem, fix }) => new CheckFailure(problem, fix)));
   assertPartnerClocks(partnerServices?.partners());
   return members.some(({ peer }) => peer !== card.peer)
@@ -160,7 +160,8 @@ function checkClock({ roster, card }: Core, { partnerServices }: HealthParts['ro
 }
 
 function checkCredential(core: Core): string {
-  const gap = findOwnRevocation(core) ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core);
+  const rejection = core.membership.member === undefined ? core.mesh.refusal() : undefined;
+  const gap = findOwnRevocation(core) ?? rejection ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core);
   if (gap !== undefined) throw new CheckFailure(gap.message, gap.fix);
   const facts = core.membership.facts();
   const fix = 'Run `mindmesh org nodes` to see how this node gets a credential.';

@@ -9,6 +9,7 @@ import {
   toAbsentView,
 } from '../../../operator/views/peer-views.ts';
 import type { PeerView } from '../../../protocols/api/operator.ts';
+import type { Member } from '../../../roles/ports/mesh/roster.ts';
 import { selectCurrentMembers } from '../../../roles/replica/queries/nodes/current-members.ts';
 import { parseHostPort, withoutPeer } from '../../adapters/mesh/addresses.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
@@ -31,11 +32,17 @@ export function composePeers(parts: HealthParts): Pick<OperatorApi, 'peers' | 'p
         journal: replica,
         tables: replica.tables,
         runtime,
-        roster: { members: () => roster.announced() },
+        roster: { members: () => markUnprovenOffline(roster.announced(), core) },
         forgetRefusedJoins: (node) => refusedJoins.forget(node),
       }),
     ping: (target) => pingPeer(target, queries.peers(), (peer) => mesh.ping(peer)),
   };
+}
+
+/** A node without a credential is heard whenever it tries to connect, but it is not online. */
+function markUnprovenOffline(members: readonly Member[], { roster, card }: Core): Member[] {
+  const unproven = new Set(roster.unproven().flatMap(({ peer }) => (peer === card.peer ? [] : peer)));
+  return members.map((member) => (unproven.has(member.peer) ? { ...member, live: false } : member));
 }
 
 async function listLinks({ mesh, overlay }: Core): Promise<readonly LinkFacts[]> {
@@ -51,7 +58,6 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
   const { core } = parts;
   const { roster, revoked, runtime, replica } = core;
   const logged = await listLoggedNodes(core);
-  const unproven = new Set(roster.unproven().map(({ peer }) => peer));
   const current = isAll ? roster.announced() : selectCurrentMembers(roster.announced(), replica.tables);
   const present = new Map(roster.announced().map(({ peer, presence }) => [peer, presence.card]));
   const unheard = await loadUnheardNodes(parts);
@@ -64,7 +70,7 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
   ];
   const cards = new Map([...present, ...absent.map(({ card }) => [card.peer, card] as const)]);
   const views = [
-    ...buildPeerViews(current, core.card.peer, runtime.monotonic()),
+    ...buildPeerViews(markUnprovenOffline(current, core), core.card.peer, runtime.monotonic()),
     ...absent.map(({ card, at, hasLeft }) =>
       toAbsentView(card, roster.revokedHeardAgoMs(card.peer) ?? Math.max(0, runtime.wall() - at), hasLeft),
     ),
@@ -78,8 +84,6 @@ async function listOwnNodes(parts: HealthParts, isAll: boolean): Promise<PeerVie
     return {
       ...view,
       ...(credential && { credential }),
-      // It is heard whenever it tries to connect.
-      ...(!view.self && view.live && unproven.has(view.peer) && { live: false, state: 'offline' }),
       ...(revoked.has(view.peer) && { state: 'banned' }),
       ...(!view.self && missing.has(view.peer) && { missesRevocations: true }),
     };

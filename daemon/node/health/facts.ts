@@ -38,6 +38,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     // A busy machine may take long to start the process, and until then the node cannot discover peers.
     uptimeMs: mesh.listeningMs(),
     members: roster.members(),
+    announced: roster.announced(),
     // A revoked peer, or one of another org, is rejected on purpose, so its absence is not a problem.
     listed: config.mesh.peers.filter(
       ({ peer }) => !core.revoked.has(peer) && mesh.foreign().every((foreign) => foreign.peer !== peer),

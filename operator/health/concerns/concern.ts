@@ -69,6 +69,8 @@ export interface ConcernFacts {
   /** Time since this node could first receive messages from peers. */
   readonly uptimeMs: number;
   readonly members: readonly Member[];
+  /** The same, and the nodes without a valid credential. */
+  readonly announced?: readonly Member[];
   /** All nodes that this one knows of, including absent ones. Read only on request. */
   readonly known?: readonly KnownNode[];
   /** The static list of peers. */

@@ -113,8 +113,10 @@ export function checkUnlistedNodes({ self, unlisted = [] }: ConcernFacts): Conce
     );
 }
 
-export function checkClockDrift({ members, self }: Pick<ConcernFacts, 'members' | 'self'>): Concern[] {
-  return members.flatMap(({ peer, live, driftMs, presence }) => {
+/** Includes nodes whose credential is rejected, because a wrong clock may be the cause. */
+export function checkClockDrift(facts: Pick<ConcernFacts, 'members' | 'announced' | 'self'>): Concern[] {
+  const { members, announced = members, self } = facts;
+  return announced.flatMap(({ peer, live, driftMs, presence }) => {
     const offsetMs = Math.abs(driftMs);
     if (peer === self.peer || !live || offsetMs < DRIFT_WARNING_MS) return [];
     const level = offsetMs >= DRIFT_ERROR_MS ? error : warning;
