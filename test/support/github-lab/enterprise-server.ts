@@ -51,6 +51,11 @@ export class EnterpriseServer {
   beforeConversion: () => unknown = () => undefined;
   /** Former names of repositories, with the present ones. */
   readonly renames = new Map<string, string>();
+  /** How long the API and the pages do not know a new App. */
+  newAppLagMs = { api: 0, pages: 0 };
+  /** Without rate limits, `GET /rate_limit` does not exist. */
+  hasRateLimits = true;
+  #convertedAt = 0;
   readonly #lab: GitHubLab;
   readonly #grants = new Map<string, TokenGrant>();
   readonly #codeExpiries = new Map<string, number>();
@@ -110,6 +115,7 @@ export class EnterpriseServer {
       fetch(`${this.#lab.url}${path}${at.search}`, { method, headers, ...(raw.length > 0 && { body: raw }) });
     if (path === RELAY_PATH) return this.#deliver(headers, body);
     if (path === at.pathname) return path.includes('.git/') ? pass() : this.#answerBrowser(method, at, body);
+    if (path === '/rate_limit' && !this.hasRateLimits) throw new LabProblem(404, 'Rate limiting is not enabled.');
     const [, token = ''] = headers.authorization?.split(' ') ?? [];
     const [, repository = '', below] = /^\/repos\/([^/]+\/[^/]+)(.*)/.exec(path) ?? [];
     const renamed = this.renames.get(repository);
@@ -133,6 +139,7 @@ export class EnterpriseServer {
   /** Answers as if the person had pressed the button of the page. */
   #answerBrowser(method: string, { pathname, searchParams }: URL, form: string): Response {
     if (pathname === `/github-apps/${APP.slug}/installations/new`) {
+      this.#requireKnownApp('pages');
       this.install();
       return new Response('Installed');
     }
@@ -157,11 +164,13 @@ export class EnterpriseServer {
     await this.beforeConversion();
     if ((this.#codeExpiries.get(code) ?? 0) < Date.now()) throw new LabProblem(404, 'Not Found');
     this.#codeExpiries.delete(code);
+    this.#convertedAt = Date.now();
     const secrets = { pem: this.#lab.privateKey, webhook_secret: this.app.hook?.secret ?? null };
     return Response.json({ ...this.#describeApp(), ...secrets }, { status: 201 });
   }
 
   async #answerApp({ method, path, body, pass }: Call): Promise<Response> {
+    this.#requireKnownApp('api');
     const { app } = this;
     const { accepted } = app;
     if (path === '/app') return extend(await pass(), this.#describeApp());
@@ -171,7 +180,8 @@ export class EnterpriseServer {
       return path.endsWith('/config') ? Response.json({ url: app.hook.url, secret: '********' }) : pass();
     }
     const installation = { permissions: accepted, html_url: `${this.url}/settings/installations/${APP.installation}` };
-    if (path === '/app/installations') return Response.json(accepted ? [installation] : []);
+    if (path === '/app/installations')
+      return Response.json(accepted ? [{ ...installation, id: APP.installation, account: app.owner }] : []);
     if (accepted === undefined) throw new LabProblem(404, 'Not Found');
     if (!path.endsWith('/access_tokens')) return extend(await pass(), installation);
     const asked = Object.entries(JSON.parse(body || '{}').permissions ?? {});
@@ -188,6 +198,10 @@ export class EnterpriseServer {
       return new Response(null, { status: 204 });
     const signature = `sha256=${createHmac('sha256', app.hook.secret).update(body).digest('hex')}`;
     return fetch(app.hook.url, { method: 'POST', body, headers: { ...headers, 'x-hub-signature-256': signature } });
+  }
+
+  #requireKnownApp(by: 'api' | 'pages'): void {
+    if (Date.now() < this.#convertedAt + this.newAppLagMs[by]) throw new LabProblem(404, 'Integration not found');
   }
 
   #describeApp(): Json {
@@ -222,6 +236,7 @@ async function answerToken(
   }
   if (method !== 'GET' && !/\b(public_)?repo(,|$)/.test(grant.scopes)) throw new LabProblem(404, 'Not Found');
   const answer = await pass();
+  if (answer.status === 304) return answer;
   return new Response(answer.body, {
     status: answer.status,
     headers: [...answer.headers, ['x-oauth-scopes', grant.scopes]],

@@ -75,6 +75,8 @@ interface GitServer {
   /** If set, the answer to every request of git, e.g. 403 or 503. */
   status: number | undefined;
   requests: number;
+  /** For so many requests with a new token of the App, git hides the repository. */
+  tokenLag: number;
 }
 
 /** Secret with which `emulate` signs its webhooks for the lab, which forwards them. */
@@ -83,6 +85,12 @@ const INNER_PATH = '/_lab/hook';
 /** Paths that `emulate` would answer from its own git data. */
 const OTHER_GIT =
   /^\/repos\/[^/]+\/[^/]+\/(git|contents|commits|compare|branches|merges|readme|tags|tarball|zipball)(\/|$)/;
+/** In API version 2022-11-28, GitHub marks reads of files and writes to issues as deprecated. */
+const DEPRECATED = /^GET \/repos\/.+\/contents\/|^(POST|PATCH) \/repos\/.+\/issues/;
+const DEPRECATION = new Map([
+  ['deprecation', 'Tue, 10 Mar 2026 00:00:00 GMT'],
+  ['sunset', 'Fri, 10 Mar 2028 00:00:00 GMT'],
+]);
 
 export async function startGitHubLab({ repositories, webhook, observe, host = '127.0.0.1' }: GitHubLabOptions) {
   const names = repositories.map(({ name }) => name);
@@ -106,7 +114,8 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const quota = new Quota();
   /** Personal tokens that expire, which GitHub says in each answer. */
   const expiries = new Map<string, Date>();
-  const gitServer: GitServer = { status: undefined, requests: 0 };
+  const gitServer: GitServer = { status: undefined, requests: 0, tokenLag: 0 };
+  const gitRequestsByToken = new Map<string, number>();
   const inner = new Emulated(emulated.url, () => url);
   const lab: LabParts = {
     url,
@@ -137,7 +146,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const reactions = new LabReactions();
   const mergeability = new Mergeability(lab, pulls);
   const jobLogs = new JobLogs();
-  // `emulate` lists no repositories of organisations.
+  // `emulate` lists no repositories of organisations or installations.
   const listRepositories = async (prefix: string) => ({
     status: 200,
     json: names.filter((name) => name.startsWith(prefix)).map((name) => ({ full_name: name })),
@@ -145,6 +154,10 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
   const routes = readRoutes({
     'GET /orgs/{org}/repos': ({ params }) => listRepositories(`${params.org}/`),
     'GET /user/repos': () => listRepositories(''),
+    'GET /installation/repositories': async () => ({
+      status: 200,
+      json: { total_count: names.length, repositories: (await listRepositories('')).json },
+    }),
     ...permissions.routes(),
     ...reactions.routes(),
     ...new CheckRuns(lab, pulls).routes(),
@@ -185,6 +198,12 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     if (git !== undefined) {
       gitServer.requests++;
       if (gitServer.status !== undefined) return void response.writeHead(gitServer.status).end();
+      if (account?.login === APP.login) {
+        const earlier = gitRequestsByToken.get(account.token) ?? 0;
+        gitRequestsByToken.set(account.token, earlier + 1);
+        if (earlier < gitServer.tokenLag)
+          return void response.writeHead(404, { 'content-type': 'text/plain' }).end('Repository not found.\n');
+      }
       const repository = lab.repository(git.repository);
       const moved = await serveGit({ request, response, raw }, { repository, rest: git.rest, account });
       if (account !== undefined) await lab.moved(repository, account, moved);
@@ -201,6 +220,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
       ?.toISOString()
       .slice(0, 19);
     if (expiry) response.setHeader('github-authentication-token-expiration', `${expiry.replace('T', ' ')} UTC`);
+    if (DEPRECATED.test(`${request.method} ${at.pathname}`)) response.setHeaders(DEPRECATION);
     const metered = { login: account?.login ?? '', path: at.pathname, request };
     const { json, ...reply } = await quota.serve(metered, () => rest(request, at, raw));
     send(response, json === undefined ? reply : { ...reply, text: memberships.stringify(json, account) });
