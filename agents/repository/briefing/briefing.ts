@@ -5,11 +5,9 @@ import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
-import { type Callee, findCallees } from '../code/callees.ts';
+import type { Callee } from '../code/callees.ts';
 import type { Callers, UsedName } from '../code/callers.ts';
-import { findCallers } from '../code/callers.ts';
 import type { NameChange } from '../code/changed-names.ts';
-import { widenPatches } from '../code/widen.ts';
 import { findSkipReason } from '../diff/changed-files.ts';
 import { formatShortList, listModeCaveats } from '../diff/page-text.ts';
 import type { PagedFile } from '../diff/pages.ts';
@@ -29,6 +27,7 @@ import { selectInstructions } from './instructions.ts';
 import { renderLanguageHints } from './language-hints.ts';
 import { selectLessons } from './lessons.ts';
 import { loadLinkedIssues } from './linked-issues.ts';
+import { loadRelatedCode } from './related-code.ts';
 import { loadRequests } from './requests/load.ts';
 import { loadRecordedStatements, type RecordedStatements } from './requests/recorded.ts';
 import { describeRequests, NO_REQUESTS, REQUEST_LIMIT_RULE, type Requests } from './requests/text.ts';
@@ -165,18 +164,17 @@ async function fetchAll(
     changed,
     recorded,
   }: ReviewScope & { readonly changed: readonly string[]; readonly recorded?: RecordedStatements },
-  { task, toolContext, parts }: StepContext,
+  step: StepContext,
   forge: Forge,
 ): Promise<Fetched> {
+  const { task, toolContext, parts } = step;
   const { title = '', body = '' } = task.event.data.pullRequest ?? task.event.data.issue ?? {};
   const pull = toIssueRef(toolContext);
-  const [requests = NO_REQUESTS, issues, rules, callers, callees, widened] = await Promise.all([
+  const [requests = NO_REQUESTS, issues, rules, { callers, callees, widened, caveats }] = await Promise.all([
     pull && recorded && loadRequests(pull, recorded, { ...parts, forge }, toolContext.signal),
     loadLinkedIssues(`${title}\n\n${body}`, toolContext, forge, parts),
     loadGuidelines(changed, toolContext, forge, 'reviewer'),
-    toolContext.git && findCallers(files, toolContext, parts.syntax),
-    findCallees(files, toolContext),
-    widenPatches(files, toolContext),
+    loadRelatedCode(files, step),
   ]);
   return {
     documents: [
@@ -189,6 +187,7 @@ async function fetchAll(
       ...describeHiddenContent('the description', body, toolContext.repository),
       ...issues.caveats,
       ...rules.caveats,
+      ...caveats,
     ],
     requests,
     widened,

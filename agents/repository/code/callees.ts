@@ -1,5 +1,4 @@
 import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { MeshError } from '../../../protocols/errors.ts';
 import type { CodePlace } from '../../../protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
@@ -56,22 +55,13 @@ const MAX_LINES = 40;
 /** Of all the functions in one prompt. */
 export const MAX_CHARS = 4_000;
 
-/** Returns the short functions of the repository that added or removed lines call, the most important first. */
+/**
+ * Returns the short functions of the repository that added or removed lines call, the most important first.
+ * @throws MeshError of `git`
+ */
 export async function findCallees(files: readonly ChangedFile[], toolContext: ToolContext): Promise<readonly Callee[]> {
-  try {
-    return toolContext.git === undefined ? [] : await searchCallees(files, toolContext, toolContext.git);
-  } catch (error) {
-    if (toolContext.signal.aborted || !(error instanceof MeshError)) throw error;
-    return [];
-  }
-}
-
-async function searchCallees(
-  files: readonly ChangedFile[],
-  toolContext: ToolContext,
-  git: GitReader,
-): Promise<Callee[]> {
-  const { repository, ref, redact, signal } = toolContext;
+  const { repository, ref, git, redact, signal } = toolContext;
+  if (git === undefined) return [];
   const isReadable = await createReadableFilter(toolContext);
   const isSource = ({ path, previousPath = path, isNamed }: ChangedFile) =>
     [path, previousPath].every((path) => isReadable(path) && !isTestPath(path) && !classifyUnnamed({ path, isNamed }));

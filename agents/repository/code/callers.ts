@@ -1,6 +1,5 @@
 import { sumBy } from '../../../lib/sum.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.ts';
+import type { LineMatch } from '../../../roles/ports/code/git-reader.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
@@ -52,38 +51,24 @@ const MAX_LIST_CHARS = 6_000;
 const FRAME_CHARS = { name: 50, use: 10 } as const;
 /** A longer line is minified, or data. */
 const MAX_LINE_CHARS = 500;
-const UNKNOWN: Callers = { isKnown: false, names: [], unused: [], omitted: [] };
+export const UNKNOWN_CALLERS: Callers = { isKnown: false, names: [], unused: [], omitted: [] };
 
-/** Finds the uses, outside the changed lines, of what a change modifies, removes or renames. */
+/** Finds the uses, outside the changed lines, of what a change modifies, removes or renames. @throws MeshError of `git` */
 export async function findCallers(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
   syntax: Syntax | undefined,
 ): Promise<Callers> {
-  if (toolContext.git === undefined) return UNKNOWN;
-  try {
-    return await searchCallers(files, toolContext, toolContext.git, syntax);
-  } catch (error) {
-    if (toolContext.signal.aborted || !(error instanceof MeshError)) throw error;
-    return UNKNOWN;
-  }
-}
-
-async function searchCallers(
-  files: readonly ChangedFile[],
-  toolContext: ToolContext,
-  git: GitReader,
-  syntax: Syntax | undefined,
-): Promise<Callers> {
-  const { repository, ref, redact, signal } = toolContext;
+  const { repository, ref, git, redact, signal } = toolContext;
+  if (git === undefined) return UNKNOWN_CALLERS;
   const changed = listChangedNames(await loadChangedSources(files, toolContext, git), files);
   const names = changed.slice(0, MAX_SEARCHED_NAMES);
-  if (names.length === 0) return { ...UNKNOWN, isKnown: true };
+  if (names.length === 0) return { ...UNKNOWN_CALLERS, isKnown: true };
   // One alternation is several times faster than one pattern for each name.
   const pattern = names.map(({ name }) => name.replaceAll('$', '\\$')).join('|');
   const paths = [...new Set(names.flatMap(({ language }) => language.extensions))].map((extension) => `*.${extension}`);
   const { sha, items, cut } = await git.grep({ repository, ref, pattern, syntax: 'regex', paths }, signal);
-  if (cut) return UNKNOWN;
+  if (cut) return UNKNOWN_CALLERS;
   const matchesByName = groupByName(await filterSourceLines(items.filter(createUseFilter(files)), toolContext), names);
   const changedPaths = new Set(files.map(({ path }) => path));
   const lines = new Map(names.map((each) => [each, listLines(each, matchesByName.get(each.name) ?? [])]));

@@ -1,4 +1,3 @@
-import { MeshError } from '../../../protocols/errors.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
 import type { LineSpan } from '../../../roles/text/diff/hunks.ts';
 import { addContext, type Edit, formatHunks, listEdits } from '../../../roles/text/diff/hunks.ts';
@@ -30,24 +29,16 @@ const MAX_PATCH_CHARS = 150_000;
 /**
  * Returns for each file its versions with the functions around its hunks: one for each width, the narrowest first. They
  * are for reading: a forge accepts comments only on the lines of its own patches.
+ * @throws MeshError of `git`
  */
 export async function widenPatches(
   files: readonly ChangedFile[],
   toolContext: ToolContext,
 ): Promise<ReadonlyMap<string, readonly PagedFile[]>> {
   const short = files.filter(({ patch = '' }) => patch.length <= MAX_PATCH_CHARS);
-  const sources = await loadSources(short, toolContext);
+  const sources = toolContext.git === undefined ? [] : await loadChangedSources(short, toolContext, toolContext.git);
   const isMechanical = createMechanicalTest(sources);
   return new Map(sources.map((source) => [source.file.path, widenPatch(source, (edit) => isMechanical(edit, source))]));
-}
-
-async function loadSources(files: readonly ChangedFile[], toolContext: ToolContext): Promise<readonly ChangedSource[]> {
-  try {
-    return toolContext.git === undefined ? [] : await loadChangedSources(files, toolContext, toolContext.git);
-  } catch (error) {
-    if (toolContext.signal.aborted || !(error instanceof MeshError)) throw error;
-    return [];
-  }
 }
 
 function widenPatch(

@@ -1,6 +1,8 @@
 import { spawn } from 'node:child_process';
+import { setTimeout as delay } from 'node:timers/promises';
 import { MeshError } from '../../../protocols/errors.ts';
 import { gitTimeoutError } from '../../../roles/policy/failure.ts';
+import type { GitLogin } from '../../../roles/ports/forge/platform.ts';
 import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
 import { CERTIFICATE_FIX, DIRECT_FIX, suggestProxyFix } from '../network/connection-fix.ts';
 import { resolveProxy } from '../network/process-wide.ts';
@@ -27,10 +29,8 @@ export interface GitCall {
 }
 
 /** Credentials for URLs that start with `url`. */
-export interface GitCredential {
+export interface GitCredential extends GitLogin {
   readonly url: string;
-  readonly username: string;
-  readonly password: string;
 }
 
 /** Prevents repository, system or user settings from changing what git does, runs or contacts. */
@@ -63,6 +63,10 @@ export const REMOTE_COMMANDS = ['fetch', 'push', 'ls-remote', 'clone'];
 /** What git prints, in the C locale, when it cannot reach a server. */
 const UNREACHABLE_MESSAGE = /unable to access '[^']*': (?!The requested URL returned error: (?!407))/;
 const UNKNOWN_AUTHORITY = /certificate verif|certificate problem|certificate signer not trusted|issuer certificate/i;
+/** What git prints if the server does not know a token: it hides the repository, or asks for a login. */
+const UNKNOWN_TOKEN = /repository .*not found|authentication failed|could not read username/i;
+/** GitHub's git servers learn of a new token some seconds after its API has issued it. */
+const NEW_TOKEN_MS = { lag: 20_000, retry: 1_000 } as const;
 
 /** Runs git without a shell, with the proxy and CAs of this process. */
 export class Git {
@@ -96,7 +100,7 @@ export class Git {
       ...(await writeCaBundle(this.#options.home)),
     };
     const env = { ...network, ...call.env };
-    const { code, output, stderr, isCut } = await this.#spawn(args, { ...call, env }, MAX_OUTPUT_BYTES);
+    const { code, output, stderr, isCut } = await this.#spawnUntilTokenIsKnown(args, { ...call, env });
     if (isCut)
       throw new MeshError(
         'git-failed',
@@ -115,6 +119,14 @@ export class Git {
   async read(args: readonly [what: string, ...string[]], maxBytes: number, call: GitCall = {}) {
     const { code, output, stderr, isCut } = await this.#spawn(args, call, maxBytes);
     return { code, output: output.subarray(0, maxBytes), isCut, problem: summarizeStderr(stderr, code, call) };
+  }
+
+  async #spawnUntilTokenIsKnown(args: readonly [string, ...string[]], call: GitCall): Promise<GitResult> {
+    const knownAt = (call.credential?.issuedAt ?? 0) + NEW_TOKEN_MS.lag;
+    for (; ; await delay(NEW_TOKEN_MS.retry)) {
+      const result = await this.#spawn(args, call, MAX_OUTPUT_BYTES);
+      if (result.code === 0 || Date.now() >= knownAt || !UNKNOWN_TOKEN.test(result.stderr)) return result;
+    }
   }
 
   #spawn([what, ...rest]: readonly [string, ...string[]], call: GitCall, maxBytes: number): Promise<GitResult> {

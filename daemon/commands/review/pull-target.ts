@@ -47,8 +47,9 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
     adapters: await client.loadEffects(),
   };
   const credentials = toReadCredentials(client.git, isAnonymous);
+  // A command is not resumed after an outage, so it continues without the clone.
   const clones = new CloneCache(
-    { dir: join(dir, 'sources'), siteUrlOf: () => siteUrl },
+    { dir: join(dir, 'sources'), siteUrlOf: () => siteUrl, outageWaitMs: 0 },
     { credentials, clock: runtime },
   );
   const name = `${repository}#${number}`;

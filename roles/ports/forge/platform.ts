@@ -104,9 +104,16 @@ export interface Subscriptions {
  */
 export type GitAccess = 'read' | 'write' | 'workflows';
 
+export interface GitLogin {
+  readonly username: string;
+  readonly password: string;
+  /** Wall-clock time at which the forge created this token, if it did so for this node. */
+  readonly issuedAt?: number;
+}
+
 export interface GitAuth {
   /** Returns credentials for this node's own use. They may grant more access than requested. */
-  credentials(repository: string, access: GitAccess): Promise<{ readonly username: string; readonly password: string }>;
+  credentials(repository: string, access: GitAccess): Promise<GitLogin>;
   /**
    * Returns a short-lived token for this repository alone, which may be given to a job (T7); undefined if this node's
    * credentials cannot issue one.

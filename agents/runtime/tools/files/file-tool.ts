@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { isUnavailable } from '../../../../roles/policy/failure.ts';
 import { UNSHARED } from '../../../../roles/ports/forge/share-read.ts';
 import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text/patterns/search-glob.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
@@ -83,7 +84,7 @@ export async function createFileContext(toolContext: ToolContext): Promise<FileC
   return { ...toolContext, files: viewFiles(toolContext), isReadable: await createReadableFilter(toolContext) };
 }
 
-/** Reports a failure, such as a bad pattern or a failed fetch, to the model. The task can continue without git. */
+/** Reports a failure, such as a bad pattern or a rejected fetch, to the model. The task waits for an outage. */
 export async function refuseGitFailure(
   read: Promise<FileOutcome>,
   { redact, signal }: ToolContext,
@@ -91,7 +92,7 @@ export async function refuseGitFailure(
   try {
     return await read;
   } catch (error) {
-    if (signal.aborted || !(error instanceof MeshError)) throw error;
+    if (signal.aborted || isUnavailable(error) || !(error instanceof MeshError)) throw error;
     return {
       refusal: `The read failed: ${JSON.stringify(redact(error.message))}`,
       isUnreadable: !isFaultOfCall(error),

@@ -1,8 +1,11 @@
+import { BoundedMap } from '../../../../lib/bounded-map.ts';
+import { getOrCreate } from '../../../../lib/get-or-create.ts';
 import type { GitAccess, GitAuth, PlatformClient } from '../../../../roles/ports/forge/platform.ts';
 import type { Config } from '../../../node/config/config.ts';
 import type { SweepTarget } from '../../../node/config/sections/sweep.ts';
 import { withOwnIssues } from '../shared/own-issues.ts';
 import type { PlatformParts } from '../shared/platform-parts.ts';
+import { ifFound } from '../shared/rest.ts';
 import { toSiteUrl } from './addresses.ts';
 import { rememberCheckRefusals } from './check-access.ts';
 import { GitHubClient } from './client.ts';
@@ -16,6 +19,8 @@ export interface PlatformOptions extends Pick<Config, 'github' | 'effects'> {
   readonly sweptHooks: readonly SweepTarget[];
 }
 
+const MAX_GIT_TOKENS = 1_024;
+
 /** Create only one per process, so that rate limits are shared and each diff is fetched once. */
 export function createPlatformClient(
   options: PlatformOptions,
@@ -28,10 +33,12 @@ export function createPlatformClient(
   const self = createOwnLogin({ as: isApp ? 'app' : 'token', key }, { github });
   const fetchToken = async (repository: string, access: GitAccess) =>
     learnSecret(await github.gitToken(repository, access));
+  const issueTimes = new BoundedMap<string, number>(MAX_GIT_TOKENS);
   const git: GitAuth = {
     // GitHub accepts any user name with a token.
     credentials: async (repository, access) => {
-      return { username: 'x-access-token', password: await fetchToken(repository, access) };
+      const login = { username: 'x-access-token', password: await fetchToken(repository, access) };
+      return isApp ? { ...login, issuedAt: getOrCreate(issueTimes, login.password, () => Date.now()) } : login;
     },
     issueToken: async (repository, access) => (isApp ? fetchToken(repository, access) : undefined),
   };
@@ -48,7 +55,9 @@ export function createPlatformClient(
     hasSpareQuota: (repository) => github.hasSpareQuota(repository),
     probe: async () => {
       // https://docs.github.com/rest/apps/apps#get-the-authenticated-app
-      await github.request(isApp ? 'GET /app' : 'GET /rate_limit');
+      if (isApp) await github.request('GET /app');
+      // An Enterprise Server without rate limits has no such route.
+      else if ((await ifFound(github.request('GET /rate_limit'))) === undefined) await github.request('GET /user');
     },
     openFeed: async (repository) => (await import('./poll/feed.ts')).createGitHubFeed(reader, repository),
     loadThreads: async () => {

@@ -3,6 +3,7 @@ import { hasCode } from '../../../../protocols/errors.ts';
 import { parseRepositoryName, withHostOf, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
 import { isUnavailable } from '../../../../roles/policy/failure.ts';
 import type { Forge } from '../../../../roles/ports/forge/forge.ts';
+import type { GitLogin } from '../../../../roles/ports/forge/platform.ts';
 import { SYSTEM_TIMERS } from '../../network/timers.ts';
 import { type ScratchClone, withScratchClone } from '../diffs/scratch-clone.ts';
 import type { GitCredential } from '../git.ts';
@@ -17,10 +18,7 @@ import { parseSubmoduleUrls, readGitmodulesArgs } from './submodules.ts';
  * Called before each command that contacts the server, so that credentials can be short-lived. Undefined: no
  * credentials.
  */
-export type GitCredentialProvider = (
-  repository: string,
-  signal: AbortSignal,
-) => Promise<Pick<GitCredential, 'username' | 'password'> | undefined>;
+export type GitCredentialProvider = (repository: string, signal: AbortSignal) => Promise<GitLogin | undefined>;
 
 /** Gives a private repository its private submodules. */
 export interface PrivateAccess {

@@ -1,7 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { BoundedMap } from '../../../../lib/bounded-map.ts';
+import { Outages } from '../../../../lib/outages.ts';
 import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { isUnavailable } from '../../../../roles/policy/failure.ts';
 import type { Runtime } from '../../../../roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../origin/forge-origin.ts';
 import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
@@ -20,6 +22,8 @@ export interface CloneCacheOptions {
   readonly bounds?: Partial<WorkspaceBounds>;
   /** Number of clones to keep; the least recently used is evicted. Defaults to 8, the number of indexes. */
   readonly clones?: number;
+  /** After this time, an outage is reported as an ordinary failure, so that readers continue without the clone. */
+  readonly outageWaitMs?: number;
 }
 
 export interface CloneCacheParts {
@@ -62,6 +66,8 @@ export class CloneCache implements GitDirectories {
   /** The files of the commits that were fetched last, by sha: a review reads a commit several times. */
   readonly #listed = new BoundedMap<string, readonly TreeFile[]>(MAX_LISTED_COMMITS);
   readonly #tooLarge = new Map<string, { readonly error: unknown; readonly until: number }>();
+  /** Of the git server, by repository. */
+  readonly #outages: Outages;
   #cloneCount = 0;
   #cleared: Promise<void> | undefined;
 
@@ -69,6 +75,7 @@ export class CloneCache implements GitDirectories {
     this.#options = options;
     this.#bounds = { ...DEFAULT_WORKSPACE_BOUNDS, ...options.bounds };
     this.#parts = parts;
+    this.#outages = new Outages(options.outageWaitMs);
     this.#entries = new BoundedMap(options.clones ?? DEFAULT_MAX_CLONES, (entry) => this.#retired.add(entry));
   }
 
@@ -161,11 +168,18 @@ export class CloneCache implements GitDirectories {
     { repository, source, depth }: { readonly repository: string; readonly source: string; readonly depth: number },
     signal: AbortSignal,
   ): Promise<string> {
-    const login = await this.#parts.credentials(repository, signal);
-    const credential = login && { ...login, url: this.#toUrl(repository) };
-    const sha = await clone.fetch({ source, depth, credential }, signal);
-    this.#listed.set(sha, await listWithinBounds(repository, { git: clone.git, sha }, this.#bounds));
-    return sha;
+    try {
+      const login = await this.#parts.credentials(repository, signal);
+      const credential = login && { ...login, url: this.#toUrl(repository) };
+      const sha = await clone.fetch({ source, depth, credential }, signal);
+      this.#outages.recordSuccess(repository);
+      this.#listed.set(sha, await listWithinBounds(repository, { git: clone.git, sha }, this.#bounds));
+      return sha;
+    } catch (cause) {
+      if (!isUnavailable(cause) || this.#outages.recordFailure(repository, this.#parts.clock.monotonic())) throw cause;
+      const problem = `${this.#toUrl(repository)} is unavailable; run \`mindmesh doctor\` to check the connection`;
+      throw new MeshError('git-failed', { what: 'fetch', problem }, { cause });
+    }
   }
 
   async #unlessTooLarge(key: string, fetch: () => Promise<string>): Promise<string> {

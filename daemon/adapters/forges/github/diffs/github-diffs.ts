@@ -1,8 +1,8 @@
 import { LRUCache } from 'lru-cache';
+import { Outages } from '../../../../../lib/outages.ts';
 import { SingleFlight } from '../../../../../lib/single-flight.ts';
 import { errorMessage, type MeshError } from '../../../../../protocols/errors.ts';
 import { hasUnknownMode } from '../../../../../protocols/repositories/file-mode.ts';
-import { HOUR_MS } from '../../../../../protocols/time.ts';
 import { isUnavailable } from '../../../../../roles/policy/failure.ts';
 import type { Diffs } from '../../../../../roles/ports/forge/diffs.ts';
 import type {
@@ -56,11 +56,6 @@ const MAX_COMMITS = 1_000;
 const CACHE_BYTES = 32 * 2 ** 20;
 /** TTL of a diff whose gaps git did not fill. It serves the generals of one review; after that git is retried. */
 const INCOMPLETE_DIFF_TTL_MS = 60_000;
-/** How long to wait for an unavailable git server before falling back to the API's diff. */
-const GIT_OUTAGE_TIMEOUT_MS = 600_000;
-/** A failure this long after the last one is a new outage. */
-const OUTAGE_GAP_MS = HOUR_MS;
-const MAX_OUTAGES = 1_024;
 const SHA = /^[0-9a-f]{40}$/;
 
 /** Reads diffs from GitHub's API, and falls back to git for what the API omits, truncates or withholds. */
@@ -72,8 +67,8 @@ export class GitHubDiffs {
     sizeCalculation: ({ comparison }) => estimateSize(comparison),
   });
   readonly #flights = new SingleFlight<Comparison>();
-  /** By repository. */
-  readonly #outages = new LRUCache<string, { readonly first: number; readonly last: number }>({ max: MAX_OUTAGES });
+  /** Of the git server, by repository. */
+  readonly #outages = new Outages();
 
   constructor(parts: GitHubDiffsParts) {
     this.#parts = parts;
@@ -157,26 +152,16 @@ export class GitHubDiffs {
     if (git === undefined || !SHA.test(head) || !SHA.test(draft.mergeBase ?? base)) return undefined;
     try {
       const filled = await fillGaps(git.diffs, range, draft, signal);
-      this.#outages.delete(repository);
+      this.#outages.recordSuccess(repository);
       return filled;
     } catch (error) {
-      if (signal.aborted || (isUnavailable(error) && this.#recordFailure(repository) < GIT_OUTAGE_TIMEOUT_MS))
-        throw error;
+      if (signal.aborted || (isUnavailable(error) && this.#outages.recordFailure(repository, this.#now()))) throw error;
       git.runtime.log.warn(
         { repository, base, head, problem: errorMessage(error) },
         'cannot complete a diff with git; using only the part that the GitHub API returned',
       );
       return undefined;
     }
-  }
-
-  /** Records a failure and returns how long the outage has lasted. */
-  #recordFailure(repository: string): number {
-    const now = this.#now();
-    const outage = this.#outages.get(repository);
-    const first = outage !== undefined && now - outage.last < OUTAGE_GAP_MS ? outage.first : now;
-    this.#outages.set(repository, { first, last: now });
-    return now - first;
   }
 
   #now(): number {

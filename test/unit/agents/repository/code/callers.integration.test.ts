@@ -88,13 +88,13 @@ test('general / callers / removals and signatures come first, with uses outside 
   assert.doesNotMatch(JSON.stringify(callers), /hunter2/);
 });
 
-test('general / callers / without the commit, or without git, callers are unknown', async () => {
+test('general / callers / a missing commit is an error, and without git callers are unknown', async () => {
   using checkout = new Checkout();
   checkout.commit({ 'a.py': 'def tax_of():\n    pass\n' });
   checkout.commit({ 'a.py': 'def tax_of(net):\n    pass\n' });
-  for (const over of [{ ref: 'b'.repeat(40) }, { git: undefined }]) {
-    assert.equal((await findCallers(checkout.listChanges(), checkout.toToolContext(over), syntax)).isKnown, false);
-  }
+  const find = (over: object) => findCallers(checkout.listChanges(), checkout.toToolContext(over), syntax);
+  await assert.rejects(find({ ref: 'b'.repeat(40) }), { code: 'git-failed' });
+  assert.equal((await find({ git: undefined })).isKnown, false);
 });
 
 const listPlaces = ({ names }: Callers) => names.flatMap(({ uses }) => uses.map(({ path, line }) => `${path}:${line}`));

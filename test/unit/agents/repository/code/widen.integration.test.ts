@@ -146,9 +146,10 @@ test('general / widen / a patch stays if its file is unreadable, is another vers
   const base = checkout.commit({ 'a.js': write([]), 'key.js': header + write([]) });
   checkout.commit({ 'a.js': write([12]), 'key.js': header + write([12]) });
   const files = checkout.listChanges();
-  for (const over of [{ ref: 'b'.repeat(40) }, { ref: base }, { git: undefined }]) {
+  for (const over of [{ ref: base }, { git: undefined }]) {
     assert.deepEqual([...(await widenPatches(files, checkout.toToolContext(over))).values()].flat(), []);
   }
+  await assert.rejects(widenPatches(files, checkout.toToolContext({ ref: 'b'.repeat(40) })), { code: 'git-failed' });
   assert.deepEqual((await widenPatches(files, checkout.toToolContext())).get('key.js'), []);
 });
 

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { Git } from '../../../../../daemon/adapters/git/git.ts';
 import { CommitReader } from '../../../../../daemon/adapters/git/reader/commit-reader.ts';
 import { LocalDirectory } from '../../../../../daemon/adapters/git/reader/local-directory.ts';
+import { gitTimeoutError } from '../../../../../roles/policy/failure.ts';
 import { createRedactor } from '../../../../../roles/text/secrets/redact.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { call, isUnreadable, unfence } from '../../../../support/call-code-tool.ts';
@@ -217,6 +218,14 @@ test('general / git tools / a word boundary or a line end beside a secret reveal
   for (const pattern of ['key\\b|Own', '\\bend|Own', ';\\z|Own'])
     assert.equal(await search(pattern), 'No line matches.');
   assert.match(await search('^id\\b'), /^a\.txt:1: id=key\[/m);
+});
+
+test('general / git tools / an outage of the git server makes the task wait, and is not left to the model', async () => {
+  using checkout = new Checkout();
+  checkout.commit({ 'a.txt': 'a\n' });
+  const outage = gitTimeoutError('fetch', 1_000);
+  const git = new CommitReader({ use: () => Promise.reject(outage) });
+  await assert.rejects(call('grep', { pattern: 'a' }, checkout.toToolContext({ git })), outage);
 });
 
 test('general / git tools / a broken or catastrophic pattern is refused, and so is a search that is too slow', async () => {

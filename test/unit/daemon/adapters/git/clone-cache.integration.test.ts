@@ -8,7 +8,8 @@ import { GitSources } from '../../../../../daemon/adapters/git/git-sources.ts';
 import { CloneCache, type CloneCacheOptions } from '../../../../../daemon/adapters/git/reader/clone-cache.ts';
 import { CommitReader } from '../../../../../daemon/adapters/git/reader/commit-reader.ts';
 import { SharedFetch } from '../../../../../daemon/adapters/git/reader/shared-fetch.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
+import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import { isUnavailable } from '../../../../../roles/policy/failure.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { Checkout } from '../../../../support/checkout.ts';
 import { startGitServer } from '../../../../support/git-server.ts';
@@ -136,4 +137,19 @@ test('workspace / clone cache / fetches that fail for lack of a credential are n
   const kept = queryObjects(SharedFetch, { format: 'count' }) - before;
   assert.equal(fetches.count, 300);
   assert.ok(kept < 10, `${kept} fetches are kept`);
+});
+
+test('workspace / clone cache / an outage is waited for ten minutes, and not again before a fetch has succeeded', async (context) => {
+  const { checkout, clock, fetches, read } = await startWorld(context);
+  const failAfter = async (minutes: number) => {
+    await clock.advance(minutes * 60_000);
+    fetches.gate = Promise.reject(new MeshError('git-failed', { what: 'fetch', problem: 'Connection refused' }));
+    fetches.gate.catch(() => {});
+    return read('b'.repeat(40)).then(assert.fail, isUnavailable);
+  };
+  const waits = [await failAfter(0), await failAfter(9), await failAfter(1), await failAfter(600)];
+  assert.deepEqual(waits, [true, true, false, false]);
+  fetches.gate = Promise.resolve();
+  assert.equal(await read(checkout.commit({ 'a.txt': 'back\n' })), 'back\n');
+  assert.equal(await failAfter(1), true);
 });
