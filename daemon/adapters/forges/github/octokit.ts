@@ -26,7 +26,8 @@ export interface OctokitParts {
 
 /**
  * Later versions drop fields that are read here, such as `merge_commit_sha`. Every Enterprise Server with versions (3.9
- * and later) has this one, and older ones ignore the header. https://docs.github.com/rest/about-the-rest-api/api-versions
+ * and later) has this one, and older ones ignore the header. github.com supports it until 10 March 2028.
+ * https://docs.github.com/rest/about-the-rest-api/api-versions
  */
 const API_VERSION = '2022-11-28';
 /** GitHub times out a request after 10 s. The rest is for slow connections. */
@@ -56,12 +57,17 @@ export interface LimitedOctokit {
 /** Creates a client for one credential, with its own throttling and rate limits. */
 export function createOctokit(credential: Credential, options: GitHubOptions, parts: OctokitParts): LimitedOctokit {
   const { baseUrl, throttle = true, timeoutMs = TIMEOUT_MS, retryBaseMs = 1_000 } = options;
+  const log = toOctokitLogger(parts.log);
   const octokit = new Octokit({
     ...(baseUrl !== undefined && { baseUrl: baseUrl.replace(/\/+$/, '') }),
     userAgent: `mindmesh/${parts.version}`,
-    log: toOctokitLogger(parts.log),
+    log,
     ...('token' in credential ? { auth: credential.token } : { authStrategy: createAppAuth, auth: credential }),
-    request: { fetch: requireWholeBody(parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs)))) },
+    request: {
+      fetch: requireWholeBody(parts.etags.wrap(limitJobLogs(createTimeoutFetch(timeoutMs)))),
+      // The default is the console. Its only warning is that `API_VERSION` is deprecated, which no user can change.
+      log: { ...log, warn: log.debug },
+    },
   });
   const limit = limitRate(octokit, throttle, parts);
   retryReads(octokit, retryBaseMs);
