@@ -13,8 +13,8 @@ const CACHE_BYTES = 8 * 2 ** 20;
 /** Added to the size of each entry, so that the number of small entries is bounded too. */
 const ENTRY_OVERHEAD_BYTES = 1_024;
 const MAX_RESPONSE_BYTES = 2 * 2 ** 20;
-/** All other headers, such as those of rate limits, are taken from the latest response. */
-const CACHED_HEADERS = ['content-type', 'link'];
+/** A 304 omits these. All other headers, such as those of rate limits, are taken from the latest response. */
+const CACHED_HEADERS = ['content-type', 'link', 'x-oauth-scopes'];
 
 /**
  * Makes repeated reads conditional on their ETag. Every read is revalidated, so nothing is ever stale, but a 304 does
