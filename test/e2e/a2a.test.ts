@@ -62,6 +62,13 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     assert.notEqual((await send('And search?', message)).id, task.id);
   });
 
+  it('e2e / a2a / a message in the context of an earlier one is answered as a new question', async () => {
+    const { id, contextId } = await send('Which pods restarted?');
+    const next = await send('Since when?', { contextId });
+    assert.notEqual(next.id, id);
+    assert.deepEqual([next.contextId, listTexts(next)], [contextId, [ANSWER]]);
+  });
+
   it('e2e / a2a / a question without a usable answer fails, with the reason', async () => {
     const { status, artifacts } = await send(CONFUSING);
     assert.deepEqual([status?.state, artifacts], [TaskState.TASK_STATE_FAILED, []]);
@@ -107,7 +114,6 @@ describe('the official A2A client, and a mesh with separate roles', () => {
       ['SendMessage', toParams('Why?', {}, push), -32_003],
       ['GetTaskPushNotificationConfig', { taskId: id, id: '1' }, -32_003],
       ['SendMessage', toParams('Why?', { taskId: id }), -32_004],
-      ['SendMessage', toParams('Why?', { contextId: id }), -32_004],
       ['SendStreamingMessage', toParams('Why?'), -32_004],
       ['ListTasks', {}, -32_004],
       ['SendMessage', toParams('', { parts: [{ raw: 'aGk=', mediaType: 'image/png' }] }), -32_005],

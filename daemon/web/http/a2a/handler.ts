@@ -92,14 +92,17 @@ async function send({ message, configuration, metadata }: SendMessageRequest, ca
   if (!message?.messageId) throw new RequestMalformedError('Send a message with a messageId.');
   if (configuration?.taskPushNotificationConfig) refusePush();
   // An unknown task has an error of its own.
-  if (message.taskId) await load(message.taskId, call);
-  if (message.taskId || message.contextId)
-    throw new UnsupportedOperationError('A question has no follow-ups. Omit taskId and contextId.');
+  if (message.taskId) {
+    await load(message.taskId, call);
+    throw new UnsupportedOperationError('A task cannot be continued. Omit taskId to ask a new question.');
+  }
   const id = await call.questions.ask(parseMessage(message, metadata), message.messageId).catch((thrown: unknown) => {
     const { code, message: problem, fix } = asMeshError(thrown);
     throw code === 'nobody-to-ask' ? new RequestMalformedError(`${problem}. ${fix}`) : thrown;
   });
-  return toTask(await waitUntil(hasEnded, id, configuration?.returnImmediately ? 0 : A2A_WAIT_MS, call));
+  const view = await waitUntil(hasEnded, id, configuration?.returnImmediately ? 0 : A2A_WAIT_MS, call);
+  // Clients expect their context back. It is not stored, because no question reads an earlier one.
+  return toTask(view, message.contextId);
 }
 
 async function cancel(id: string, call: A2aCall): Promise<Task> {

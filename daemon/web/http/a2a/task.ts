@@ -8,14 +8,15 @@ export function hasEnded(view: ExplainView): boolean {
 }
 
 /** Shows a question as an A2A task, with an artifact for each answer, including partial ones. */
-export function toTask(view: ExplainView): Task {
+export function toTask(view: ExplainView, context = ''): Task {
   const { eventId: id, state, answers } = readAnswers(view);
   const problems = answers.flatMap(({ from, problem }) => (problem === undefined ? [] : `${from}: ${problem}`));
-  const ids = { messageId: `${id}/status`, taskId: id, contextId: id };
+  const contextId = context || id;
+  const ids = { messageId: `${id}/status`, taskId: id, contextId };
   const message = { ...ids, role: 'ROLE_AGENT', parts: [{ text: problems.join('\n') }] };
   return Task.fromJSON({
     id,
-    contextId: id,
+    contextId,
     status: { state: toState(state, view), message: problems.length > 0 ? message : undefined },
     artifacts: answers.flatMap(({ from, answer }) =>
       answer === undefined
