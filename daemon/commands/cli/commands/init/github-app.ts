@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
 import { parseRepositoryName } from '../../../../../protocols/repositories/repository-name.ts';
 import type { App, AppSetup, NewApp } from '../../../../adapters/forges/github/setup/app-setup.ts';
@@ -21,23 +22,24 @@ import type { ForgePlan } from './forge-plan.ts';
 import { followRenames } from './renames.ts';
 import { ensureWebhookSecret } from './webhooks.ts';
 
+/** The installation page can lag behind the API, and only a browser that is signed in could test it. */
+const NEW_APP_PAGE_LAG_MS = 3_000;
+
 /**
  * Creates the App unless the node has one, and waits until it is installed with the permissions of the effects.
  * @returns the plan with the current names of its repositories
  */
 export async function connectApp(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
-  const { files, checklist, signal } = context;
-  const { baseUrl, app: configured } = (await files.load(plan.address)).settings.github;
-  if (configured === undefined) {
-    await createApp(context, plan, effects, openAppSetup({ baseUrl }, signal));
+  const { files, checklist } = context;
+  const { setup, privateKey } = await openConfiguredApp(context, plan);
+  if (privateKey === undefined) {
+    await createApp(context, plan, effects, setup);
     return connectApp(context, plan, effects);
   }
-  const privateKey = await files.readSecret('github.app.privateKey', configured.privateKey, 'private-key');
-  const setup = openAppSetup({ baseUrl, app: { id: configured.id, privateKey } }, signal);
   const app = await setup.app().catch((cause: unknown) => {
-    if (!hasCode(cause, 'github-unauthorized') && !hasCode(cause, 'github-not-found')) throw cause;
+    if (!isAppUnknown(cause)) throw cause;
     const fix = `Save a valid private key of the App in ${privateKey.origin}. If the App was deleted, remove github.app, effects and ingest.poll from ${files.file}, and run this again.`;
-    throw new MeshError('setup-failed', { problem: cause.message, fix }, { cause });
+    throw new MeshError('setup-failed', { problem: errorMessage(cause), fix }, { cause });
   });
   const page = app.owner ? `${toAppsUrl(plan.siteUrl, app.owner)}/${app.slug}` : app.html_url;
   const needed = derivePermissions(effects.switches);
@@ -59,8 +61,16 @@ export async function connectApp(context: InitContext, plan: ForgePlan, effects:
   return current;
 }
 
+/** Without an App in the configuration, the client is anonymous and has no key. */
+async function openConfiguredApp({ files, signal }: InitContext, plan: ForgePlan) {
+  const { baseUrl, app } = (await files.load(plan.address)).settings.github;
+  if (app === undefined) return { setup: openAppSetup({ baseUrl }, signal) };
+  const privateKey = await files.readSecret('github.app.privateKey', app.privateKey, 'private-key');
+  return { setup: openAppSetup({ baseUrl, app: { id: app.id, privateKey } }, signal), privateKey };
+}
+
 async function createApp(context: InitContext, plan: ForgePlan, effects: EffectChoice, setup: AppSetup): Promise<void> {
-  const { args, terminal, files, questions, checklist } = context;
+  const { args, terminal, files, questions, checklist, signal } = context;
   if (!checklist.canWait) {
     const fix = 'Add --timeout 10m to wait while you create it, or pass a token with --token-file.';
     throw new MeshError('usage', { problem: 'creating a GitHub App requires a confirmation in a browser' }, { fix });
@@ -81,12 +91,14 @@ async function createApp(context: InitContext, plan: ForgePlan, effects: EffectC
   };
   let created: NewApp | undefined;
   let state: StepState | undefined;
+  const published = Promise.withResolvers<void>();
   const server = await serveManifest(request, async (code) => {
     try {
       created ??= await setup.redeem(code);
       state = {
         done: `Created the App and saved its private key in ${await saveApp(context, plan, effects, created)}`,
       };
+      await published.promise;
       return toInstallUrl(created);
     } catch (error) {
       state = { blockers: [errorMessage(error), 'Leave this command running, and reload the page in the browser.'] };
@@ -101,9 +113,27 @@ async function createApp(context: InitContext, plan: ForgePlan, effects: EffectC
   try {
     if (questions.isInteractive && !isOn(args, 'no-open') && !terminal.env.SSH_CONNECTION) openBrowser(href);
     await checklist.waitFor('you to create the App', async () => state ?? { blockers });
+    await checklist.waitFor('GitHub to publish the App', () => checkPublication(context, plan));
+    await delay(NEW_APP_PAGE_LAG_MS, undefined, { signal });
   } finally {
+    published.resolve();
     await server.close();
   }
+}
+
+/** For some seconds, GitHub does not know an App that it has just created. */
+async function checkPublication(context: InitContext, plan: ForgePlan): Promise<StepState> {
+  try {
+    await (await openConfiguredApp(context, plan)).setup.app();
+    return { done: 'GitHub has published the App' };
+  } catch (error) {
+    if (!isAppUnknown(error)) throw error;
+    return { blockers: [errorMessage(error)] };
+  }
+}
+
+function isAppUnknown(error: unknown): boolean {
+  return hasCode(error, 'github-unauthorized') || hasCode(error, 'github-not-found');
 }
 
 async function findOwner({ args, questions }: InitContext, plan: ForgePlan, setup: AppSetup): Promise<AppOwner> {
