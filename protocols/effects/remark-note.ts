@@ -4,6 +4,9 @@ import { escapeMarkers } from './marker.ts';
 const NOTE_START = '<!-- mindmesh:note -->';
 const NOTE_END = '<!-- mindmesh:end-note -->';
 
+/** Marks a remark whose thread the forge may show as open. compat: 0.4.0 removes it from Gitea's comments by its text. */
+export const RESOLVED_LINE = '✅ **Resolved.**';
+
 /** The last line of a remark, before its marker and Gitea's "Resolved" line. A person's edit may add carriage returns. */
 const FOOTER = /(?<=\n)<sub>[^\n]*<\/sub>(?:\r?\n\r?\n[^\r\n]+){1,2}\s*$/;
 
@@ -16,6 +19,10 @@ export function withNote(body: string, note: string): string {
   const bare = withoutNote(body);
   const at = FOOTER.exec(bare)?.index ?? bare.lastIndexOf('<!--');
   return `${bare.slice(0, at)}${NOTE_START}\n\n${escapeMarkers(note).trim()}\n\n${NOTE_END}\n\n${bare.slice(at)}`;
+}
+
+export function hasResolvedNote(body: string): boolean {
+  return body.replaceAll('\r', '').includes(`${NOTE_START}\n\n${RESOLVED_LINE}`);
 }
 
 export function withoutNote(text: string): string {

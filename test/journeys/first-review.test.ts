@@ -106,6 +106,8 @@ test('journey / connect a repository and get a review', async (t) => {
     return view.comments[0]?.includes('**high**') || !isChecked(view) ? undefined : view;
   });
   assert.equal(second.comments.length, 1);
+  const [remark] = await alice.all(`GET /repos/{owner}/{repo}/pulls/${number}/comments`);
+  assert.equal(String(remark?.body).match(/✅ \*\*Resolved/g)?.length, 1);
   assert.deepEqual([second.reviews, second.remarks], [first.reviews, first.remarks]);
   assert.deepEqual(
     second.checks,

@@ -1,6 +1,7 @@
 import { sumBy } from '../../../lib/sum.ts';
 import type { CheckBody, ReviewBody } from '../../../protocols/effects/effect-bodies.ts';
 import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
+import { RESOLVED_LINE } from '../../../protocols/effects/remark-note.ts';
 import { hasCategory, hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
@@ -13,6 +14,7 @@ import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/rev
 import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../../context/markdown/incomplete.ts';
+import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { SharedReads } from '../../context/task/shared-reads.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -62,7 +64,7 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
 
 /**
  * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
- * lines, their proofs, resolved threads for settled remarks, and the summary last. Each is an effect, so a node that is
+ * lines, resolved threads for settled remarks, notes, and the summary last. Each is an effect, so a node that is
  * interrupted can start again without duplicates. A pull request that is locked or not reviewable gets nothing, and one
  * whose newest commit has no review yet gets only the decisions of people.
  * @returns `lagging` if the forge does not show the reviewed commit yet
@@ -152,8 +154,8 @@ export async function publishReview(
   };
   const publication: Publication = { subject, at, head, key, facts, plan, recorded, perform };
   const isPosted = plan.summary === 'review' || (await writeReview(publication));
-  const noted = await writeProofs(publication, remarks, threads, parts, signal);
-  await resolveThreads(publication);
+  const unresolvable = await resolveThreads(publication);
+  const noted = await writeNotes(publication, { remarks, earlier: threads, unresolvable }, parts, signal);
   if (options.verdicts) await dismissReviews(publication, parts, signal);
   if (allowed.check) {
     await concludeAbandonedChecks(publication);
@@ -165,7 +167,7 @@ export async function publishReview(
     (each): RemarkAtForge => ({
       ...each,
       ...(lines.has(each) && { posted: 'on its line' }),
-      ...(noted.has(each) && { isProofOnLine: true }),
+      ...(noted.has(each) && each.proof && { isProofOnLine: true }),
     }),
   );
   // Counted and requested before the summary, because no node publishes again once the summary is written.
@@ -248,15 +250,21 @@ function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewP
   return { sha, verdict: isBlocking ? 'request-changes' : 'comment', text, comments };
 }
 
+interface NoteSources {
+  readonly remarks: readonly RemarkAtForge[];
+  /** The threads before the review was written. */
+  readonly earlier: readonly ReviewThread[];
+  /** Remarks that are no longer open, but whose threads this account may not resolve. */
+  readonly unresolvable: ReadonlySet<RemarkAtForge>;
+}
+
 /**
- * Adds proofs to the inline comments of their remarks.
- * @param earlier the threads before the review was written
- * @returns the remarks whose comments show their proofs. The summary shows the others.
+ * Adds to the inline comment of each remark its proof, and that it is resolved if its thread cannot show that.
+ * @returns the remarks whose comments have their notes. The summary shows the proofs of the others.
  */
-async function writeProofs(
+async function writeNotes(
   { subject, at, facts, plan, recorded, perform }: Publication,
-  remarks: readonly RemarkAtForge[],
-  earlier: readonly ReviewThread[],
+  { remarks, earlier, unresolvable }: NoteSources,
   parts: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<ReadonlySet<RemarkAtForge>> {
@@ -265,8 +273,12 @@ async function writeProofs(
   const threads = hasNewThread ? await unlessRefused(parts.threads?.ours(at, signal), signal) : earlier;
   for (const remark of remarks) {
     const thread = threads?.find((each) => hasId(remark, each.remark));
-    if (thread === undefined || remark.proof === undefined || !parts.service.serves('remark-note')) continue;
-    const body = { remark: thread.remark, text: formatProofNote(remark, remark.proof, thread, facts) };
+    if (thread === undefined || !parts.service.serves('remark-note')) continue;
+    const proof = remark.proof === undefined ? '' : formatProofNote(remark, remark.proof, thread, facts);
+    const isResolved = unresolvable.has(remark) || (thread.hasResolvedNote && !isOpenRemark(remark));
+    const reopened = thread.hasResolvedNote ? 'This finding is open again.' : '';
+    const body = { remark: thread.remark, text: isResolved ? joinBlocks([RESOLVED_LINE, proof]) : proof || reopened };
+    if (body.text === '') continue;
     const name = `proof-${thread.remark}`;
     const key = sharedKey(subject, name);
     const says = computeDigest([body.text], 12);
@@ -278,13 +290,16 @@ async function writeProofs(
   return noted;
 }
 
-/** Resolves the threads of remarks that are no longer open. */
-async function resolveThreads({ subject, at, plan, perform }: Publication): Promise<void> {
-  for (const { id, thread = '' } of plan.resolved) {
+/** Resolves the threads of remarks that are no longer open, and returns those for which that is forbidden. */
+async function resolveThreads({ subject, at, plan, perform }: Publication): Promise<ReadonlySet<RemarkAtForge>> {
+  const unresolvable = new Set<RemarkAtForge>();
+  for (const remark of plan.resolved) {
+    const { id, thread = '' } = remark;
     const key = sharedKey(subject, `resolved ${id}`);
     const resolving = perform({ name: `resolved-${id}`, kind: 'resolved-thread', target: at, body: { thread }, key });
-    await ignoreForbidden(resolving);
+    if (!(await ignoreForbidden(resolving))) unresolvable.add(remark);
   }
+  return unresolvable;
 }
 
 /** Dismisses reviews that requested changes, when no blocking remark is open any more, or the head is overridden. */
@@ -386,14 +401,13 @@ async function ignoreStaleHead(effect: Promise<EffectResult>): Promise<boolean> 
   }
 }
 
-/**
- * Ignores missing permission: GitHub requires write access to resolve threads. The summary still says that they are
- * settled.
- */
-async function ignoreForbidden(effect: Promise<EffectResult>): Promise<void> {
+/** Returns false if a permission is missing: GitHub requires write access to the code to resolve threads. */
+async function ignoreForbidden(effect: Promise<EffectResult>): Promise<boolean> {
   try {
     await effect;
+    return true;
   } catch (error) {
     if (!hasCategory(error, 'forbidden') && !hasCode(error, 'effect-unserved')) throw error;
+    return false;
   }
 }

@@ -41,7 +41,7 @@ const ACTION_BY_KIND: Readonly<Partial<Record<EffectKind, string>>> = {
   comment: 'write the summary',
   'resolved-thread': 'resolve the threads of fixed remarks',
   dismissal: 'dismiss an earlier request for changes',
-  'remark-note': 'add proofs to their remarks',
+  'remark-note': 'add notes to remarks',
 };
 
 const WRITE_FIX =

@@ -13,6 +13,8 @@ export interface ReviewThread {
   readonly resolvedBy?: string;
   /** Set if our own account resolved it. */
   readonly isResolvedByUs?: true;
+  /** Set if the note of the remark calls it resolved. */
+  readonly hasResolvedNote?: true;
   /** Set if a person reacted to the remark with 👍. */
   readonly hasThumbsUp?: true;
   /** Set if a person reacted to the remark with 👎. */

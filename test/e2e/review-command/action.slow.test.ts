@@ -124,7 +124,7 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     assert.deepEqual(others, [quote]);
   });
 
-  it('e2e / action / judges only the commit of its event, and logs a thread that it may not resolve', async (t) => {
+  it('e2e / action / judges only the commit of its event, and notes a fix in a thread that it may not resolve', async (t) => {
     const { rig, runJob } = await startRunner(t);
     const { head, number, opened, push } = await openFlawedPull('again');
     assert.equal((await runJob(opened)).code, 1);
@@ -132,6 +132,8 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     assert.equal(fixed.code, 0, fixed.log);
     assert.match(fixed.log, /Cannot resolve the threads of fixed remarks: .*`contents: write`/);
     assert.equal(lab.reviews.threads('acme/app', number)[0]?.isResolved, false);
+    const readRemark = async () => (await lab.as('bob').all(`GET /repos/{owner}/{repo}/pulls/${number}/comments`))[0];
+    assert.match(String((await readRemark())?.body), /✅ \*\*Resolved/);
 
     rig.asked.length = 0;
     const repeated = await runJob(opened);
@@ -141,6 +143,7 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     await lab.as('alice').forcePush({ branch: 'again', to: head });
     const reset = await runJob(opened);
     assert.equal(reset.code, 1, reset.log);
+    assert.doesNotMatch(String((await readRemark())?.body), /Resolved/);
   });
 
   it('e2e / action / fails if a defect returns after its thread was resolved as fixed', async (t) => {

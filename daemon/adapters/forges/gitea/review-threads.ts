@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import { withoutNote } from '../../../../protocols/effects/remark-note.ts';
+import { RESOLVED_LINE, withoutNote } from '../../../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../../../roles/ports/forge/review-threads.ts';
 import { isBareRequest } from '../shared/bare-request.ts';
@@ -13,7 +13,7 @@ import { COMMENT_PATH, isBlocking, listOwnReviews, listOwnReviewTexts, listThrea
 import { toAuthor, UserSchema } from './shapes.ts';
 
 /** Added to a remark whose thread the mesh has resolved. */
-export const RESOLVED_NOTE = '\n\n✅ **Resolved.**';
+export const RESOLVED_NOTE = `\n\n${RESOLVED_LINE}`;
 
 const ReactionsSchema = z.array(z.object({ user: UserSchema.nullish(), content: z.string() })).nullable();
 

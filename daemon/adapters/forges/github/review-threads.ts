@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import { withoutNote } from '../../../../protocols/effects/remark-note.ts';
+import { hasResolvedNote, withoutNote } from '../../../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../../../roles/ports/forge/review-threads.ts';
 import { isBareRequest } from '../shared/bare-request.ts';
@@ -122,7 +122,8 @@ function toThread(thread: Thread, self: string): ReviewThread[] {
   const text = withoutNote(first.body.slice(0, first.body.lastIndexOf('<!--'))).trim();
   const head = first.originalCommit?.oid ?? '';
   const state = { isResolved, isAnswered, ...readFeedback(thread, self) };
-  return [{ id, remark, ...state, path, head, text, ...(originalLine && { line: originalLine }) }];
+  const note = hasResolvedNote(first.body) && ({ hasResolvedNote: true } as const);
+  return [{ id, remark, ...state, ...note, path, head, text, ...(originalLine && { line: originalLine }) }];
 }
 
 function readFeedback(

@@ -5,6 +5,7 @@ import type { EffectKind } from '../../../../../roles/ports/effects.ts';
 import { type Door, unclear } from '../../../../fakes/effect-world.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { ManualClock } from '../../../../fakes/manual-runtime.ts';
+import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { distributionRecord, eventId, eventRecord, settledRecord } from '../../../../fakes/records.ts';
 import { asks, PullWorld, reviewNode, says } from '../../../../fakes/review-node.ts';
 import { FAULT, HEADS } from '../../../../fakes/reviews.ts';
@@ -74,6 +75,28 @@ test('review / a later commit settles a remark: its thread is resolved, and the 
   );
   assert.deepEqual([world.texts('review').length, world.texts('comment').length], [1, 1]);
   assert.match(world.texts('comment')[0] ?? '', /^### All findings are addressed/);
+});
+
+test('review / a fixed remark whose thread cannot be resolved gets one note, also after a restart', async () => {
+  const options = { kinds: ['comment', 'review', 'remark-note'] as const, disk: new MemoryDisk() };
+  const { clock, world, node } = await begun(options, ['security']);
+  await says(node, 1, 'security', {}, true);
+  await clock.advance(GATHERED);
+  const remark = String(Object(world.written.review.items[0]?.body).comments[0].remark);
+  const thread = { isResolved: false, isAnswered: false, path: 'src/login.ts', line: 2, head: FIRST, text: '' };
+  world.threads.push({ id: 'PRRT_1', remark, ...thread });
+  world.pull.head = { ref: 'work', sha: SECOND };
+  await asks(node, 2, ['security']);
+  await says(node, 2, 'security', { head: SECOND, findings: [], settled: [remark] }, true);
+  await clock.advance(GATHERED);
+  await node.publisher.stop();
+  const restarted = await reviewNode('a', { clock, world, ...options });
+  await restarted.publisher.start();
+  await asks(restarted, 3, ['security']);
+  await says(restarted, 3, 'security', { head: SECOND, findings: [SMALL] }, true);
+  await clock.advance(GATHERED);
+  assert.match(world.texts('comment').join(), /No test/);
+  assert.deepEqual(world.notes, [{ remark, text: '✅ **Resolved.**' }]);
 });
 
 test('review / a review that requested changes is dismissed once they are made', async () => {
