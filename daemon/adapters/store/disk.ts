@@ -1,3 +1,5 @@
+import type { GetOptions } from 'level';
+import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { type LogId, logKey } from '../../../protocols/ids.ts';
 import type { SignedHead } from '../../../protocols/records/log-chain.ts';
@@ -8,6 +10,7 @@ import { toReadError, toWriteError } from './failures.ts';
 import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
 import { readLastRows } from './last-rows.ts';
+import { readPages } from './read-pages.ts';
 import {
   encodeSegment,
   readSegment,
@@ -17,7 +20,7 @@ import {
   sumRecordBytes,
 } from './segment.ts';
 import { SegmentCache } from './segment-cache.ts';
-import { type Database, type Sublevels, segmentRowKey } from './tables.ts';
+import { type Database, parseSegmentRowKey, type Sublevels, segmentRowKey } from './tables.ts';
 
 export interface LevelDiskParts {
   readonly db: Database;
@@ -29,14 +32,17 @@ export interface LevelDiskParts {
 
 /** Enough for the segments of several seconds at full load. */
 const CACHE_BYTES = 8 * 1024 * 1024;
-/** Segments fetched with one call into LevelDB. */
-const READ_BATCH_SEGMENTS = 64;
+/** Lookups of uncached segments that run at once. Each holds a few segments in native memory while it runs. */
+const PARALLEL_LOOKUPS = 8;
+/** Segments have their own cache, and would evict the rows of tables from LevelDB's. */
+const WITHOUT_BLOCK_CACHE: GetOptions<string, Buffer> = { fillCache: false };
 
 /** Stores the logs in LevelDB, in segments. */
 export class LevelDisk implements Disk {
   readonly #dir: string;
   readonly #parts: LevelDiskParts;
   readonly #cache = new SegmentCache(CACHE_BYTES);
+  readonly #lookups = new KeyedMutex();
   /** The end of each log at its last write. A reader that has reached it need not look for more. */
   readonly #ends = new Map<string, number>();
   readonly #writes = new Set<Promise<void>>();
@@ -190,17 +196,32 @@ export class LevelDisk implements Disk {
     const key = logKey(log);
     const cached = this.#cache.find(key, seq);
     if (cached) return cached;
-    const segment = await this.#findLastBefore(log, seq + 1);
-    if (segment === undefined || segment.end <= seq) return undefined;
-    this.#cache.add(key, segment);
-    return segment;
+    return this.#lookups.run(String(seq % PARALLEL_LOOKUPS), async () => {
+      // In a burst, an earlier lookup has usually cached the segment by now.
+      const segment = this.#cache.find(key, seq) ?? (await this.#findLastBefore(log, seq + 1));
+      if (segment === undefined || segment.end <= seq) return undefined;
+      this.#cache.add(key, segment);
+      return segment;
+    });
   }
 
   /** Returns the last segment that begins before this sequence number. */
   async #findLastBefore(log: LogId, seq: number): Promise<Segment | undefined> {
     const range = { gte: segmentRowKey(log, 0), lt: segmentRowKey(log, seq), reverse: true, limit: 1 };
-    const [row] = await this.#parts.sublevels.segments.iterator(range).all();
-    return row && readSegment(...row);
+    const [rowKey] = await this.#parts.sublevels.segments.keys(range).all();
+    return rowKey === undefined ? undefined : this.#getSegment(rowKey);
+  }
+
+  /**
+   * Segments are read by key, because an iterator would keep a native copy until a full garbage collection.
+   * @returns undefined if a new floor has deleted the segment since its key was read
+   */
+  #getSegment(rowKey: string): Segment | undefined {
+    const { log, seq } = parseSegmentRowKey(rowKey);
+    const cached = this.#cache.find(log, seq);
+    if (cached) return cached;
+    const value = this.#parts.sublevels.segments.getSync(rowKey, WITHOUT_BLOCK_CACHE);
+    return value && readSegment(rowKey, value);
   }
 
   /** Yields the segments that follow the given one without a gap. */
@@ -213,19 +234,15 @@ export class LevelDisk implements Disk {
     }
     if (this.#ends.get(key) === end) return;
     const range = { gte: segmentRowKey(log, end), lte: segmentRowKey(log, Number.MAX_SAFE_INTEGER) };
-    const iterator = this.#parts.sublevels.segments.iterator(range);
-    try {
-      for (let rows = await iterator.nextv(READ_BATCH_SEGMENTS); rows.length > 0; ) {
-        for (const row of rows) {
-          const segment = readSegment(...row);
-          if (segment.from !== end) throw this.#damagedError(`records of ${key} from ${end} on are missing`);
-          yield segment;
-          end = segment.end;
-        }
-        rows = await iterator.nextv(READ_BATCH_SEGMENTS);
+    // Starts with one key, because LevelDB decompresses a whole segment to read its key.
+    for await (const rowKeys of readPages(this.#parts.sublevels.segments.keys(range), 1)) {
+      for (const rowKey of rowKeys) {
+        const segment = this.#getSegment(rowKey);
+        if (segment === undefined) return;
+        if (segment.from !== end) throw this.#damagedError(`records of ${key} from ${end} on are missing`);
+        yield segment;
+        end = segment.end;
       }
-    } finally {
-      await iterator.close();
     }
   }
 

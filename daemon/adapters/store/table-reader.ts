@@ -3,12 +3,15 @@ import type { TableName } from '../../../protocols/tables/tables.ts';
 import { type BulkTables, compareKeys, type KeyRange, type Rows } from '../../../roles/ports/store/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError } from './failures.ts';
+import { readPages } from './read-pages.ts';
 import { prefixUpperBound, type ReadOptions, type Sublevels } from './tables.ts';
 
 /** Iterators that share one multi-key query, because on a busy node each step is queued behind other work. */
 const PARALLEL_ITERATORS = 4;
 /** In most tables an event has one or two rows. */
 const READ_BATCH_ROWS = 4;
+/** Most ranges have fewer rows, and take one call into LevelDB. */
+const FIRST_PAGE_ROWS = 32;
 
 export interface LevelTablesParts {
   readonly sublevels: Sublevels;
@@ -55,7 +58,7 @@ export class LevelTables implements BulkTables {
       ...omitUndefined({ limit }),
     };
     try {
-      return await this.#sublevels.table(table).iterator(bounds).all();
+      return (await Array.fromAsync(readPages(this.#sublevels.table(table).iterator(bounds), FIRST_PAGE_ROWS))).flat();
     } catch (error) {
       throw toReadError(error, this.#dir, this.#onDamage);
     }
