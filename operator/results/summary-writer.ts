@@ -121,7 +121,7 @@ export class SummaryWriter {
     return rows.map(([key]) => key.slice(key.lastIndexOf(KEY_SEPARATOR) + 1) as EventId);
   }
 
-  /** One at a time and by age: neighbours share segments of the log, and concurrent reads would all miss its cache. */
+  /** One at a time and by age, so that neighbours find their shared segment of the log in its cache. */
   async #summarize(ids: ReadonlySet<EventId>) {
     const { tables, runtime } = this.#parts;
     const remarks = new Map<string, ReturnType<RemarkLoader>>();
