@@ -6,14 +6,17 @@ import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { isUnusableAnswer } from '../../../roles/policy/failure.ts';
 import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
 import { isContextOverflow } from '../../../roles/ports/models/model.ts';
-import type { StopReason } from '../loop/think.ts';
 
 /**
  * Lets the answer of the fixed rules stand in for a model's only if it has findings, or if somebody waits for it and
  * must learn that there is no answer. Otherwise the task fails, so that it waits or becomes a dead letter (W4).
  * @throws MeshError the error of the model, or `task-unanswered`, which is not retried
  */
-export function requireAnswer({ answer }: Analysis, { error, reason }: StopReason, task: TaskContext): void {
+export function requireAnswer(
+  { answer }: Analysis,
+  { error, reason }: { readonly error?: MeshError; readonly reason: string },
+  task: TaskContext,
+): void {
   const isQuestion = getQuestionText(task.event) !== undefined;
   if (isAwaited(task) || (answer.findings.length > 0 && !isQuestion)) return;
   if (error !== undefined && !isFutile(error)) throw error;
