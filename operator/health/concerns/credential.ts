@@ -67,7 +67,8 @@ export function checkUnprovenNodes({ unproven = [] }: ConcernFacts): Concern[] {
     const fix = `Run \`${invite}\` on an issuer, and the command that it prints on ${name}. If the node was removed permanently, run \`mindmesh peers forget ${name}\`.`;
     const concern = warning('org', `node ${name} gets no work, because it has no valid credential: ${problem}`, fix);
     // A node that has lost its disk has a new key, and its old one is absent.
-    return { ...withSubject(`${cluster}/${name}`, concern), explains: [`absent-nodes/mesh/${cluster}/${name}`] };
+    const explains = [`absent-nodes/mesh/${cluster}/${name}`, 'isolation'];
+    return { ...withSubject(`${cluster}/${name}`, concern), explains };
   });
 }
 
