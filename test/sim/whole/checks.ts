@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { buildEventId, type EventId, type LogId } from '../../../protocols/ids.ts';
 import { PROJECTION_TABLES, type TableName } from '../../../protocols/tables/tables.ts';
 import { findMissingEvents, isDue } from '../../../roles/aggregator/github/sweep.ts';
@@ -10,6 +11,7 @@ import { endOf, type Schedule } from './schedule.ts';
 import { SWEEP } from './sim-node.ts';
 import { wallAt } from './sim-runtime.ts';
 import { stallViolations } from './stall-checks.ts';
+import { earlyViolations, idleViolations } from './timing.ts';
 import type { Host, World } from './world.ts';
 
 export const COUNTS = [
@@ -23,6 +25,12 @@ export const COUNTS = [
   'orderViolations',
   /** A push overwrote an unseen commit. */
   'lockViolations',
+  /** A task is neither answered, nor listed as waiting, nor a dead letter with its true cause. */
+  'unaccounted',
+  /** A call came before its backoff or a Retry-After had passed. */
+  'startedEarly',
+  /** A healthy idle node was passed over. */
+  'leftIdle',
 ] as const;
 export type Count = (typeof COUNTS)[number];
 
@@ -117,6 +125,9 @@ export function violationsOf(schedule: Schedule, world: World, observer: Observe
     ...believed(schedule, world),
     ...stallViolations(schedule, world, observer),
     ...orderViolations(observer).map((each) => ({ count: 'orderViolations' as const, ...each })),
+    ...observer.unaccounted.map((each) => ({ count: 'unaccounted' as const, ...each })),
+    ...earlyViolations(schedule, world, observer),
+    ...idleViolations(schedule, world, observer),
   ];
 }
 
@@ -201,7 +212,8 @@ function open(world: World, observer: Observer): Violation[] {
     }
   }
   for (const [id, outcome] of observer.outcomes) {
-    if (outcome !== 'done') violations.set(id, { count: 'notConverged', what: `${id} ended ${outcome}`, eventId: id });
+    if (outcome !== 'done' && !observer.deadLetters.has(id))
+      violations.set(id, { count: 'notConverged', what: `${id} ended ${outcome}`, eventId: id });
   }
   return [...violations.values()];
 }
@@ -253,11 +265,16 @@ function different(schedule: Schedule, world: World, observer: Observer): Violat
   // Nodes drop old events at different times.
   const shared = keepMs === undefined ? SHARED_TABLES : [];
   const tables = nodes.some(({ isNext }) => isNext) ? shared.filter((table) => !OF_VERSIONS.includes(table)) : shared;
-  const firsts = new Map(tables.map((table) => [table, JSON.stringify(first.disk.rows(table))]));
+  const firsts = new Map(tables.map((table) => [table, rowsOf(first, table)]));
   return rest.flatMap((other) => {
-    const names = tables.filter((table) => firsts.get(table) !== JSON.stringify(other.disk.rows(table)));
+    const names = tables.filter((table) => !isDeepStrictEqual(firsts.get(table), rowsOf(other, table)));
     const what = [...(hasSameLogs(first, other, onlyAtLiar(schedule, observer)) ? [] : ['logs']), ...names].join(', ');
     const where = `${other.card.name} and ${first.card.name}`;
     return what === '' ? [] : [{ count: 'notConverged' as const, what: `${where} differ in ${what}` }];
   });
+}
+
+/** Returns the rows as they are stored. The order of their fields depends on the order of the records. */
+function rowsOf({ disk }: Host, table: TableName): unknown {
+  return JSON.parse(JSON.stringify(disk.rows(table)));
 }

@@ -2,6 +2,8 @@ import type { EventId } from '../../../protocols/ids.ts';
 import type { SimDisk } from './disk.ts';
 import type { Observer } from './observer.ts';
 import type { Fault } from './schedule.ts';
+import { ANSWER_TOKENS } from './sim-answerers.ts';
+import { announceUninvited } from './uninvited.ts';
 import type { Host, World } from './world.ts';
 
 type FaultOf<T extends Fault['type']> = Extract<Fault, { type: T }>;
@@ -36,6 +38,19 @@ const DOERS: Doers = {
   'service stall': ({ service, ms }, world) => world.outages.stall(service, ms),
   away: ({ service, cluster, ms, isLimit = false }, world) =>
     world.outages.begin({ service, cluster, isLimit, until: world.clock.now + ms }),
+  'key rejected': ({ cluster, ms }, world) =>
+    world.outages.begin({
+      service: 'model',
+      cluster,
+      isLimit: false,
+      isKeyRejected: true,
+      until: world.clock.now + ms,
+    }),
+  budget: ({ repository, ms }, { outages: { budgets }, clock }) => {
+    budgets.repositories[repository] = { tokens: 4 * ANSWER_TOKENS };
+    clock.after(ms, () => delete budgets.repositories[repository]);
+  },
+  uninvited: ({ ms }, world) => announceUninvited(ms, world),
   lie: ({ about }, world) => world.liar.add(about),
   clock: ({ node, byMs }, world) => {
     world.host(node).aheadMs += byMs;

@@ -12,6 +12,8 @@ export interface GithubSideParts {
   readonly clock: SimClock;
   readonly chance: Chance;
   readonly outages: Outages;
+  /** No request fails, except in an outage. */
+  readonly isReliable?: boolean;
 }
 
 export interface Comment {
@@ -109,7 +111,7 @@ export class GithubSide {
 
   /** @param handleLate what a stalled service still does with the request, after its sender has given up */
   async #way(asker?: Asker, handleLate = () => {}): Promise<void> {
-    const { clock, chance, outages } = this.#parts;
+    const { clock, chance, outages, isReliable } = this.#parts;
     const isSlow = chance.percent(2);
     const { from, to } = isSlow ? SLOW_MS : WAY_MS;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -122,7 +124,8 @@ export class GithubSide {
     }
     const away = asker && outages.refusalOf('github', asker);
     if (away !== undefined) throw away();
-    if (chance.percent(2)) throw new MeshError('github-unavailable', { request: 'simulated', problem: 'bad gateway' });
+    if (!isReliable && chance.percent(2))
+      throw new MeshError('github-unavailable', { request: 'simulated', problem: 'bad gateway' });
   }
 }
 

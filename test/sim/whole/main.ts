@@ -8,13 +8,13 @@ import { biteSets, runSetSeries, tellSets } from '../definitions/command.ts';
 import { biteGrowth, runGrowthSeries, tellGrowth } from '../growth/command.ts';
 import { biteOrgs, runOrgSeries, tellOrgs } from '../orgs/org-command.ts';
 import { biteReviews, runReviewSeries, tellReviews } from '../reconciliation/command.ts';
+import { chooseSchedule } from './failing-work.ts';
 import { LIKELY_SEEDS, PLANTS, type Plant, STALL_PLANTS } from './plants.ts';
 import { WORKER } from './pool.ts';
 import { run } from './run.ts';
-import { FIRST_SEED_WITH_LIES, scheduleOf } from './schedule.ts';
+import { FIRST_SEED_WITH_LIES } from './schedule.ts';
 import { progress, runSeries } from './series.ts';
 import { shrink } from './shrink.ts';
-import { stallScheduleOf } from './stalls.ts';
 import { storyOf } from './story.ts';
 import { isClean, RECOVERY_MS, type Result, summaryOf } from './summary.ts';
 import { bite, type Teeth } from './teeth.ts';
@@ -137,7 +137,7 @@ async function tellOne(
 ): Promise<boolean> {
   const { seed, events, stalls, whole } = options;
   const plant = [...PLANTS, ...STALL_PLANTS].find((each) => each === options.plant);
-  const outcome = await run((stalls ? stallScheduleOf : scheduleOf)({ seed, events }), { plant });
+  const outcome = await run(chooseSchedule({ seed, events, stalls }), { plant });
   const isGood = isClean(outcome);
   process.stderr.write(storyOf(isGood || whole ? outcome : await shrink(outcome, { plant })));
   return isGood;

@@ -53,6 +53,10 @@ export interface Begin {
   readonly attempt: number;
   /** The number under which the node accepted the task. */
   readonly number: number | undefined;
+  /** Absent if a crash interrupted it. */
+  endedAt?: number;
+  /** `pauseMs` is how long the node said that it would not try again. */
+  failure?: { readonly code: string; readonly isOutage: boolean; readonly pauseMs: number };
 }
 
 export interface Promised {
@@ -102,11 +106,14 @@ export class Observer implements Probe {
   readonly decisions = new Map<string, readonly DecisionHeard[]>();
   /** Number of the last offer that a node accepted, by node, event and slot. */
   readonly #acceptedAs = new Map<string, number>();
-  /**
-   * When a task had to wait for a node to accept it, because its event was decided again or the task was handed back.
-   * By event, or by event and slot.
-   */
-  readonly parkedAt = new Map<string, number>();
+  /** When a task was done, superseded or dead-lettered, by event and slot. A dead letter that is retried ends again. */
+  readonly ends = new Map<string, number[]>();
+  /** Events that an operator found among the dead letters. */
+  readonly deadLetters = new Set<EventId>();
+  /** The operator's calls of `dlq retry`. */
+  readonly retries: { readonly eventId: EventId; readonly at: number }[] = [];
+  /** Tasks that have no answer, and of which the mesh does not say why. */
+  readonly unaccounted: { readonly eventId: EventId | undefined; readonly what: string }[] = [];
   /** Successful tasks, by the key of their effect. */
   readonly done = new Map<string, Ended>();
   /** When a task was first done, by event and slot. */
@@ -180,9 +187,21 @@ export class Observer implements Probe {
       const number = this.#acceptedAs.get(`${node} ${taskKey(eventId, slot)}`);
       this.begins.push({ at, order: this.begins.length, node, eventId, slot, attempt, number });
     }
-    const key = 'slot' in record ? taskKey(eventId, record.slot) : '';
-    // The first time counts: a general that waits for a service may hand the task back repeatedly.
-    if (record.type === 'handed-back' && !this.parkedAt.has(key)) this.parkedAt.set(key, at);
+    if (record.type === 'done' || record.type === 'dead' || record.type === 'superseded')
+      getOrCreate(this.ends, taskKey(eventId, record.slot), () => []).push(at);
+    if (record.type === 'done' || record.type === 'failed') this.#executed(node, record);
+  }
+
+  #executed(node: string, record: Extract<MeshRecord, { type: 'done' | 'failed' }>): void {
+    const { eventId, slot } = record;
+    if (record.type === 'done' && isUnanswered(record.result))
+      this.unaccounted.push({ eventId, what: `${slot} ended without an answer: ${record.result.degraded}` });
+    const begin = this.begins.findLast((each) => each.node === node && each.eventId === eventId && each.slot === slot);
+    if (begin === undefined || begin.endedAt !== undefined) return;
+    begin.endedAt = this.#clock.now;
+    if (record.type === 'done') return;
+    const { code, away, notBefore = record.at } = record;
+    begin.failure = { code, isOutage: away !== undefined, pauseMs: notBefore - record.at };
   }
 
   sends(eventId: EventId, act: string): void {
@@ -262,9 +281,7 @@ export class Observer implements Probe {
   }
 
   #decided(node: string, fact: FactOf<'distribution'>): void {
-    const { eventId, revision } = fact.record;
-    if (revision > 0 && !this.parkedAt.has(eventId)) this.parkedAt.set(eventId, this.#clock.now);
-    const key = `${node} ${eventId}`;
+    const key = `${node} ${fact.record.eventId}`;
     this.decisions.set(key, [...(this.decisions.get(key) ?? []), { at: this.#clock.now, fact }]);
   }
 }
@@ -300,4 +317,9 @@ function detailOf(record: MeshRecord): string {
 function speaks({ answer, engine, review }: Extract<MeshRecord, { type: 'done' }>['result']): boolean {
   // At a pull request one node writes for all, and there is none here.
   return review === undefined && engine === 'model' && answer.findings.some(({ severity }) => severity !== 'info');
+}
+
+/** Whether the model failed, and the rules had nothing to say. A review that is not done stays pending instead. */
+function isUnanswered({ answer, degraded, review }: Extract<MeshRecord, { type: 'done' }>['result']): boolean {
+  return degraded !== undefined && answer.findings.length === 0 && review === undefined;
 }

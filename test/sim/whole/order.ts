@@ -9,36 +9,30 @@ interface Broken {
 }
 
 /**
- * Checks W2: tasks of one subject and slot start in the order of their numbers. What an owner could not know when it
- * sent its offer does not count: a number, or an event that another owner numbered during a partition. Neither does a
- * task that no node accepted when its turn came: a parked, failed or dead one blocks nothing. Nor does one that the node
- * of the later task is not to do.
+ * Checks W2: of one subject and slot, only the open task with the lowest number starts. What an owner could not know when
+ * it sent its offer does not count: a number, or an event that another owner numbered during a partition. Neither does a
+ * task that the node of the later task is not to do.
  */
 export function orderViolations(observer: Observer): Broken[] {
-  const firsts = firstBegins(observer.begins);
-  const bySubject = Map.groupBy(firsts, (begin) => `${subjectOf(begin, observer)} ${begin.slot}`);
-  return [...bySubject.values()].flatMap((begins) =>
-    begins.flatMap((later) => begins.flatMap((earlier) => overtaken(earlier, later, observer))),
+  const tasks = [...Map.groupBy(observer.begins, ({ eventId, slot }) => taskKey(eventId, slot)).values()];
+  const firsts = tasks.flatMap((begins) => begins.slice(0, 1));
+  const lasts = Map.groupBy(
+    tasks.flatMap((begins) => begins.slice(-1)),
+    (begin) => queueOf(begin, observer),
+  );
+  return firsts.flatMap((later) =>
+    (lasts.get(queueOf(later, observer)) ?? []).flatMap((earlier) => overtaken(earlier, later, observer)),
   );
 }
 
-/** Returns only the first start of each task: retries happen later, out of turn. */
-function firstBegins(begins: readonly Begin[]): Begin[] {
-  const firsts = new Map<string, Begin>();
-  for (const begin of begins) {
-    const key = taskKey(begin.eventId, begin.slot);
-    if (!firsts.has(key)) firsts.set(key, begin);
-  }
-  return [...firsts.values()];
+function queueOf({ node, eventId, slot }: Begin, observer: Observer): string {
+  return `${observer.decisions.get(`${node} ${eventId}`)?.[0]?.fact.record.subject} ${slot}`;
 }
 
-function subjectOf({ node, eventId }: Begin, observer: Observer): string | undefined {
-  return observer.decisions.get(`${node} ${eventId}`)?.[0]?.fact.record.subject;
-}
-
-/** Checks whether `later`, which has the higher number, started first. */
+/** Checks whether `later`, which has the higher number, started while `earlier` was still open. */
 function overtaken(earlier: Begin, later: Begin, observer: Observer): Broken[] {
   if (later.order >= earlier.order || later.eventId === earlier.eventId) return [];
+  if (observer.ends.get(taskKey(earlier.eventId, earlier.slot))?.some((at) => at <= later.at)) return [];
   const offer = observer.offers
     .get(taskKey(later.eventId, later.slot))
     ?.find(({ answer, to, at }) => answer === 'accept' && to === later.node && at <= later.at + 1_000);
@@ -59,7 +53,7 @@ function overtaken(earlier: Begin, later: Begin, observer: Observer): Broken[] {
   const numbers = given.filter(({ at }) => at <= offer.sentAt).map(({ fact }) => fact.record.number);
   const place = Math.min(offer.number, later.number ?? offer.number, ...numbers);
   if (number >= place) return [];
-  if (!isFor(later.node, earlier, heard) || wasParked(earlier, first.at, later.at, observer)) return [];
+  if (!isFor(later.node, earlier, heard) || wasLost(earlier, later.at, observer)) return [];
   const what = `${earlier.slot} number ${number} began after number ${offer.number} (${later.eventId} on ${later.node})`;
   return [{ what, eventId: earlier.eventId }];
 }
@@ -76,22 +70,10 @@ function isFor(node: string, { eventId, slot }: Begin, heard: readonly DecisionH
 
 /** An owner numbers all events of a subject in one commit group, or a few. */
 const RENUMBERING_MS = 100;
-/** A ready task is offered within milliseconds, or as soon as the previous offer is answered. */
-const AT_ONCE_MS = 2_000;
 
-/**
- * Whether the task waited for something other than its turn until `at`: for a node or for capacity, or because a node
- * had declined it, handed it back, or lost it with its disk.
- */
-function wasParked({ eventId, slot }: Begin, decidedAt: number, at: number, observer: Observer): boolean {
-  const key = taskKey(eventId, slot);
-  const offers = observer.offers.get(key) ?? [];
-  const firstAt = offers[0]?.at ?? Number.POSITIVE_INFINITY;
-  const hadToWait = Math.min(firstAt, at) - decidedAt > AT_ONCE_MS;
-  const wasDeclined = offers.some((offer) => offer.at <= at && offer.answer !== 'accept');
-  const isMarked = [eventId, key].some((each) => (observer.parkedAt.get(each) ?? Number.POSITIVE_INFINITY) <= at);
-  const wasLost = offers.some(({ answer, to, at: takenAt }) =>
+/** Whether a node had accepted the task and lost it with its disk. Its owner learns of that when the lease expires. */
+function wasLost({ eventId, slot }: Begin, at: number, observer: Observer): boolean {
+  return (observer.offers.get(taskKey(eventId, slot)) ?? []).some(({ answer, to, at: takenAt }) =>
     observer.disksLost.some((each) => answer === 'accept' && each.node === to && each.at >= takenAt && each.at <= at),
   );
-  return hadToWait || wasDeclined || isMarked || wasLost;
 }

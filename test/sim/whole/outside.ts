@@ -1,6 +1,7 @@
 import { buildEventId, type EventId } from '../../../protocols/ids.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
 import type { Observer } from './observer.ts';
+import { SERVICE_KIND } from './routes.ts';
 import type { Delivery } from './schedule.ts';
 import type { SimNode } from './sim-node.ts';
 import { wallAt } from './sim-runtime.ts';
@@ -9,7 +10,7 @@ import type { World } from './world.ts';
 /** A webhook as GitHub stores it; it is repeated only on request. */
 interface Webhook {
   readonly guid: string;
-  readonly number: number;
+  readonly subject: string;
   readonly kind: Delivery['kind'];
   readonly pull?: Delivery['pull'];
   readonly mac: string;
@@ -27,6 +28,7 @@ export function deliver(delivery: Delivery, world: World, observer: Observer): v
   const webhook = webhookOf(delivery, sent);
   SENT.set(world, sent.set(delivery.id, webhook));
   observer.sends(buildEventId('github', webhook.guid), webhook.act);
+  if (delivery.isBad) world.outages.badInputs.add(buildEventId('github', webhook.guid));
   // People push to the same branches.
   if (delivery.id % PERSON_EVERY === 0) world.github.branches.pushByPerson(`b${delivery.id % 2}`);
   send(webhook, world.host(delivery.to).node, world, observer);
@@ -39,8 +41,7 @@ export function deliver(delivery: Delivery, world: World, observer: Observer): v
 function webhookOf({ id, kind, subject, pull, repeats }: Delivery, sent: ReadonlyMap<number, Webhook>): Webhook {
   const guid = `event-${id}`;
   const first = repeats && sent.get(repeats.id);
-  const number = Number(subject.split('#')[1]);
-  if (first === undefined) return { guid, number, kind, mac: `mac-${id}`, act: `act-${id}`, ...(pull && { pull }) };
+  if (first === undefined) return { guid, subject, kind, mac: `mac-${id}`, act: `act-${id}`, ...(pull && { pull }) };
   if (repeats?.as === 'same id') return first;
   return { ...first, guid, ...(id % 2 === 1 && { mac: `mac-${id}` }) };
 }
@@ -82,10 +83,13 @@ function send(webhook: Webhook, node: SimNode | undefined, world: World, observe
 
 const STATUS = { accepted: 202, duplicate: 200, ping: 200, 'not-ours': 204, refused: 503 } as const;
 
-function eventOf({ number, kind, pull }: Webhook, id: EventId, at: number) {
-  const subject = `acme/app#${number}`;
-  const envelope = { id, correlationid: id, kind, subject, repository: 'acme/app' };
-  if (pull === undefined) return issueEvent({ number }, { ...envelope, time: new Date(at).toISOString() });
+function eventOf({ subject, kind, pull }: Webhook, id: EventId, at: number) {
+  const [repository = '', digits] = subject.split('#');
+  const number = Number(digits);
+  const envelope = { id, correlationid: id, kind, subject, repository };
+  // A service is not sent the id of the event.
+  const issue = kind === SERVICE_KIND ? { number, title: id } : { number };
+  if (pull === undefined) return issueEvent(issue, { ...envelope, time: new Date(at).toISOString() });
   // GitHub reports the time of the act, however late the webhook is.
   const time = new Date(wallAt(pull.at)).toISOString();
   const type = `com.github.pull_request.${pull.action}`;

@@ -9,6 +9,10 @@ export const PLANTS = [
   'gossip only',
   'no sweeper',
   'table ahead of its log',
+  'no backoff',
+  'done without an answer',
+  'failures never expire',
+  'tried tasks are overtaken',
 ] as const;
 
 /** Those that only show where a disk stalls. */
@@ -22,10 +26,14 @@ export type AskingPlant = (typeof ASKING_PLANTS)[number];
 /** Seeds that are tried first, because those before them rarely meet the fault that shows the bug. */
 export const LIKELY_SEEDS: Partial<Record<Plant, number>> = {
   'no sync': 5,
-  'stored epoch': 4,
+  'stored epoch': 5,
   'flag beside the log': 4,
   'gossip only': 16,
   'no sweeper': 7,
+  'no backoff': 15,
+  'done without an answer': 3,
+  'failures never expire': 9,
+  'tried tasks are overtaken': 21,
   'stall unnoticed': 26,
   'acts after a stall': 10,
 };

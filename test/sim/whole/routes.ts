@@ -4,6 +4,9 @@ import { mergeRoutes, type Route } from '../../../roles/orchestrator/routing/rou
 /** Runs in every cluster that offers it; the other one runs in only one cluster. */
 export const EVERYWHERE = 'review-general';
 export const ONE_OF_THEM = 'product-general';
+/** A service answers for it. It exists only in worlds where work fails. */
+export const SERVICE = 'lint-general';
+export const SERVICE_KIND = 'issue_updated';
 
 /** One rule for each kind of slot, and the default one for new commits. */
 export const ROUTES: readonly Route[] = [
@@ -22,6 +25,7 @@ export const ROUTES: readonly Route[] = [
       },
       { name: 'in turn', match: { kind: 'issue_opened' }, generals: [ONE_OF_THEM], strategy: 'round_robin' },
       { name: 'by load', match: { kind: 'issue_commented' }, generals: [ONE_OF_THEM], strategy: 'load_balanced' },
+      { name: 'service', match: { kind: SERVICE_KIND }, generals: [SERVICE], strategy: 'load_balanced' },
       {
         name: 'both',
         match: { kind: 'needs_attention' },
@@ -34,7 +38,7 @@ export const ROUTES: readonly Route[] = [
   ),
 ];
 
-export const KINDS = ['pr_created', 'issue_opened', 'issue_commented', 'needs_attention'] as const;
+export const KINDS = ['pr_created', 'issue_opened', 'issue_commented', 'needs_attention', SERVICE_KIND] as const;
 
 /** Weighted by frequency: most events are work for one general, some for several or all of them. */
 export const DRAWN_KINDS = [

@@ -11,7 +11,9 @@ import {
 import { SimClock } from './clock.ts';
 import { doFault } from './do-faults.ts';
 import { Observer } from './observer.ts';
+import { QUIET_MS, SimOperator } from './operator.ts';
 import { deliver, redeliver } from './outside.ts';
+import { plantInWork } from './planted-work.ts';
 import type { Plant } from './plants.ts';
 import { endOf, type Schedule } from './schedule.ts';
 import { Trace } from './trace.ts';
@@ -44,20 +46,35 @@ const LOOK_EVERY_MS = 3_000;
 const REST_MS = 20_000;
 
 /** Runs a world from its first boot until it has settled. The same schedule gives the same run, byte for byte. */
-export async function run(schedule: Schedule, { plant }: RunOptions = {}): Promise<Outcome> {
-  const { seed, mode, keepMs, nodes, deliveries, faults } = schedule;
+export function run(schedule: Schedule, { plant }: RunOptions = {}): Promise<Outcome> {
+  const unplant = plantInWork(plant);
+  return runWorld(schedule, plant).finally(unplant);
+}
+
+async function runWorld(schedule: Schedule, plant: Plant | undefined): Promise<Outcome> {
+  const { seed, mode, keepMs, nodes, deliveries, faults, failingWork } = schedule;
   const clock = new SimClock();
   const trace = new Trace();
   const names = new Map(nodes.map(({ name }) => [peerNamed(name), name]));
   const observer = new Observer({ clock, trace, names });
-  const world = new World(nodes, { seed, mode, keepMs, plant }, { clock, probe: observer, trace });
+  const world = new World(nodes, { seed, mode, keepMs, plant, failingWork }, { clock, probe: observer, trace });
   observer.onEnded = (name) => world.endedByItself(name);
   world.github.redeliver = (guid) => redeliver(guid, world, observer);
   world.mend();
   for (const delivery of deliveries) clock.after(delivery.at, () => deliver(delivery, world, observer));
   for (const fault of faults) clock.after(fault.at, () => doFault(fault, world, observer));
+  const operator = new SimOperator(schedule, world, observer);
+  for (const fault of failingWork ? faults : []) {
+    clock.after(endOf(fault) + 1, () => operator.visit(fault.type === 'key rejected' || fault.type === 'budget'));
+  }
   await clock.runUntil(Math.max(...deliveries.map(({ at }) => at), ...faults.map(endOf)));
   world.mend();
+  // The last visit finds out whether `status` is clean again.
+  for (const waitMs of failingWork ? [0, QUIET_MS] : [0]) {
+    await rest(schedule, world, observer);
+    await clock.runUntil(clock.now + waitMs);
+    operator.visit(true);
+  }
   await rest(schedule, world, observer);
   return outcomeOf(schedule, world, observer, trace);
 }
@@ -83,7 +100,8 @@ function outcomeOf(schedule: Schedule, world: World, observer: Observer, trace: 
     violations,
     counts: Object.fromEntries(COUNTS.map((name) => [name, count(name)])) as Record<Count, number>,
     events: observer.acked.size,
-    recoveries: recoveryTimes(schedule, observer),
+    // Failing work waits for its backoff or for an operator, and has checks of its own.
+    recoveries: schedule.failingWork ? [] : recoveryTimes(schedule, observer),
     trace,
     troubles: observer.troubles,
     lasted: world.clock.now,

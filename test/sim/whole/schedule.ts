@@ -28,6 +28,8 @@ export interface Delivery {
   readonly subject: string;
   /** Set if it concerns a pull request. */
   readonly pull?: PullEvent;
+  /** The model and the service reject it every time. */
+  readonly isBad?: boolean;
   /** The aggregator that receives it. */
   readonly to: string;
   /** Repeats an earlier delivery: manually with the same id, or the same body with another id. */
@@ -85,6 +87,12 @@ export type Fault =
       readonly cluster?: string;
       readonly isLimit?: boolean;
     }
+  /** The model rejects the key of one cluster, or of all. Then an operator replaces it. */
+  | { readonly type: 'key rejected'; readonly at: number; readonly ms: number; readonly cluster?: string | undefined }
+  /** The budget of a repository covers only a few answers. Then an operator raises it. */
+  | { readonly type: 'budget'; readonly at: number; readonly ms: number; readonly repository: string }
+  /** A node that has the mesh's secret, but no credential, announces itself as an orchestrator. */
+  | { readonly type: 'uninvited'; readonly at: number; readonly ms: number }
   /** A further member of the org lies about this from now on, until the end. */
   | { readonly type: 'lie'; readonly at: number; readonly about: Lie }
   | { readonly type: 'clock'; readonly at: number; readonly node: string; readonly byMs: number }
@@ -109,6 +117,13 @@ export interface Schedule {
   readonly faults: readonly Fault[];
   /** All faults are stalls, and none overlap. Stricter checks then apply. */
   readonly hasOnlyStalls?: boolean;
+  readonly failingWork?: FailingWork;
+}
+
+/** The generals have budgets and a service, and work fails only as scheduled. */
+export interface FailingWork {
+  /** `routing.deadline`. */
+  readonly deadlineMs?: number;
 }
 
 export interface ScheduleOptions {
@@ -151,6 +166,21 @@ export function scheduleOf({ seed, events }: ScheduleOptions): Schedule {
 export function endOf(fault: Fault): number {
   if ('downMs' in fault) return fault.at + fault.downMs;
   return 'ms' in fault ? fault.at + fault.ms : fault.at;
+}
+
+/** These faults harm no node and no connection. */
+const FAULTS_OF_WORK: readonly Fault['type'][] = ['away', 'key rejected', 'budget', 'uninvited', 'lie'];
+/** Two leases: by then the mesh has noticed a fault, and made up for it. */
+const AFTERMATH_MS = 180_000;
+
+/** Whether the nodes, their clocks and the network were in order during this time. */
+export function isCalm({ faults }: Schedule, from: number, to: number): boolean {
+  return faults.every(
+    (fault) =>
+      FAULTS_OF_WORK.includes(fault.type) ||
+      fault.at > to ||
+      (fault.type !== 'clock' && endOf(fault) + AFTERMATH_MS < from),
+  );
 }
 
 /** The middle of a rolling upgrade. */

@@ -1,4 +1,4 @@
-import type { Count } from './checks.ts';
+import { COUNTS, type Count } from './checks.ts';
 import { type Outcome, type RunOptions, run } from './run.ts';
 import type { Schedule } from './schedule.ts';
 
@@ -34,8 +34,8 @@ export async function shrink(failed: Outcome, { runs = RUNS, ...options }: Shrin
 
 /** Returns the most important violation. */
 function kindOf({ counts }: Outcome): Count | undefined {
-  const kinds = ['ackedLost', 'duplicatedEffects', 'lockViolations', 'orderViolations', 'notConverged'] as const;
-  return kinds.find((kind) => counts[kind] > 0);
+  const kinds = COUNTS.filter((kind) => counts[kind] > 0);
+  return kinds.find((kind) => kind !== 'notConverged') ?? kinds[0];
 }
 
 /** Tries to remove one half, one quarter, …, and keeps each successful removal. */

@@ -1,4 +1,5 @@
 import { MeshError } from '../../../protocols/errors.ts';
+import { buildEventId } from '../../../protocols/ids.ts';
 import type { Answer } from '../../../protocols/work/result.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import type { Templates } from '../../../roles/ports/templates.ts';
@@ -16,8 +17,8 @@ interface ModelParts {
   readonly asker: Asker;
 }
 
-const THINKS_MS = { from: 200, to: 6_000 } as const;
-/** Percentage of executions that end with rules, and of those that fail. */
+export const THINKS_MS = { from: 200, to: 6_000 } as const;
+/** Percentage of calls that find the model unavailable, and of executions that fail. */
 const DOWN = 5;
 const FAILS = 3;
 /** The default of `model.timeout`. A model that answers no probe either then counts as unavailable. */
@@ -34,20 +35,23 @@ export function simModel({ node, clock, chance, outages, asker }: ModelParts): M
   return {
     turn: (request) =>
       new Promise((resolve, reject) => {
-        const away = outages.refusalOf('model', asker);
+        const { eventId = buildEventId('github', 'none'), general = '' } = request.spender ?? {};
+        const { refusal: away, end } = outages.receive('model', { node, eventId, general }, asker);
         const down = () =>
           reject(away?.() ?? new MeshError('model-unavailable', { model: 'simulated', problem: 'it is down' }));
         const stalledMs = Math.min(outages.stalledMs('model'), IDLE_TIMEOUT_MS);
         const isDown = chance.percent(DOWN) || away !== undefined || stalledMs === IDLE_TIMEOUT_MS;
-        clock.after(stalledMs + chance.whole(THINKS_MS.from, THINKS_MS.to), () =>
-          isDown ? down() : resolve(replyWith(request, next(), 'simulated')),
-        );
+        clock.after(stalledMs + chance.whole(THINKS_MS.from, THINKS_MS.to), () => {
+          end();
+          if (isDown) down();
+          else resolve(replyWith(request, next(), 'simulated'));
+        });
         request.signal.addEventListener('abort', down, { once: true });
       }),
   };
 }
 
-function answerWith(detail: string): Answer {
+export function answerWith(detail: string): Answer {
   const findings = ANSWER.findings.map((finding) => ({ ...finding, detail }));
   return { ...ANSWER, findings, settled: [] };
 }

@@ -71,7 +71,8 @@ import { plantedLedger } from './planted-ledger.ts';
 import type { AskingPlant, Plant } from './plants.ts';
 import type { Probe } from './probe.ts';
 import { ROUTES } from './routes.ts';
-import type { Mode } from './schedule.ts';
+import type { FailingWork, Mode } from './schedule.ts';
+import { simAnswerers } from './sim-answerers.ts';
 import { simModel, simTemplates } from './sim-model.ts';
 import { SILENT_METER, simRuntime, troubleLog } from './sim-runtime.ts';
 import { SimWriter } from './sim-writer.ts';
@@ -84,6 +85,7 @@ export interface SimNodeOptions {
   /** Milliseconds for which logs keep ended events. Undefined: forever. */
   readonly keepMs: number | undefined;
   readonly plant?: Plant | AskingPlant | undefined;
+  readonly failingWork?: FailingWork | undefined;
   /** Absent: the node knows nothing of applied sets. */
   readonly optIn?: OptIn | undefined;
 }
@@ -157,7 +159,7 @@ export interface SimNode {
  * Joins the parts of one node like daemon/node/core.ts and daemon/node/roles.ts; the world around them is simulated.
  */
 export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
-  const { mode, keepMs, optIn } = options;
+  const { mode, keepMs, optIn, failingWork } = options;
   // Applied generals change the card in place.
   const card = optIn ? structuredClone(options.card) : options.card;
   const keepsPlaces = options.plant === 'waiting parent keeps its place';
@@ -198,12 +200,13 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const mesh = network.join(card.peer);
   const late: { load?: () => readonly GeneralLoad[] } & Partial<DispatchHandler> = {};
   const dispatcher = createDispatcher({ self: card.peer }, { mesh, runtime, handler: handlerOf(late) });
-  const roster = new MeshRoster({ self: card.peer }, { mesh, runtime });
+  // No node without a credential ever joins an office.
+  const roster = new MeshRoster({ self: card.peer }, { mesh, runtime, replica: office ? undefined : replica });
   const view = office?.readCard ? withCards(roster, office.readCard) : roster;
   const isOfOrg = (peer: PeerId) =>
     roster.members().some((member) => member.peer === peer && member.presence.card.org === card.org);
-  const members = () => roster.members().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
-  const liveMembers = () => roster.members().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
+  const members = () => roster.announced().flatMap(({ peer }) => (peer === card.peer ? [] : [peer]));
+  const liveMembers = () => roster.announced().flatMap(({ peer, live }) => (live && peer !== card.peer ? [peer] : []));
   const logSync = new LogSync(
     { self: card.peer, without: leftOutBy(plant) },
     { replica, mesh, runtime, meter, isOfOrg, members, liveMembers },
@@ -264,7 +267,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const routes = followed ?? office?.routes ?? ROUTES;
   const orchestrator = has('orchestrator')
     ? new Orchestrator(
-        { self: card, routes, people: office?.approvers },
+        { self: card, routes, people: office?.approvers, ...failingWork },
         { ...common, roster: view, capabilities: CAPABILITIES, dispatcher: observed(dispatcher, options, probe) },
       )
     : undefined;
@@ -279,7 +282,12 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     reads: new SharedReads(common),
     approvers: office.approvers ?? {},
   };
-  const engine = equipment ?? { model: simModel({ ...parts, node: card.name, asker }), templates: simTemplates(parts) };
+  const asking = { node: card.name, asker, chance: parts.chance, outages: parts.outages };
+  const engine =
+    equipment ??
+    (failingWork
+      ? simAnswerers({ ...common, ...asking })
+      : { model: simModel({ ...parts, ...asking }), templates: simTemplates(parts) });
   const simulated = {
     comment: github.commentsBy(card.peer, asker),
     branch: github.pushes(plant !== 'no fence', asker),

@@ -29,17 +29,14 @@ export function isClean({ counts }: { readonly counts: Readonly<Record<string, n
 
 export function summaryOf(results: readonly Result[]): Summary {
   const sum = (of: (result: Result) => number) => results.reduce((total, result) => total + of(result), 0);
-  const { ackedLost, duplicatedEffects, notConverged, orderViolations, lockViolations } = Object.fromEntries(
-    COUNTS.map((name) => [name, sum(({ counts }) => counts[name])]),
-  ) as Record<Count, number>;
+  const totals = Object.fromEntries(COUNTS.map((name) => [name, sum(({ counts }) => counts[name])])) as Record<
+    Count,
+    number
+  >;
   return {
     seeds: results.length,
     events: sum(({ events }) => events),
-    ackedLost,
-    duplicatedEffects,
-    notConverged,
-    orderViolations,
-    lockViolations,
+    ...totals,
     recoveryP99Ms: percentile(
       results.flatMap(({ recoveries }) => recoveries),
       0.99,

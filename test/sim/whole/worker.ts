@@ -1,9 +1,8 @@
 import { parentPort } from 'node:worker_threads';
 import * as z from 'zod';
+import { chooseSchedule } from './failing-work.ts';
 import { PLANTS, STALL_PLANTS } from './plants.ts';
 import { run } from './run.ts';
-import { scheduleOf } from './schedule.ts';
-import { stallScheduleOf } from './stalls.ts';
 import { resultOf } from './summary.ts';
 
 /** A request for one run. */
@@ -17,6 +16,6 @@ export type Job = z.infer<typeof JobSchema>;
 
 parentPort?.on('message', (message: unknown) => {
   const { seed, events, plant, stalls } = JobSchema.parse(message);
-  const schedule = (stalls ? stallScheduleOf : scheduleOf)({ seed, events });
+  const schedule = chooseSchedule({ seed, events, stalls });
   void run(schedule, { plant }).then((outcome) => parentPort?.postMessage(resultOf(outcome)));
 });

@@ -15,7 +15,7 @@ import { Outages } from './outages.ts';
 import type { AskingPlant, Plant } from './plants.ts';
 import type { Probe } from './probe.ts';
 import { EVERYWHERE } from './routes.ts';
-import type { Mode, NodeSpec } from './schedule.ts';
+import type { FailingWork, Mode, NodeSpec } from './schedule.ts';
 import { simIdentity } from './sim-identity.ts';
 import { type Office, type OptIn, type SimNode, simNode } from './sim-node.ts';
 import type { Trace } from './trace.ts';
@@ -41,6 +41,7 @@ export interface WorldOptions {
   readonly mode: Mode;
   readonly keepMs?: number | undefined;
   readonly plant?: Plant | AskingPlant | undefined;
+  readonly failingWork?: FailingWork | undefined;
   readonly office?: Office | undefined;
   readonly optIn?: OptIn | undefined;
   /** Returns the office of one node. Default: all have the same. */
@@ -81,7 +82,8 @@ export class World {
       onFrame: (from, to, bytes) => parts.trace.frame(clock.now, places.get(from) ?? 0, places.get(to) ?? 0, bytes),
     });
     this.outages = new Outages(clock, parts.trace);
-    this.github = new GithubSide({ clock, outages: this.outages, chance: this.#chance.fork('github') });
+    const isReliable = options.failingWork !== undefined;
+    this.github = new GithubSide({ clock, isReliable, outages: this.outages, chance: this.#chance.fork('github') });
     this.hosts = new Map(nodes.map((spec) => [spec.name, this.#host(spec)]));
     for (const { card } of this.hosts.values()) places.set(card.peer, places.size);
     this.#backUp();
@@ -110,7 +112,7 @@ export class World {
     if (host.node !== undefined) return;
     host.boots += 1;
     const { clock, network, github, outages } = this;
-    const { mode, keepMs, plant, office, equip, optIn } = this.#options;
+    const { mode, keepMs, plant, office, equip, optIn, failingWork } = this.#options;
     const chance = this.#chance.fork(`${host.card.name} ${host.boots}`);
     const { disk, identity, card, flags } = host;
     const parts = {
@@ -126,7 +128,7 @@ export class World {
       aheadMs: () => host.aheadMs,
       probe: this.#probe,
     };
-    const node = simNode({ card, offers: host.offers, mode, keepMs, plant, optIn }, parts);
+    const node = simNode({ card, offers: host.offers, mode, keepMs, plant, optIn, failingWork }, parts);
     host.node = node;
     node.start().catch((error: unknown) => {
       if (node.isAlive()) this.#probe.trouble(card.name, 'the node could not start', { error });
