@@ -208,63 +208,50 @@ test('general / default workflow / secrets in a call are kept out of the audit, 
   assert.doesNotMatch(JSON.stringify(await actionsOn(disk)), /hunter2/);
 });
 
+async function failureOf({ disk }: Awaited<ReturnType<typeof loop>>) {
+  await until('it has failed', async () => (await storyOn(disk)).includes('failed'));
+  return (await recordsOn(disk)).find((record) => record.type === 'failed') ?? assert.fail();
+}
+
 test('general / default workflow / the last turn of the budget must be an answer', async () => {
   const turns = [calls(call('read_file', { path: 'src/a.ts' }))];
-  const { model, disk } = await worked({ turns, manifest: { budget: { ...MANIFEST.budget, turns: 3 } } });
+  const node = await loop({ turns, manifest: { budget: { ...MANIFEST.budget, turns: 3 } } });
+  assert.match((await failureOf(node)).message, /called tools/);
   assert.deepEqual(
-    model.requests.map(({ toolChoice }) => toolChoice),
+    node.model.requests.map(({ toolChoice }) => toolChoice),
     [undefined, undefined, 'none'],
   );
-  const done = (await recordsOn(disk)).find((record) => record.type === 'done');
-  assert.ok(done?.type === 'done');
-  assert.equal(done.result.engine, 'offline-rules');
-  assert.match(done.result.degraded ?? '', /called tools/);
 });
 
 test('general / default workflow / a question that would exceed the token budget is not asked', async () => {
-  const { model, disk } = await worked({ manifest: { budget: { ...MANIFEST.budget, tokens: 1_000 } } });
-  assert.equal(model.requests.length, 0);
-  const done = (await recordsOn(disk)).find((record) => record.type === 'done');
-  assert.match((done?.type === 'done' && done.result.degraded) || '', /budget of 1000 tokens would be exceeded/);
+  const node = await loop({ manifest: { budget: { ...MANIFEST.budget, tokens: 1_000 } } });
+  assert.match((await failureOf(node)).message, /budget of 1000 tokens would be exceeded/);
+  assert.equal(node.model.requests.length, 0);
 });
 
 test('general / default workflow / a model that never answers is abandoned when the time budget is used up', async () => {
   const node = await loop({ turns: ['hang deaf'] });
   await until('it is asked', () => node.model.requests.length === 1);
   await node.runtime.advance(60_000);
-  await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
-  const { result } = (await recordsOn(node.disk)).find((record) => record.type === 'done') ?? assert.fail('no result');
-  assert.equal(result.incomplete?.cause, 'answer', 'older nodes retry this cause');
-  assert.match(result.degraded ?? '', /^the 60 s time budget is exhausted \(budget\.seconds\)/);
-  assert.match(result.answer.summary, /did not answer in time/);
+  const { message, final } = await failureOf(node);
+  assert.match(message, /the 60 s time budget is exhausted \(budget\.seconds\)/);
+  assert.equal(final, true);
 });
 
-const AWAY = new MeshError('model-unavailable', { model: 'm', problem: 'it answered 503' });
-
-test('general / default workflow / a task is handed back if its model is unavailable, not answered by rules', async () => {
-  const node = await loop({ turns: [AWAY] });
-  await until('it ended', async () => /failed/.test(await storyOn(node.disk)));
-  assert.doesNotMatch(await storyOn(node.disk), /done/);
-  assert.equal(node.world.writes, 0);
-});
-
-const USELESS = {
-  'model-refused': {
-    error: new MeshError('model-refused', { model: 'm', problem: 'it answered 401' }),
-    says: /^No model was used/,
-  },
-  'model-nonsense': {
-    error: new MeshError('model-nonsense', { model: 'm', problem: 'it is not JSON' }),
-    says: /^The model’s answer could not be used/,
-  },
-};
-for (const [code, { error, says }] of Object.entries(USELESS)) {
-  test(`general / default workflow / on ${code}, which waiting cannot fix, rules answer and say what happened`, async () => {
-    const { disk } = await worked({ turns: [error] });
-    const done = (await recordsOn(disk)).find((record) => record.type === 'done');
-    assert.ok(done?.type === 'done' && done.result.engine === 'offline-rules');
-    assert.match(done.result.answer.summary, says);
-    assert.equal(done.result.degraded, error.message);
+const FACTS = { model: 'm', problem: 'it went wrong' };
+/** The error of the model, and whether the task waits for it or is never retried. */
+const UNANSWERED = {
+  'an outage': [new MeshError('model-unavailable', FACTS), 'model', undefined],
+  'a rejected key': [new MeshError('model-refused', { ...FACTS, reason: 'key' } as typeof FACTS), 'model', undefined],
+  'a rejected request': [new MeshError('model-refused', FACTS), undefined, undefined],
+  'an unusable answer': [new MeshError('model-nonsense', FACTS), undefined, true],
+} as const;
+for (const [what, [error, away, final]] of Object.entries(UNANSWERED)) {
+  test(`general / default workflow / after ${what}, the task fails with its cause and posts nothing (W4)`, async () => {
+    const node = await loop({ turns: [error] });
+    const failure = await failureOf(node);
+    assert.deepEqual([failure.away, failure.final, node.world.writes], [away, final, 0]);
+    assert.match(failure.message, /it went wrong/);
   });
 }
 
