@@ -170,8 +170,8 @@ test('tasks / takeover / a new owner waits a full lease by its own clock before 
 
 const SPENT = { code: 'budget-exceeded', message: 'all is spent', fix: 'Raise model.budgets.day.' };
 
-for (const how of ['time', 'an operator'] as const) {
-  test(`tasks / postponed / until ${how} resumes the task, no owner offers it, and other tasks continue`, async () => {
+for (const how of ['time', 'an operator', 'a restart'] as const) {
+  test(`tasks / postponed / until ${how} resumes the task, it is not offered, and other subjects continue`, async () => {
     const mesh = await meshOf(TWO);
     const notBefore = mesh.node('orc').runtime.wall() + 6 * 3_600_000;
     for (const name of ['gen1', 'gen2']) {
@@ -180,16 +180,15 @@ for (const how of ['time', 'an operator'] as const) {
     const id = await mesh.emit(eventAbout('acme/app#1'));
     await mesh.until('it failed', async () => (await mesh.story(id)).tasks[0]?.state === 'failed');
     for (const name of ['gen1', 'gen2']) mesh.general(name).behaviour.failures = 0;
-    const next = await mesh.emit(eventAbout('acme/app#1'));
-    assert.equal((await mesh.settle(next)).settled?.outcome, 'done', 'its subject goes on');
-    await mesh.crash('orc');
-    await mesh.restart('orc');
+    const next = await mesh.emit(eventAbout('acme/app#2'));
+    assert.equal((await mesh.settle(next)).settled?.outcome, 'done');
     await mesh.advance(3_600_000);
     assert.equal(mesh.executions(id).length, 1);
     const { tasks, letters } = operatorOn(mesh, 'orc');
     const [line] = await tasks();
     assert.equal(line?.note, `postponed until ${new Date(notBefore).toISOString()}: budget-exceeded: all is spent`);
     if (how === 'an operator') await letters.retry(id);
+    if (how === 'a restart') await mesh.crash('orc').then(() => mesh.restart('orc'));
     const story = await mesh.settle(id, how === 'time' ? 6 * 3_600_000 : 60_000, 1_000);
     assert.equal(story.settled?.outcome, 'done');
     const began = story.tasks[0]?.attempts.at(-1)?.startedAt ?? 0;

@@ -191,7 +191,7 @@ async function concludeReview(
   if (batches === undefined) {
     const analysis = await answerOffline(step, stop);
     // An incomplete review stays pending, and has retries of its own (W10).
-    if (stop !== undefined && reviewing === undefined) requireAnswer(analysis, stop, step.task);
+    if (stop !== undefined && reviewing === undefined) requireAnswer(analysis, stop, step);
     return { transcript, analysis };
   }
   const incomplete = assessCompleteness(scope, batches, stop?.cause);

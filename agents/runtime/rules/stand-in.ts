@@ -2,10 +2,11 @@ import { MeshError } from '../../../protocols/errors.ts';
 import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
 import { getQuestionText } from '../../../protocols/work/question.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { isUnusableAnswer } from '../../../roles/policy/failure.ts';
 import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
 import { isContextOverflow } from '../../../roles/ports/models/model.ts';
+import { findUsedCommand } from '../../context/prompts/reply.ts';
+import type { StepContext } from '../../context/task/step-context.ts';
 
 /**
  * Lets the answer of the fixed rules stand in for a model's only if it has findings, or if somebody waits for it and
@@ -15,10 +16,10 @@ import { isContextOverflow } from '../../../roles/ports/models/model.ts';
 export function requireAnswer(
   { answer }: Analysis,
   { error, reason }: { readonly error?: MeshError; readonly reason: string },
-  task: TaskContext,
+  step: StepContext,
 ): void {
-  const isQuestion = getQuestionText(task.event) !== undefined;
-  if (isAwaited(task) || (answer.findings.length > 0 && !isQuestion)) return;
+  const isQuestion = getQuestionText(step.task.event) !== undefined;
+  if (isAwaited(step) || (answer.findings.length > 0 && !isQuestion)) return;
   if (error !== undefined && !isFutile(error)) throw error;
   throw new MeshError('task-unanswered', { problem: error?.message ?? reason }, { fix: error?.fix, cause: error });
 }
@@ -28,8 +29,9 @@ export function isFutile(error: MeshError): boolean {
   return isUnusableAnswer(error) || isContextOverflow(error);
 }
 
-/** Whether a client, an operator, another general or another org waits for the answer. */
-function isAwaited({ assignment, isTrial, event }: TaskContext): boolean {
+/** Whether a client, a person who has asked or given a command, another general or another org waits for the answer. */
+function isAwaited({ task: { assignment, isTrial, general, event }, parts }: StepContext): boolean {
+  if (findUsedCommand(general.name, event, parts) !== undefined) return true;
   const isAsked = getQuestionText(event) !== undefined && event.type !== SCHEDULE_TYPE;
   return assignment === undefined || isTrial === true || isAsked || isFromOtherOrg(event);
 }

@@ -94,7 +94,9 @@ class Run {
     for (const phase of [...phases, () => this.#recover()]) if (violations.size === 0) await phase();
     const reconciled = this.#desk.reconciled().length > 0 ? ['reconciled'] : [];
     const passed = [...passes].map((reason) => `passed: ${reason}`);
-    const troubles = this.#desk.mesh.troubles.filter((each) => !each.includes('model-unavailable'));
+    // A task that is no review fails with the error that the plan gave the model.
+    const planned = Object.values(MODEL_FAILURES).map(({ message }) => message);
+    const troubles = this.#desk.mesh.troubles.filter((each) => !planned.some((message) => each.includes(message)));
     return {
       violations: [...violations, ...troubles],
       story: this.#story,
