@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -8,6 +7,7 @@ import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { pickPort } from '../../daemon/commands/dev/ports.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
+import { drawBytes } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { settledStory, testMesh } from './mesh.ts';
@@ -23,7 +23,7 @@ function defineNode(name: string, role: DevNode['role'], overrides: DevNode['ove
 
 /** A node with an empty disk has a new key, so the nodes must admit each other by a secret instead of a list. */
 async function shareSecret(mesh: DevMesh, file: string): Promise<void> {
-  await writeFile(file, randomBytes(32).toString('hex'), { mode: 0o600 });
+  await writeFile(file, drawBytes('mesh secret', 32).toString('hex'), { mode: 0o600 });
   for (const { dir } of mesh.nodes) {
     const config = JSON.parse(await readFile(nodeFilePaths(dir).config, 'utf8'));
     Object.assign(config.mesh, { peers: [], secret: { file }, join: [`127.0.0.1:${mesh.node(ISSUER).meshPort}`] });
