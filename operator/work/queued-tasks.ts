@@ -1,6 +1,7 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import { findAwaitedEndpoint, type NodeCard } from '../../protocols/presence.ts';
+import { findAwaitedEndpoint, type GeneralLoad, type NodeCard } from '../../protocols/presence.ts';
+import { serviceName } from '../../roles/policy/failure.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
@@ -8,7 +9,7 @@ import { findLastNode, type Task } from '../../roles/replica/tables/event-histor
 import { listRecordRefs, type RecordRef } from '../../roles/replica/tables/record-positions.ts';
 import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
 
-/** Returns `queued behind EVENT (SUBJECT) on NODE` or `waiting for the service NAME`; undefined if neither is in the way. */
+/** Returns `queued behind EVENT (SUBJECT) on NODE` or `waiting for SERVICE`; undefined if neither is in the way. */
 export type DescribeQueue = (task: Task, subject: string) => string | undefined;
 
 interface HeldTask {
@@ -27,7 +28,7 @@ export async function loadQueues(members: readonly Member[], parts: EventHistory
       ...each,
       card: presence.card,
       isFull: each.running + each.queued >= each.capacity,
-      awaited: findAwaitedEndpoint(presence, each.name),
+      awaited: describeAwaited(each, findAwaitedEndpoint(presence, each.name)),
     })),
   );
   const inboxes = generals.some(({ isFull, queued }) => isFull || queued > 0) ? await loadInboxes(parts) : undefined;
@@ -35,8 +36,7 @@ export async function loadQueues(members: readonly Member[], parts: EventHistory
     const isAccepted = task.state === 'accepted';
     if (!isAccepted && task.state !== 'offered') return undefined;
     const nodes = generals.filter(({ name, card }) => name === task.general && mayRun(task, card));
-    if (nodes.length > 0 && nodes.every(({ awaited }) => awaited))
-      return `waiting for the service ${nodes[0]?.awaited}`;
+    if (nodes.length > 0 && nodes.every(({ awaited }) => awaited)) return `waiting for ${nodes[0]?.awaited}`;
     if (inboxes === undefined) return undefined;
     const busy = nodes.filter(({ isFull, queued }) => isFull || (isAccepted && queued > 0));
     const ahead = busy.flatMap(({ card, name, running }) => {
@@ -51,6 +51,11 @@ export async function loadQueues(members: readonly Member[], parts: EventHistory
     const first = ahead.find((each) => each.subject === subject) ?? ahead[0];
     return first && `queued behind ${first.eventId} (${first.subject}) on ${first.node}`;
   };
+}
+
+function describeAwaited({ rest }: GeneralLoad, endpoint: string | undefined): string | undefined {
+  if (endpoint !== undefined) return `the service ${endpoint}`;
+  return rest?.service === undefined ? undefined : serviceName(rest.service);
 }
 
 function mayRun(task: Task, { peer, cluster }: NodeCard): boolean {
