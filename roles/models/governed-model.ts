@@ -69,7 +69,7 @@ export class GovernedModel implements Model {
   readonly #windows: ContextWindows;
   readonly #timeouts: TimeoutProber;
   /** The last call, if it failed for a reason that other calls may meet too. `at` is monotonic. */
-  #problem: { readonly message: string; readonly at: number } | undefined;
+  #problem: { readonly error: MeshError; readonly at: number } | undefined;
 
   constructor({ plan, budgets }: GovernedModelOptions, parts: GovernedModelParts) {
     const { runtime, meter, cache } = parts;
@@ -95,9 +95,9 @@ export class GovernedModel implements Model {
     };
   }
 
-  get problem(): string | undefined {
-    const { message, at = 0 } = this.#problem ?? {};
-    return this.#parts.runtime.monotonic() - at < PROBLEM_TTL_MS ? message : undefined;
+  get problem(): MeshError | undefined {
+    const { error, at = 0 } = this.#problem ?? {};
+    return this.#parts.runtime.monotonic() - at < PROBLEM_TTL_MS ? error : undefined;
   }
 
   get retiring(): readonly RetiringModel[] {
@@ -157,8 +157,7 @@ export class GovernedModel implements Model {
     );
     // A caller that aborts knows why, and a refused key is reported for as long as it is in use.
     const isKnown = request.signal.aborted || result.errors.every(isKeyRefused);
-    if (!isKnown && !isTaskSpecific(error))
-      this.#problem = { message: error.message, at: this.#parts.runtime.monotonic() };
+    if (!isKnown && !isTaskSpecific(error)) this.#problem = { error, at: this.#parts.runtime.monotonic() };
     throw error;
   }
 

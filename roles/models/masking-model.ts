@@ -13,7 +13,7 @@ export class MaskingModel implements Record<keyof Model, unknown>, Model {
     this.#redact = parts.redact;
   }
 
-  get problem(): string | undefined {
+  get problem(): Model['problem'] {
     return this.#model.problem;
   }
 

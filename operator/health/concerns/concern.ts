@@ -106,7 +106,7 @@ export interface ConcernFacts {
   readonly model: {
     readonly configured: boolean;
     /** Why the last call failed; absent while the model works. */
-    readonly problem?: string;
+    readonly problem?: Pick<MeshError, 'message' | 'fix'>;
     /** Models in use that their provider has shut down or soon will. */
     readonly retiring?: readonly RetiringModel[];
     /** Models without a price, which budgets in dollars do not cover. */

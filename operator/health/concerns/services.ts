@@ -73,10 +73,8 @@ export function checkModel({ self, model }: ConcernFacts): Concern[] {
     ...(model.retiring ?? []).map((each) => withSubject(each.name, toRetirementWarning(each))),
   ];
   if (model.problem === undefined) return persistent;
-  const problem = `the last model call failed: ${model.problem}`;
-  const fix =
-    'Check the model’s name, its URL, its API key and the provider’s status. Waiting tasks resume automatically.';
-  return [withSubject('call', warning('model', problem, fix)), ...persistent];
+  const problem = `the last model call failed: ${model.problem.message}`;
+  return [withSubject('call', warning('model', problem, model.problem.fix)), ...persistent];
 }
 
 function toRetirementWarning({ name, date, successor }: RetiringModel): Concern {

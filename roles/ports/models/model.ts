@@ -159,8 +159,8 @@ export interface Model {
   readonly assumedContexts?: readonly AssumedContext[];
   /** Returns the longest `model.timeout` among the models of the class, in milliseconds. */
   timeoutMs?(modelClass: ModelClass): number | undefined;
-  /** Why the last turn failed, for people; absent while the model works. */
-  readonly problem?: string;
+  /** Why the last turn failed; absent while the model works, and after a few minutes. */
+  readonly problem?: MeshError;
   /** Configured models that have shut down or will do so soon. */
   readonly retiring?: readonly RetiringModel[];
 }

@@ -30,7 +30,7 @@ const CUT_OFF: Partial<ConcernFacts> = {
 const EXPIRED = { org: 'acme', leftMs: -1 };
 const FAILING = {
   polls: [{ repository: 'acme/shop', problem: '401', fix: '' }],
-  model: { configured: true, problem: '404' },
+  model: { configured: true, problem: { message: '404', fix: 'Check the key.' } },
 };
 
 const CASES: Record<string, [Partial<ConcernFacts>, string[]]> = {

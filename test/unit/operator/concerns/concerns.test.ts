@@ -83,7 +83,14 @@ test('operator / concerns / the demo omits only the warnings about setup for rea
   const listTopics = (facts: ConcernFacts) => findConcerns(facts).map(({ about }) => about);
   assert.deepEqual(listTopics(bare), ['github', 'ingest', 'model', 'github']);
   assert.deepEqual(listTopics({ ...bare, isDemo: true }), []);
-  assert.deepEqual(listTopics({ ...bare, isDemo: true, model: { configured: true, problem: '401' } }), ['model']);
+  assert.deepEqual(
+    listTopics({
+      ...bare,
+      isDemo: true,
+      model: { configured: true, problem: { message: '401', fix: 'Check the key.' } },
+    }),
+    ['model'],
+  );
 });
 
 test('operator / concerns / a first node whose peers are down is not advised to configure peers', () => {
@@ -390,7 +397,7 @@ const cases: readonly Case[] = [
   { id: 'an aggregator has no model', facts: { model: { configured: false } }, expected: [] },
   {
     id: 'the model fails',
-    facts: { self: generalCard, model: { configured: true, problem: '401' } },
+    facts: { self: generalCard, model: { configured: true, problem: { message: '401', fix: 'Check the key.' } } },
     expected: [['warning', 'model', /401/]],
   },
   {
