@@ -4,7 +4,9 @@ import { MeshError } from '../../protocols/errors.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
+import { keyRefusedError } from '../../roles/ports/models/model-provider.ts';
 import { ANSWER, replyWith } from '../fakes/scripted-model.ts';
+import { office } from './incomplete-reviews.ts';
 import { NODES, OfficeMesh } from './month/office.ts';
 
 const TASK_MS = 5_000;
@@ -98,4 +100,14 @@ test('after a failure / a rejected input backs off, becomes a dead letter, and t
   );
   assert.ok((calls[7]?.at ?? 0) - (calls[0]?.at ?? 0) > 15_000, 'the attempts are spread over time');
   assert.match(listDead().join(), /^8 attempts failed.*the input is malformed$/);
+});
+
+test('after a failure / a review waits for a rejected key, and continues within minutes after it is replaced (W4)', async () => {
+  const { mesh, state, open, check } = await office(() => keyRefusedError({ model: 'm', problem: '401' }, undefined));
+  const pull = await open({ 'src/cart.ts': 'export const cart = 1;\n' });
+  await mesh.pass(40 * MINUTE_MS);
+  assert.match(check(pull, 'mindmesh') ?? '', /^pending: .*the model is not available/);
+  state.habit = () => undefined;
+  await mesh.pass(5 * MINUTE_MS + 10_000);
+  assert.match(check(pull, 'mindmesh') ?? '', /^success/);
 });

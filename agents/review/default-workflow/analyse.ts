@@ -4,7 +4,7 @@ import type { Answer } from '../../../protocols/work/result.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import { isFiringAlert } from '../../../roles/policy/alerts.ts';
-import { isUnavailable } from '../../../roles/policy/failure.ts';
+import { detectBlockage, isUnavailable } from '../../../roles/policy/failure.ts';
 import { fitAnswer } from '../../../roles/policy/fit-answer.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import { redactJson } from '../../../roles/text/secrets/redact.ts';
@@ -23,7 +23,7 @@ import { type StopReason, type Turn, think } from '../../runtime/loop/think.ts';
 import { restartConversation } from '../../runtime/loop/transcript.ts';
 import { answerOffline } from '../../runtime/rules/offline-answer.ts';
 import { toFallbackReason } from '../../runtime/rules/offline-rules.ts';
-import { requireAnswer } from '../../runtime/rules/stand-in.ts';
+import { isScheduled, requireAnswer } from '../../runtime/rules/stand-in.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { hasOpenRemarks } from '../reviewing.ts';
 import { getAnswerForm, type ModelAnswer } from './answer-form.ts';
@@ -161,7 +161,10 @@ const TOO_LARGE: StopReason = {
 /** @throws the model's error if the task can wait for the model */
 async function fallBack(stop: StopReason, { reviewing }: AnalysisState, step: StepContext): Promise<StopReason> {
   if (stop.error === undefined) return stop;
-  if (isUnavailable(stop.error)) await markCheckPending(reviewing, step);
+  // The retries of an incomplete review are hours apart, but one that waits continues soon after a key is replaced.
+  const mayWait = reviewing !== undefined && isScheduled(step.task) && detectBlockage(stop.error) !== undefined;
+  if (mayWait || isUnavailable(stop.error)) await markCheckPending(reviewing, step);
+  if (mayWait) throw stop.error;
   return { ...stop, ...toFallbackReason(stop.error, step.task, step.parts.runtime) };
 }
 

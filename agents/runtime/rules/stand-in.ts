@@ -29,9 +29,15 @@ export function isFutile(error: MeshError): boolean {
   return isUnusableAnswer(error) || isContextOverflow(error);
 }
 
+/** False if nothing would repeat the task after a failure, as for a direct request, a trial or `mindmesh review`. */
+export function isScheduled({ assignment, orders }: StepContext['task']): boolean {
+  return assignment !== undefined && orders !== undefined;
+}
+
 /** Whether a client, a person who has asked or given a command, another general or another org waits for the answer. */
-function isAwaited({ task: { assignment, isTrial, general, event }, parts }: StepContext): boolean {
-  if (findUsedCommand(general.name, event, parts) !== undefined) return true;
+function isAwaited({ task, parts }: StepContext): boolean {
+  const { general, event } = task;
+  if (!isScheduled(task) || isFromOtherOrg(event)) return true;
   const isAsked = getQuestionText(event) !== undefined && event.type !== SCHEDULE_TYPE;
-  return assignment === undefined || isTrial === true || isAsked || isFromOtherOrg(event);
+  return isAsked || findUsedCommand(general.name, event, parts) !== undefined;
 }
