@@ -65,7 +65,7 @@ function normalize(markdown: string): string {
 }
 
 /** A browser sends the whole text with CRLF, whatever was edited. */
-function toLineFeeds(text: string): string {
+export function toLineFeeds(text: string): string {
   return text.replaceAll('\r\n', '\n');
 }
 

@@ -103,6 +103,6 @@ function truncateFinding(finding: Finding, detailChars: number): Finding {
   };
 }
 
-function jsonByteLength(value: unknown): number {
+export function jsonByteLength(value: unknown): number {
   return Buffer.byteLength(JSON.stringify(value));
 }

@@ -1,3 +1,4 @@
+import { toLineFeeds } from '../../protocols/effects/description.ts';
 import { computeDigest } from '../../protocols/ids.ts';
 
 /** Shortest prefix by which a person may name a hash. */
@@ -9,10 +10,6 @@ export const MIN_HASH_PREFIX = 7;
  */
 export function issueTextHash({ title, body }: { readonly title: string; readonly body: string }): string {
   return computeDigest([toLineFeeds(title), toLineFeeds(body)]);
-}
-
-function toLineFeeds(text: string): string {
-  return text.replaceAll('\r\n', '\n');
 }
 
 export function isHashPrefix(text: string): boolean {

@@ -1,7 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { formatSetStamp, type SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../protocols/work/review-state.ts';
@@ -11,6 +10,7 @@ import type { ExclusionStatus } from '../queries/exclusions.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { MissedReviewers } from '../queries/missed-reviewers.ts';
 import type { HeadReview } from '../queries/review-state.ts';
+import { isSeriousRemark } from '../remarks/remarks.ts';
 import { describeInfluence, describeParticipation, type InfluenceEvidence } from './applied-influence.ts';
 import type { OpenFindings } from './open-findings.ts';
 import {
@@ -82,10 +82,6 @@ export function describePause(set: SetStamp): Verdict {
   return { ...exclude(`${reason} (definitions ${formatSetStamp(set)})`), advice, details: '' };
 }
 
-function isSerious({ severity, isWish }: OpenFindings['remarks'][number]): boolean {
-  return !isWish && isAtLeast(severity, 'high');
-}
-
 export function isInProgress({ state: { reason, by } }: Pick<HeadReview, 'state'>): boolean {
   return (reason === 'queued' || reason === 'running') && by === undefined;
 }
@@ -107,7 +103,7 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
     findings === undefined
       ? describeProgress(state)
       : (findObstacle(evidence, findings) ?? findReason(evidence, findings));
-  const dismissals = describeDismissals(findings?.dismissed?.filter(isSerious) ?? [], findings?.hiddenSerious);
+  const dismissals = describeDismissals(findings?.dismissed?.filter(isSeriousRemark) ?? [], findings?.hiddenSerious);
   const influence = ruling.because === undefined ? { title: '', text: '' } : describeInfluence(evidence);
   const participation = findings === undefined ? undefined : describeParticipation(evidence);
   const advice = isPassing(ruling) ? influence.text : ADVICE.override(state.head);
@@ -125,7 +121,7 @@ export function judgeReview(evidence: ReviewEvidence): Verdict {
 /** Returns what holds the check whatever was read or excluded. */
 function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling | undefined {
   const { state, exclusions, brokenSettings } = evidence;
-  const serious = findings.remarks.filter(isSerious).length;
+  const serious = findings.remarks.filter(isSeriousRemark).length;
   if (isInProgress(evidence)) return describeProgress(state);
   // Only the service can tell whether this commit fixes its earlier findings.
   if (state.service === 'endpoint' && state.state === 'pending') return pend(formatReviewReason(state));

@@ -3,6 +3,7 @@ import { chmod, mkdir, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
+import { toConnectableHost } from '../../../lib/connectable-host.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 
 export interface TcpAddress {
@@ -80,14 +81,7 @@ function formatUrl(server: Server, address: Address): string {
   if ('path' in address) return address.path;
   const bound = server.address();
   const port = typeof bound === 'object' && bound !== null ? bound.port : address.port;
-  return `http://${formatHost(address.host)}:${port}`;
-}
-
-/** Returns an address that a person can open: loopback instead of a wildcard. */
-function formatHost(host: string): string {
-  if (host === '0.0.0.0') return '127.0.0.1';
-  if (host === '::') return '[::1]';
-  return host.includes(':') ? `[${host}]` : host;
+  return `http://${toConnectableHost(address.host)}:${port}`;
 }
 
 function toListenError(error: unknown, address: Address, surface: string): MeshError {

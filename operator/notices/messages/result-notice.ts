@@ -1,6 +1,7 @@
+import { bySeverityDesc } from '../../../agents/runtime/rules/signal.ts';
 import type { Notice } from '../../../protocols/effects/notice.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
+import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '../../../protocols/work/cron.ts';
 import { formatCause } from '../../../protocols/work/incomplete.ts';
@@ -46,7 +47,7 @@ export function buildResultNotice(
   // Those of a review are on its pull request.
   const caveats = result.review === undefined ? (result.caveats ?? []) : [];
   const head = [...about, ...shortfall, summary, ...caveats, ...describeMissedTimes(event)];
-  const findings = answer.findings.toSorted(compareWorstFirst).map((each) => toItem(formatFinding(each)));
+  const findings = answer.findings.toSorted(bySeverityDesc).map((each) => toItem(formatFinding(each)));
   const steps = answer.recommendations.map((each) => toItem(formatStep(each, event, result)));
   const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];
   const items = [...findings, ...steps, ...ranks];
@@ -124,10 +125,6 @@ function pickFitting(items: readonly Item[], usedCharacters: number): ReadonlySe
     return length <= MAX_TEXT_CHARACTERS;
   });
   return new Set(fitting);
-}
-
-function compareWorstFirst(a: Finding, b: Finding): number {
-  return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
 }
 
 function formatFinding({ severity, title, detail, where, line }: Finding): string {

@@ -3,10 +3,11 @@ import { hasTrait } from '../../../protocols/generals.ts';
 import type { SharedEvent } from '../../../protocols/orgs/border.ts';
 import { SHARED_DIFF_LIMITS } from '../../../protocols/orgs/shared-diff.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
+import { jsonByteLength } from '../../policy/fit-answer.ts';
 import type { ChangeLoader } from '../../ports/forge/shareable-change.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
-import { measureJson, packDiff } from './pack-diff.ts';
+import { packDiff } from './pack-diff.ts';
 
 export interface SharedDiffParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
@@ -46,6 +47,6 @@ export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiff
   const now = parts.policy.share(org, general, change.current);
   if (!now.allowed || now.diff !== true) return withhold('orgs.yaml no longer shares the diff of this pull request');
   if (parts.readsDiffs?.(org, general) !== true) return withhold(`${org} runs an older version that cannot read diffs`);
-  const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - measureJson(shared.event));
+  const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - jsonByteLength(shared.event));
   return { ...packDiff(change.files, room, parts.redact), head: change.head };
 }

@@ -1,6 +1,7 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { SHARED_DIFF_LIMITS, type SharedDiff } from '../../../protocols/orgs/shared-diff.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
+import { jsonByteLength } from '../../policy/fit-answer.ts';
 import type { ChangedFile, Listing } from '../../ports/forge/forge.ts';
 import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';
 import type { Redact } from '../../text/secrets/redact.ts';
@@ -24,18 +25,18 @@ const MAX_UNREAD_PATHS = 10;
 export function packDiff({ items, cut }: Listing<ChangedFile>, maxBytes: number, redact: Redact): PackedDiff {
   const ranked = rankFiles(items);
   const files: SharedFile[] = [];
-  let used = measureJson({ files, isCut: false });
+  let used = jsonByteLength({ files, isCut: false });
   for (const file of ranked.slice(0, SHARED_DIFF_LIMITS.files)) {
     const entry = toEntry(file, redact);
-    if (used + measureJson(entry) + 1 > maxBytes * LIST_SHARE) break;
-    used += measureJson(entry) + 1;
+    if (used + jsonByteLength(entry) + 1 > maxBytes * LIST_SHARE) break;
+    used += jsonByteLength(entry) + 1;
     files.push(entry);
   }
   for (const [index, { isOmitted: _, ...entry }] of files.entries()) {
     const file = ranked[index];
     if (file?.patch === undefined || !needsReading(file) || file.patch.length > maxBytes - used) continue;
     const whole = { ...entry, patch: redact(file.patch) };
-    const added = measureJson(whole) - measureJson(files[index]);
+    const added = jsonByteLength(whole) - jsonByteLength(files[index]);
     if (used + added > maxBytes) continue;
     used += added;
     files[index] = whole;
@@ -48,10 +49,6 @@ export function packDiff({ items, cut }: Listing<ChangedFile>, maxBytes: number,
   const state = unread.length === of ? 'not-done' : 'partial';
   const cause = unread.some(({ patch }) => patch !== undefined) ? 'shared-size' : 'diff';
   return { diff, gap: { state, cause, unread: { files: unread.length, of, paths } } };
-}
-
-export function measureJson(value: unknown): number {
-  return Buffer.byteLength(JSON.stringify(value));
 }
 
 function needsReading({ path, isBinary }: ChangedFile): boolean {

@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { KindSchema, SeveritySchema } from '../../../protocols/events/event.ts';
-import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
 import {
   INVALID_REPOSITORY_MESSAGE,
@@ -8,6 +7,7 @@ import {
   readRepositoryPattern,
 } from '../../../protocols/repositories/repository-pattern.ts';
 import { normalizePattern } from '../../../protocols/settings/pattern.ts';
+import { generalNameSchema } from '../../../protocols/settings/route-schema.ts';
 import { sizeInBytes } from '../../../protocols/settings/size.ts';
 import { listOf } from '../../../protocols/settings/type-hints.ts';
 import { SHARED_PARTS } from './shared-parts.ts';
@@ -16,11 +16,6 @@ import { SHARED_PARTS } from './shared-parts.ts';
 function nonEmptyList<T extends z.ZodType>(item: T) {
   return listOf(item).refine((items) => items.length > 0, 'is empty: add an item, or delete the key');
 }
-
-const general = z
-  .string()
-  .regex(/^[a-z0-9][a-z0-9-]*$/, 'is not a valid general name: use lowercase letters, digits and -')
-  .transform(resolveGeneralName);
 
 const repositories = nonEmptyList(
   z
@@ -58,7 +53,7 @@ const ShareRuleSchema = z.strictObject({
   labels: labels.optional(),
   severity: nonEmptyList(SeveritySchema).optional(),
   /** Generals of the other org. */
-  generals: nonEmptyList(general).optional(),
+  generals: nonEmptyList(generalNameSchema).optional(),
   fields: listOf(
     z.enum(SHARED_PARTS, {
       error: `must be one of ${SHARED_PARTS.join(', ')}; title, kind, severity and time are always shared`,
@@ -76,7 +71,7 @@ const ShareRuleSchema = z.strictObject({
 const AcceptRuleSchema = z.strictObject({
   name: ruleName.optional(),
   /** Generals of this org. */
-  generals: nonEmptyList(general),
+  generals: nonEmptyList(generalNameSchema),
   kinds: nonEmptyList(KindSchema).optional(),
   approval: z.enum(['person', 'none']).default('person'),
   /** The developer may have a coding agent do the work, in a run of this org. */
@@ -115,7 +110,7 @@ const OrgSchema = z.strictObject({
   keepDays: z.int().min(1).max(3_650).default(7),
 });
 
-const exampleFields = { org: z.string(), kind: KindSchema, general };
+const exampleFields = { org: z.string(), kind: KindSchema, general: generalNameSchema };
 
 const TestSchema = z
   .strictObject({

@@ -1,7 +1,8 @@
-import { readFile, stat } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { exists } from '../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../node/config/paths.ts';
 import { type Args, getString } from '../args.ts';
 import type { Service, Terminal } from '../terminal.ts';
@@ -98,11 +99,4 @@ export function getExplicitConfigPath(args: Args, environment: CliEnvironment): 
 
 function isDenied(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'EACCES';
-}
-
-export function exists(path: string): Promise<boolean> {
-  return stat(path).then(
-    () => true,
-    () => false,
-  );
 }

@@ -1,10 +1,11 @@
 import { resolve } from 'node:path';
 import { MeshError } from '../../../../protocols/errors.ts';
+import { exists } from '../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../node/config/paths.ts';
 import { type Args, getString, usageError } from '../args.ts';
 import { OperatorClient } from './client.ts';
 import { type DevPointer, readDevPointer } from './dev-pointer.ts';
-import { type CliEnvironment, DEFAULT_SOCKET, exists, findServiceConfig, hasConfiguration } from './service.ts';
+import { type CliEnvironment, DEFAULT_SOCKET, findServiceConfig, hasConfiguration } from './service.ts';
 import { createHttpTransport, createSocketTransport } from './transport.ts';
 
 const DEV_NODE = 'orchestrator';

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { link, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { link, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { exists } from '../../../node/config/exists.ts';
 import { REAL_FILE_SYSTEM } from '../../../node/config/files.ts';
 import { readSecretFile } from '../../../node/config/read-secret.ts';
 import type { Secret } from '../../../node/config/secret.ts';
@@ -17,13 +18,6 @@ const CONFIG_KEY = 'http.auth.tokenFile';
 export async function loadToken(file: string): Promise<Secret> {
   if (!(await exists(file))) await createTokenFile(file);
   return readSecretFile(CONFIG_KEY, file, REAL_FILE_SYSTEM, 'password');
-}
-
-function exists(file: string): Promise<boolean> {
-  return stat(file).then(
-    () => true,
-    () => false,
-  );
 }
 
 async function createTokenFile(file: string): Promise<void> {

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { LIMITS } from '../../../../protocols/names.ts';
 import { SHARED_DIFF_LIMITS, SharedDiffSchema } from '../../../../protocols/orgs/shared-diff.ts';
-import { measureJson, packDiff } from '../../../../roles/border/diff/pack-diff.ts';
+import { packDiff } from '../../../../roles/border/diff/pack-diff.ts';
+import { jsonByteLength } from '../../../../roles/policy/fit-answer.ts';
 import { findRecordProblem } from '../../../../roles/policy/record-rights.ts';
 import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
 import type { ShareableChange } from '../../../../roles/ports/forge/shareable-change.ts';
@@ -39,7 +40,7 @@ suite('border / shared diff', () => {
   test('keeps the most relevant files within its limit, and names the others', () => {
     const items = [large('docs/guide.md', 2_500), large('src/auth.ts', 2_500), added('README.md', ['Hello'])];
     const { diff, gap } = packDiff({ items, cut: false }, SHARED_DIFF_LIMITS.bytes, maskSecrets);
-    assert.ok(measureJson(diff) <= SHARED_DIFF_LIMITS.bytes);
+    assert.ok(jsonByteLength(diff) <= SHARED_DIFF_LIMITS.bytes);
     assert.deepEqual(
       diff.files.flatMap(({ path, isOmitted }) => (isOmitted ? [path] : [])),
       ['docs/guide.md'],
@@ -104,7 +105,7 @@ suite('border / review of a shared diff', () => {
     const items = Array.from({ length: 100 }, (_, i) => large(`src/${i}.ts`, 60));
     const event = pullRequestEvent({ body: 'wörd '.repeat(13_000) }, { id: eventToShare().id });
     const { result, globex } = await review(withDiff(items), event);
-    const size = measureJson((await recordsOf(globex, 'event'))[0]);
+    const size = jsonByteLength((await recordsOf(globex, 'event'))[0]);
     assert.ok(size > 200_000 && size < LIMITS.recordBytes, `${size} bytes`);
     assert.equal(result.incomplete?.state, 'partial');
   });

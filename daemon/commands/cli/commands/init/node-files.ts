@@ -9,6 +9,7 @@ import { getAtPath } from '../../../../../protocols/settings/tree.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { parseConfig } from '../../../../node/config/document.ts';
 import { ENVIRONMENT } from '../../../../node/config/environment.ts';
+import { exists } from '../../../../node/config/exists.ts';
 import { REAL_FILE_SYSTEM } from '../../../../node/config/files.ts';
 import { CONFIG_FILE, type LoadedSettings, loadSettings } from '../../../../node/config/load.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
@@ -20,7 +21,6 @@ import { loadPeerId } from '../../../offline/setup.ts';
 import type { Args } from '../../args.ts';
 import {
   type ConfigTarget,
-  exists,
   getExplicitConfigPath,
   resolveConfigTarget,
   runAsServiceUser,

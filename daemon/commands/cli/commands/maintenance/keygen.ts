@@ -1,8 +1,8 @@
 import type { PeerId } from '../../../../../protocols/ids.ts';
 import { PORTS } from '../../../../../protocols/names.ts';
+import { exists } from '../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { getString } from '../../args.ts';
-import { exists } from '../../client/service.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT } from '../../exit-codes.ts';

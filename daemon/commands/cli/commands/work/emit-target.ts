@@ -1,3 +1,4 @@
+import { toConnectableHost } from '../../../../../lib/connectable-host.ts';
 import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { REAL_FILE_SYSTEM } from '../../../../node/config/files.ts';
@@ -63,11 +64,4 @@ async function readSecretOption(args: Args, { env, cwd }: CliEnvironment): Promi
   if (file !== undefined) return readSecretFile('webhook secret', resolveArgPath(file, { cwd, env }), REAL_FILE_SYSTEM);
   if (variable === undefined) return undefined;
   return readSecret('webhook secret', { env: variable }, { cwd, env }, { files: REAL_FILE_SYSTEM });
-}
-
-/** Replaces a wildcard address with loopback, because a client cannot connect to it. */
-function toConnectableHost(host: string): string {
-  if (host === '0.0.0.0') return '127.0.0.1';
-  if (host === '::') return '[::1]';
-  return host.includes(':') ? `[${host}]` : host;
 }
