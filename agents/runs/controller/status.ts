@@ -7,6 +7,7 @@ import {
   type RunPhase,
 } from '../../../protocols/work/run.ts';
 import type { ObservedJob } from '../../../roles/ports/runs/jobs.ts';
+import type { RunResourceCondition } from '../../../roles/ports/runs/run-resources.ts';
 import type { Row } from '../../../roles/replica/tables/rows.ts';
 
 /** Status of a run for people, shown at its object in the cluster. No decision depends on it. */
@@ -14,15 +15,7 @@ export interface RunStatus {
   readonly phase: RunPhase;
   readonly message: string;
   /** In the order of RUN_CONDITIONS. */
-  readonly conditions: readonly ConditionState[];
-}
-
-/** A condition in the form of Kubernetes. Programs read the reason, which is one word. */
-interface ConditionState {
-  readonly type: RunCondition;
-  readonly status: 'True' | 'False' | 'Unknown';
-  readonly reason: string;
-  readonly message: string;
+  readonly conditions: readonly RunResourceCondition[];
 }
 
 /** Stages of a run that the log has. */
@@ -103,7 +96,7 @@ function deriveStage(
   return { phase, reason: 'AtWork', message: job?.warning ?? 'The agent is running.' };
 }
 
-type ConditionFields = Omit<ConditionState, 'type'>;
+type ConditionFields = Omit<RunResourceCondition, 'type'>;
 
 function deriveCondition(
   type: RunCondition,

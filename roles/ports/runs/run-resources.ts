@@ -45,7 +45,8 @@ export interface RunResourceStatus {
   readonly isCleared?: boolean;
 }
 
-interface RunResourceCondition {
+/** A condition in the form of Kubernetes. Programs read the reason, which is one word. */
+export interface RunResourceCondition {
   readonly type: RunCondition;
   readonly status: 'True' | 'False' | 'Unknown';
   readonly reason: string;
