@@ -1,4 +1,3 @@
-import { createParser } from '../../protocols/compiled-parser.ts';
 import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
 import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
 import type { SetRefusal } from '../../protocols/definitions/set-report.ts';
@@ -8,7 +7,7 @@ import { hasTrait } from '../../protocols/generals.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { buildEventId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
-import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
 import {
   type TrialControl,
   type TrialEnd,
@@ -45,7 +44,7 @@ export interface TrialServerParts {
 /** Trials bypass the queues of real tasks, but share their model. */
 export const MAX_RUNNING_TRIALS = 2;
 
-const parseOrder = createParser(TrialOrderSchema);
+const decodeOrder = createFrameDecoder(TrialOrderSchema);
 
 /** Runs trials for the nodes that may apply definitions to this node. */
 export class TrialServer {
@@ -118,7 +117,7 @@ export class TrialServer {
       link.send(encodeFrame({ type: 'progress', text })).catch((error: unknown) => link.close(errorMessage(error)));
     };
     const handler = respondOnce(link, async (bytes) => {
-      const order = decodeHeader(bytes, link.peer, parseOrder);
+      const order = decodeOrder(bytes, link.peer);
       return encodeFrame(await this.run(order, link.peer, { signal: closed.signal, onProgress }));
     });
     return { ...handler, closed: () => closed.abort() };

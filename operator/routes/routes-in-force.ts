@@ -1,11 +1,10 @@
 import type { Concern, RouteTestView, RouteView, RoutingView } from '../../protocols/api/operator.ts';
-import { createParser, type ParseResult } from '../../protocols/compiled-parser.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, type PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
-import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from '../../protocols/wire/frames.ts';
 import {
   type FollowedSet,
   RouteListSchema,
@@ -54,9 +53,9 @@ interface Source {
 /** More timeouts than these would outlast that of the operator's client. */
 const MAX_ASKED_ORCHESTRATORS = 2;
 
-const parseRequest = createParser(RoutesRequestSchema);
-const parseList = createParser(RouteListSchema);
-const parseTest = createParser(RouteTestReplySchema);
+const decodeRequest = createFrameDecoder(RoutesRequestSchema);
+const decodeList = createFrameDecoder(RouteListSchema);
+const decodeTest = createFrameDecoder(RouteTestReplySchema);
 
 /** Lists and tests the routes that the org follows. Only orchestrators have them, so other nodes ask one. */
 export class RoutesInForce {
@@ -77,7 +76,7 @@ export class RoutesInForce {
     const { own } = this.#parts;
     const { routes, ...source } = own
       ? { ...this.#describeSelf(), routes: await own.list() }
-      : await this.#ask({ type: 'list' }, parseList);
+      : await this.#ask({ type: 'list' }, decodeList);
     const { orchestrators, concerns } = this.#compare(source);
     return { routes: routes.map((route) => ({ ...route, orchestrators })), concerns };
   }
@@ -87,7 +86,7 @@ export class RoutesInForce {
     const { own } = this.#parts;
     const { route, ...source } = own
       ? { ...this.#describeSelf(), route: own.test(event) }
-      : await this.#ask({ type: 'test', event }, parseTest);
+      : await this.#ask({ type: 'test', event }, decodeTest);
     return { ...route, orchestrator: source.name, concerns: this.#compare(source).concerns };
   }
 
@@ -95,13 +94,13 @@ export class RoutesInForce {
     if (!this.#listMembers().some((member) => member.peer === peer)) {
       throw new MeshError('credential-refused', { peer, problem: 'the node does not belong to this org' });
     }
-    const request = decodeHeader(bytes, peer, parseRequest);
+    const request = decodeRequest(bytes, peer);
     const reply = request.type === 'list' ? { routes: await own.list() } : { route: own.test(request.event) };
     const { digest, configured } = this.#options;
     return encodeFrame({ ...reply, digest, configured, set: own.describeSet?.() });
   }
 
-  async #ask<Reply>(request: RoutesRequest, parse: (header: unknown) => ParseResult<Reply>) {
+  async #ask<Reply>(request: RoutesRequest, decode: FrameDecoder<Reply>) {
     const orchestrators = this.#listOtherOrchestrators();
     const asked = orchestrators
       .filter(sharesRoutes)
@@ -110,7 +109,7 @@ export class RoutesInForce {
     if (asked.length === 0) throw createNoOrchestratorError(this.#options.self.org, orchestrators);
     for (const { peer, presence } of asked) {
       const bytes = await requestOnce(this.#parts, PROTOCOLS.routes, peer, encodeFrame(request));
-      if (bytes !== undefined) return { ...decodeHeader(bytes, peer, parse), peer, name: presence.card.name };
+      if (bytes !== undefined) return { ...decode(bytes, peer), peer, name: presence.card.name };
     }
     throw new MeshError(
       'peer-unreachable',

@@ -1,7 +1,6 @@
 import type { SelectionParts } from '../../agents/automate/campaigns/select.ts';
 import { selectRepositories, startsCampaigns } from '../../agents/automate/campaigns/select.ts';
 import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
-import { createParser } from '../../protocols/compiled-parser.ts';
 import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
 import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
 import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
@@ -9,7 +8,7 @@ import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
-import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
 import {
   type TrialControl,
   type TrialEnd,
@@ -37,7 +36,7 @@ export interface TryParts
 
 const MAX_NAMED_NODES = 10;
 
-const parseReply = createParser(TrialReplySchema);
+const decodeReply = createFrameDecoder(TrialReplySchema);
 
 /**
  * Runs a trial on the best node that accepts it, and returns its last message.
@@ -125,7 +124,7 @@ async function send(order: TrialOrder, peer: PeerId, control: TrialControl, part
   const unreachable = { type: 'refused', problem: `is unreachable from ${self.name}` } as const;
   let hasStarted = false;
   const frame = (bytes: Uint8Array) => {
-    const reply = decodeHeader(bytes, peer, parseReply);
+    const reply = decodeReply(bytes, peer);
     if (reply.type !== 'progress') return resolve(reply);
     hasStarted = true;
     control.onProgress(reply.text);

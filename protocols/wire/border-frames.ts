@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { createParser } from '../compiled-parser.ts';
 import { MeshError } from '../errors.ts';
 import { BORDER_LIMITS, BorderReplySchema, BorderRequestSchema, HelloSchema } from '../orgs/border.ts';
 import { type Credential, SignedRevocationsSchema } from '../orgs/credential.ts';
-import { decodeHeader, encodeFrame } from './frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/border/1`. After the two hellos both sides send requests on the same stream. A reply has the id
@@ -19,8 +18,7 @@ export const BorderFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type BorderFrame = z.infer<typeof BorderFrameSchema>;
 
-const parseHello = createParser(HelloSchema);
-const parseFrame = createParser(BorderFrameSchema);
+const decodeHelloFrame = createFrameDecoder(HelloSchema);
 
 export function encodeHello(credential: Credential): Uint8Array {
   return encodeFrame({ type: 'hello', credential });
@@ -34,7 +32,7 @@ export function decodeHello(bytes: Uint8Array, peer: string): Credential {
       problem: `the hello frame of ${bytes.length} bytes exceeds the limit`,
     });
   }
-  return decodeHeader(bytes, peer, parseHello).credential;
+  return decodeHelloFrame(bytes, peer).credential;
 }
 
 /** @throws MeshError `record-too-large` */
@@ -45,7 +43,5 @@ export function encodeBorderFrame(frame: BorderFrame): Uint8Array {
   return bytes;
 }
 
-/** @throws MeshError `frame-malformed`, `version-unknown`; the connection is then closed */
-export function decodeBorderFrame(bytes: Uint8Array, peer: string): BorderFrame {
-  return decodeHeader(bytes, peer, parseFrame);
-}
+/** If this throws, the connection is closed. */
+export const decodeBorderFrame: FrameDecoder<BorderFrame> = createFrameDecoder(BorderFrameSchema);

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { createParser } from '../compiled-parser.ts';
 import {
   type Note,
   type Offer,
@@ -9,7 +8,7 @@ import {
   ResultHintSchema,
   RunningNoteSchema,
 } from '../work/dispatch.ts';
-import { decodeHeader, encodeFrame } from './frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/dispatch/1`. The requesting side opens the stream and keeps it open: requests and notes go out
@@ -23,11 +22,9 @@ export const DispatchRequestFrameSchema = z.discriminatedUnion('type', [
   RunningNoteSchema,
   ResultHintSchema,
 ]);
-const parseRequest = createParser(DispatchRequestFrameSchema);
 export type DispatchRequestFrame = z.infer<typeof DispatchRequestFrameSchema>;
 
 export const DispatchReplyFrameSchema = OfferReplySchema.and(z.object({ id }));
-const parseReply = createParser(DispatchReplyFrameSchema);
 export type DispatchReplyFrame = z.infer<typeof DispatchReplyFrameSchema>;
 
 /** @param requestId chosen by the requesting side, valid within one stream */
@@ -43,12 +40,7 @@ export function encodeDispatchReply(requestId: number, reply: OfferReply): Uint8
   return encodeFrame({ ...reply, id: requestId });
 }
 
-/** @throws MeshError `frame-malformed`, `version-unknown`; the stream is then closed */
-export function decodeDispatchRequest(bytes: Uint8Array, peer: string): DispatchRequestFrame {
-  return decodeHeader(bytes, peer, parseRequest);
-}
+/** If this throws, the stream is closed. */
+export const decodeDispatchRequest: FrameDecoder<DispatchRequestFrame> = createFrameDecoder(DispatchRequestFrameSchema);
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeDispatchReply(bytes: Uint8Array, peer: string): DispatchReplyFrame {
-  return decodeHeader(bytes, peer, parseReply);
-}
+export const decodeDispatchReply: FrameDecoder<DispatchReplyFrame> = createFrameDecoder(DispatchReplyFrameSchema);

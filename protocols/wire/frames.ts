@@ -1,4 +1,5 @@
-import type { ParseResult } from '../compiled-parser.ts';
+import type * as z from 'zod';
+import { createParser } from '../compiled-parser.ts';
 import { errorMessage, MeshError } from '../errors.ts';
 import { LIMITS, OLDEST_WIRE_VERSION, WIRE_VERSION } from '../names.ts';
 
@@ -63,14 +64,17 @@ export function decodeFrame(bytes: Uint8Array, peer: string): Frame {
   return { version, header: parseHeader(buffer.subarray(start, start + headerLength), malformed), parts };
 }
 
-/**
- * Decodes a frame without binary parts, and validates its header.
- * @throws MeshError `frame-malformed`, `version-unknown`
- */
-export function decodeHeader<T>(bytes: Uint8Array, peer: string, parse: (header: unknown) => ParseResult<T>): T {
-  const parsed = parse(decodeFrame(bytes, peer).header);
-  if (parsed.success) return parsed.data;
-  throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+/** @throws MeshError `frame-malformed`, `version-unknown` */
+export type FrameDecoder<T> = (bytes: Uint8Array, peer: string) => T;
+
+/** The decoder reads a frame without binary parts, and validates its header. */
+export function createFrameDecoder<T extends z.ZodType>(schema: T): FrameDecoder<z.output<T>> {
+  const parse = createParser(schema);
+  return (bytes, peer) => {
+    const parsed = parse(decodeFrame(bytes, peer).header);
+    if (parsed.success) return parsed.data;
+    throw new MeshError('frame-malformed', { peer, problem: parsed.problem });
+  };
 }
 
 function parseHeader(bytes: Buffer, malformed: (problem: string) => MeshError): unknown {

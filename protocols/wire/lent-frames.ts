@@ -1,8 +1,7 @@
 import * as z from 'zod';
-import { createParser } from '../compiled-parser.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { type BorderReply, BorderReplySchema, BorderRequestSchema } from '../orgs/border.ts';
-import { decodeHeader, encodeFrame } from './frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/lent/1`, between nodes of one org: an offer of another org, and the reply of the node that
@@ -14,29 +13,17 @@ const ForwardedOfferSchema = z.object({
   offer: BorderRequestSchema.options[1],
 });
 export type ForwardedOffer = z.infer<typeof ForwardedOfferSchema>;
-const parseOffer = createParser(ForwardedOfferSchema);
 
 /** On `/mindmesh/code/1`, between nodes of one org: requests the code for a task of another org. */
 const CodeRequestSchema = z.object({ org: z.string(), task: z.string() });
 export type CodeRequest = z.infer<typeof CodeRequestSchema>;
-const parseCodeRequest = createParser(CodeRequestSchema);
-const parseReply = createParser(BorderReplySchema);
 
 export function encodeLentFrame(frame: ForwardedOffer | CodeRequest | BorderReply): Uint8Array {
   return encodeFrame(frame);
 }
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeForwardedOffer(bytes: Uint8Array, peer: string): ForwardedOffer {
-  return decodeHeader(bytes, peer, parseOffer);
-}
+export const decodeForwardedOffer: FrameDecoder<ForwardedOffer> = createFrameDecoder(ForwardedOfferSchema);
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeCodeRequest(bytes: Uint8Array, peer: string): CodeRequest {
-  return decodeHeader(bytes, peer, parseCodeRequest);
-}
+export const decodeCodeRequest: FrameDecoder<CodeRequest> = createFrameDecoder(CodeRequestSchema);
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeLentReply(bytes: Uint8Array, peer: string): BorderReply {
-  return decodeHeader(bytes, peer, parseReply);
-}
+export const decodeLentReply: FrameDecoder<BorderReply> = createFrameDecoder(BorderReplySchema);

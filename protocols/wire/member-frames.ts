@@ -1,7 +1,6 @@
 import * as z from 'zod';
-import { createParser } from '../compiled-parser.ts';
 import { CredentialSchema, SignedRevocationsSchema } from '../orgs/credential.ts';
-import { decodeHeader, encodeFrame } from './frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from './frames.ts';
 
 /**
  * Protocol by which a node requests the credential of another node of its org, where the org requires credentials. The
@@ -24,13 +23,8 @@ const MemberFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type MemberFrame = z.infer<typeof MemberFrameSchema>;
 
-const parseFrame = createParser(MemberFrameSchema);
-
 export function encodeMemberFrame(frame: MemberFrame): Uint8Array {
   return encodeFrame(frame);
 }
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeMemberFrame(bytes: Uint8Array, peer: string): MemberFrame {
-  return decodeHeader(bytes, peer, parseFrame);
-}
+export const decodeMemberFrame: FrameDecoder<MemberFrame> = createFrameDecoder(MemberFrameSchema);

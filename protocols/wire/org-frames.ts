@@ -1,9 +1,8 @@
 import * as z from 'zod';
-import { createParser } from '../compiled-parser.ts';
 import { PeerIdSchema } from '../ids.ts';
 import { SignedRevocationsSchema } from '../orgs/credential.ts';
 import { EnrolmentReplySchema, EnrolmentRequestSchema, NodeHistorySchema } from '../orgs/enrolment.ts';
-import { decodeHeader, encodeFrame } from './frames.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from './frames.ts';
 
 /**
  * Frames on `/mindmesh/org/1`, between nodes of one org. A stream carries one request and its reply, and the requester
@@ -17,7 +16,6 @@ const OrgRequestSchema = z.discriminatedUnion('type', [
   /** An issuer asks about a node that returns after a long absence. */
   z.object({ type: z.literal('recall'), peer: PeerIdSchema }),
 ]);
-const parseRequest = createParser(OrgRequestSchema);
 export type OrgRequest = z.infer<typeof OrgRequestSchema>;
 
 const OrgReplySchema = z.discriminatedUnion('type', [
@@ -28,19 +26,12 @@ const OrgReplySchema = z.discriminatedUnion('type', [
   /** The invite was created elsewhere. */
   z.object({ type: z.literal('unknown') }),
 ]);
-const parseReply = createParser(OrgReplySchema);
 export type OrgReply = z.infer<typeof OrgReplySchema>;
 
 export function encodeOrgFrame(frame: OrgRequest | OrgReply): Uint8Array {
   return encodeFrame(frame);
 }
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeOrgRequest(bytes: Uint8Array, peer: string): OrgRequest {
-  return decodeHeader(bytes, peer, parseRequest);
-}
+export const decodeOrgRequest: FrameDecoder<OrgRequest> = createFrameDecoder(OrgRequestSchema);
 
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeOrgReply(bytes: Uint8Array, peer: string): OrgReply {
-  return decodeHeader(bytes, peer, parseReply);
-}
+export const decodeOrgReply: FrameDecoder<OrgReply> = createFrameDecoder(OrgReplySchema);

@@ -1,9 +1,8 @@
 import * as z from 'zod';
 import { AccessRoleSchema } from '../api/access.ts';
 import { TokenNameSchema } from '../api/token.ts';
-import { createParser } from '../compiled-parser.ts';
 import { PeerIdSchema } from '../ids.ts';
-import { decodeHeader } from './frames.ts';
+import { createFrameDecoder, type FrameDecoder } from './frames.ts';
 
 /** This many fit into one frame. */
 export const MAX_BROWSER_TOKENS = 1_500;
@@ -51,9 +50,4 @@ const SignInFrameSchema = z.discriminatedUnion('type', [
 ]);
 export type SignInFrame = z.infer<typeof SignInFrameSchema>;
 
-const parseFrame = createParser(SignInFrameSchema);
-
-/** @throws MeshError `frame-malformed`, `version-unknown` */
-export function decodeSignInFrame(bytes: Uint8Array, peer: string): SignInFrame {
-  return decodeHeader(bytes, peer, parseFrame);
-}
+export const decodeSignInFrame: FrameDecoder<SignInFrame> = createFrameDecoder(SignInFrameSchema);

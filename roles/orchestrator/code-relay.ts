@@ -1,9 +1,8 @@
-import { createParser } from '../../protocols/compiled-parser.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
-import { decodeHeader, encodeFrame } from '../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
 import { RelayedRequestSchema, SOURCE_TIMEOUT_MS, type SourceReply } from '../../protocols/wire/source-frames.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import { type RequestParts, requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';
@@ -18,7 +17,7 @@ export interface CodeRelayParts extends RequestParts {
 export const MAX_RELAYED_CALLS = 32;
 export const MAX_RELAYED_BYTES = 64 * 1024;
 
-const parseRequest = createParser(RelayedRequestSchema);
+const decodeRequest = createFrameDecoder(RelayedRequestSchema);
 
 /**
  * Passes requests for code between two nodes of the org that cannot reach each other. The server decides on them (T11).
@@ -33,7 +32,7 @@ export function relayCodeRequests(parts: CodeRelayParts): void {
 
   const relay = async (bytes: Uint8Array, peer: PeerId, signal: AbortSignal): Promise<Uint8Array> => {
     if (bytes.length > MAX_RELAYED_BYTES) return refuse('the call is too long. Shorten its arguments.');
-    const { caller, server } = decodeHeader(bytes, peer, parseRequest).proof;
+    const { caller, server } = decodeRequest(bytes, peer).proof;
     if (!isInOrg(peer) || !isInOrg(server) || caller !== peer)
       throw new MeshError('credential-refused', { peer, problem: 'only own requests within this org are relayed' });
     if (pending >= MAX_RELAYED_CALLS) return refuse(`${self.name} already relays ${pending} calls. Try again.`);

@@ -1,10 +1,9 @@
 import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { createParser } from '../../../protocols/compiled-parser.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { buildSlotId, computeDigest, type PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS, WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { decodeHeader, encodeFrame } from '../../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame } from '../../../protocols/wire/frames.ts';
 import { type SourceReply, type SourceRequest, SourceRequestSchema } from '../../../protocols/wire/source-frames.ts';
 import type { Mesh } from '../../../roles/ports/mesh/links.ts';
 import { respondOnce } from '../../../roles/ports/mesh/request-reply.ts';
@@ -33,7 +32,7 @@ const MAX_COUNTED_TASKS = 1_000;
 /** A shared slot, because the credential of this node need not name the general that asks. */
 const AUDIT_SLOT = buildSlotId('permissions');
 
-const parseRequest = createParser(SourceRequestSchema);
+const decodeRequest = createFrameDecoder(SourceRequestSchema);
 
 /** Reads code for investigations: for those of this node, and for those that other nodes of the org run (T11). */
 export class CodeServer {
@@ -49,7 +48,7 @@ export class CodeServer {
     parts.mesh.serve(PROTOCOLS.source, (link) => {
       const closed = new AbortController();
       const handler = respondOnce(link, async (bytes) =>
-        encodeFrame(await this.#serve(decodeHeader(bytes, link.peer, parseRequest), link.peer, closed.signal)),
+        encodeFrame(await this.#serve(decodeRequest(bytes, link.peer), link.peer, closed.signal)),
       );
       return { ...handler, closed: () => closed.abort() };
     });

@@ -1,8 +1,7 @@
-import { createParser } from '../../../protocols/compiled-parser.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import { decodeHeader, encodeFrame } from '../../../protocols/wire/frames.ts';
+import { createFrameDecoder, encodeFrame } from '../../../protocols/wire/frames.ts';
 import {
   SOURCE_TIMEOUT_MS,
   type SourceReply,
@@ -33,7 +32,7 @@ interface Route {
 const MAX_ASKED_NODES = 2;
 const MAX_ASKED_RELAYS = 2;
 
-const parseReply = createParser(SourceReplySchema);
+const decodeReply = createFrameDecoder(SourceReplySchema);
 
 /** Sends each call of a code tool to a node that serves its repository: this one, or another of the org. */
 export class CodeSources {
@@ -56,7 +55,7 @@ export class CodeSources {
     for (const route of asked.flatMap((server) => this.#listRoutes(server))) {
       const bytes = await this.#send(request, route, signal);
       signal.throwIfAborted();
-      if (bytes !== undefined) return decodeHeader(bytes, route.relay ?? route.server, parseReply);
+      if (bytes !== undefined) return decodeReply(bytes, route.relay ?? route.server);
     }
     const names = servers.map(({ presence }) => presence.card.name).join(', ');
     return {
