@@ -1,9 +1,10 @@
 import { formatSetStamp, type SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { formatSet } from '../../../protocols/display/set-text.ts';
 import { findGeneralKind } from '../../../protocols/generals.ts';
+import { titleOf } from '../../context/prompts/prompt.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { HeadReview } from '../queries/review-state.ts';
-import { renderTitle, toTitle } from './verdict-text.ts';
+import { renderTitle } from './verdict-text.ts';
 
 export type InfluenceEvidence = Pick<HeadReview, 'generals' | 'withdrawn'> & Partial<Pick<HeadReview, 'commit'>>;
 
@@ -33,7 +34,7 @@ export function describeParticipation({ generals, commit }: InfluenceEvidence): 
 } {
   const all = generals.flatMap((each) => {
     const stamp = findStamp(each, commit);
-    return stamp !== undefined && hasRead(each) ? { stamp, name: toTitle(each.general) } : [];
+    return stamp !== undefined && hasRead(each) ? { stamp, name: titleOf(each.general) } : [];
   });
   const [newest] = all.toSorted((a, b) => b.stamp.version - a.stamp.version);
   const sentences = all.map(({ stamp, name }) => `The reviewer ${name} used definitions ${formatSetStamp(stamp)}.`);
@@ -78,11 +79,11 @@ function listReaderInfluences({ generals, commit }: InfluenceEvidence): Influenc
     if (stamp === undefined || (isOwn(each) && !isAlone)) return [];
     const text = isOwn(each)
       ? `the result relies on the team’s own reviewer ${each.general}`
-      : `the team added instructions to the reviewer ${toTitle(each.general)}`;
+      : `the team added instructions to the reviewer ${titleOf(each.general)}`;
     return { stamp, text };
   });
 }
 
 function joinTitles(generals: readonly string[]): string {
-  return generals.map(toTitle).join(', ');
+  return generals.map(titleOf).join(', ');
 }

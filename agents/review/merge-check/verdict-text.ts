@@ -2,12 +2,12 @@ import { plural } from '../../../lib/plural.ts';
 import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { formatSetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { describeDismissal, formatDismissed } from '../../../protocols/display/dismissal-text.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
 import { formatReviewReason } from '../../../protocols/work/review-state.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
+import { titleOf } from '../../context/prompts/prompt.ts';
 import { SETTINGS_CHECK } from '../../context/settings/settings-check.ts';
 import { formatOverrideCommand, type Override } from '../overrides/overrides.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
@@ -102,11 +102,7 @@ function describeReaders(readers: readonly GeneralProgress[]): string {
 
 /** For the title, which is all that a commit status shows. */
 export function describeUnavailable(unavailable: readonly string[] = []): string {
-  return unavailable.length === 0 ? '' : `requested, but not available: ${unavailable.map(toTitle).join(', ')}`;
-}
-
-export function toTitle(general: string): string {
-  return findGeneralKind(general)?.title ?? general;
+  return unavailable.length === 0 ? '' : `requested, but not available: ${unavailable.map(titleOf).join(', ')}`;
 }
 
 /**
@@ -118,7 +114,7 @@ export function listReviewers(
   unavailable: readonly string[] = [],
   queued: readonly string[] = [],
 ): string {
-  const toLine = (general: string, text: string) => `- ${toTitle(general)}: ${renderTitle(text)}`;
+  const toLine = (general: string, text: string) => `- ${titleOf(general)}: ${renderTitle(text)}`;
   const isOutdatedSkip = ({ general, passed }: GeneralProgress) => passed !== undefined && queued.includes(general);
   return [
     ...generals.filter((each) => !isOutdatedSkip(each)).map((each) => toLine(each.general, describeProgress(each))),

@@ -4,6 +4,7 @@ import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
 import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
 import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../protocols/work/review-state.ts';
+import { titleOf } from '../../context/prompts/prompt.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';
 import type { ExclusionStatus } from '../queries/exclusions.ts';
@@ -21,7 +22,6 @@ import {
   describeUnavailable,
   listReviewers,
   renderTitle,
-  toTitle,
 } from './verdict-text.ts';
 
 /** Everything that decides about one head of a pull request on its base. */
@@ -160,7 +160,7 @@ function findReason({ state, generals, exclusions, missed }: ReviewEvidence, fin
   if (isExcludingSetting(setting)) return exclude(formatReviewReason({ reason: 'excluded', cause: setting }));
   if (missed !== undefined)
     return pend(
-      `not sent to ${missed.generals.map(({ name }) => toTitle(name)).join(', ')}`,
+      `not sent to ${missed.generals.map(({ name }) => titleOf(name)).join(', ')}`,
       ADVICE.missed(missed.stamp),
     );
   if (state.reason === 'no-route') return exclude(formatReviewReason(state));
