@@ -1,4 +1,5 @@
-import { OpenAiProvider, type ProviderOptions } from '../../daemon/adapters/model/openai.ts';
+import type { ModelClientOptions } from '../../daemon/adapters/model/model-client.ts';
+import { OpenAiProvider } from '../../daemon/adapters/model/openai.ts';
 import { GovernedModel } from '../../roles/models/governed-model.ts';
 import type { ModelChoice } from '../../roles/models/model-plan.ts';
 import type { Model } from '../../roles/ports/models/model.ts';
@@ -6,7 +7,7 @@ import type { Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { NO_BUDGETS, UsageLog } from '../fakes/governed.ts';
 
 export interface OneProviderOptions
-  extends Omit<ProviderOptions, 'name'>,
+  extends Omit<ModelClientOptions, 'name'>,
     Pick<ModelChoice, 'maxTokens' | 'retryMaxTokens' | 'effort' | 'prices'> {
   /** Name of the model. */
   readonly name: string;

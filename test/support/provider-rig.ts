@@ -4,7 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import * as z from 'zod';
-import { OpenAiProvider, type ProviderOptions } from '../../daemon/adapters/model/openai.ts';
+import type { ModelClientOptions } from '../../daemon/adapters/model/model-client.ts';
+import { OpenAiProvider } from '../../daemon/adapters/model/openai.ts';
 import type { ProtocolName } from '../../daemon/adapters/model/protocol.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
 import { MeshError } from '../../protocols/errors.ts';
@@ -83,7 +84,7 @@ export async function startServer(t: TestContext, respond: (response: ServerResp
 
 export function providerAt(
   baseUrl: string,
-  options: Partial<ProviderOptions> = {},
+  options: Partial<ModelClientOptions> = {},
   runtime = manualRuntime(),
 ): OpenAiProvider {
   const apiKey = new Secret('key', 'test');

@@ -1,7 +1,7 @@
 import { resolveGeneralName } from '../../../protocols/generals.ts';
 import { type Budgets, listLimits } from '../../../roles/models/budget.ts';
 import { type ModelChoice, type ModelPlan, modelIdOf } from '../../../roles/models/model-plan.ts';
-import type { ProviderOptions } from '../../adapters/model/openai.ts';
+import type { ModelClientOptions } from '../../adapters/model/model-client.ts';
 import type { Config } from '../config/config.ts';
 import { resolveModelChoice } from './model-choice.ts';
 
@@ -10,7 +10,7 @@ import { resolveModelChoice } from './model-choice.ts';
 type ModelConfig = Config['model'];
 
 /** A configured provider with its models. */
-export interface ConfiguredProvider extends ProviderOptions {
+export interface ConfiguredProvider extends ModelClientOptions {
   readonly requestsPerMinute?: number;
   readonly models: readonly ModelChoice[];
 }

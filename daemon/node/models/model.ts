@@ -11,12 +11,6 @@ import { buildModelPlan, type ConfiguredProvider, listConfiguredProviders, resol
 
 type ModelConfig = Config['model'];
 
-/**
- * Short, because five generals that hit a one-second outage open a provider's circuit. The generals' own backoff grows
- * if it lasts.
- */
-const CIRCUIT_HALF_OPEN_MS = 5_000;
-
 /** Puts all configured models behind one interface. Requires at least one model. */
 export function composeModel(config: ModelConfig, core: Core, accounts: Accounts): Model {
   const offered = listConfiguredProviders(config);
@@ -59,7 +53,7 @@ export function openProviders(
 ): ReadonlyMap<string, { readonly provider: OpenAiProvider; readonly requestsPerMinute?: number }> {
   return new Map(
     offered.map(({ requestsPerMinute, models: _, ...options }) => {
-      const provider = new OpenAiProvider({ halfOpenAfterMs: CIRCUIT_HALF_OPEN_MS, ...options }, parts);
+      const provider = new OpenAiProvider(options, parts);
       return [options.name, { provider, requestsPerMinute }];
     }),
   );

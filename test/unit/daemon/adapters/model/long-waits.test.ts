@@ -111,7 +111,7 @@ test('model / long waits / calls that fell silent or were ended do not pause the
   const { url } = await startServer(t, (response, { body }) =>
     body.model === 'slow' ? arrival.resolve() : sendJson(response, ANSWERS.chat),
   );
-  const provider = providerAt(url, { timeout: 1_000, openAfter: 1 });
+  const provider = providerAt(url, { timeout: 1_000 });
   const deadline = new AbortController();
   for (const end of [() => pass(2_000), () => deadline.abort()]) {
     arrival = Promise.withResolvers();

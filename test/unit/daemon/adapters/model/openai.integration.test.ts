@@ -350,24 +350,6 @@ describe('model / openai / a server that answers', () => {
     const error = await failureOf(modelAt(url()));
     assert.match(error.message, /401 Incorrect API key provided: \*\*\*/);
   });
-
-  it('model / openai / is paused after several failures and tried again later', async () => {
-    server.on({ userMessage: /./ }, { content: GOOD });
-    server.setChaos({ dropRate: 1 });
-    const model = modelAt(url(), { openAfter: 2, halfOpenAfterMs: 300 });
-    for (let i = 0; i < 2; i++) assert.match((await failureOf(model)).message, /500/);
-    const asked = server.getRequests().length;
-    assert.match((await failureOf(model)).message, /paused/);
-    assert.equal(server.getRequests().length, asked, 'no request was sent');
-    server.clearChaos();
-    await runtime.advance(300);
-    assert.deepEqual((await ask(model)).value, ANSWER);
-    const phrases = runtime.lines.map(({ phrase }) => phrase);
-    assert.deepEqual(phrases, [
-      'model provider paused after repeated failures; calls resume automatically',
-      'model provider is available again',
-    ]);
-  });
 });
 
 describe('model / openai / a server that misbehaves', () => {
