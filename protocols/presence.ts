@@ -200,13 +200,13 @@ export type NodeCard = z.infer<typeof NodeCardSchema>;
 
 /**
  * An open circuit breaker. The general accepts no tasks for now, because a service that it needs is unavailable or
- * several tasks in a row have failed. Times are wall-clock milliseconds of its node.
+ * rejects its key. Times are wall-clock milliseconds of its node.
  */
 const CircuitStatusSchema = z.object({
   since: z.int(),
   /** When the next task is tried. */
   retryAt: z.int(),
-  /** The unavailable service. */
+  /** The unavailable service. compat: 0.4.0 omits it after several failed tasks in a row. */
   service: z.string().optional(),
   /** Half-open: the general accepts one trial task. */
   trial: z.literal(true).optional(),

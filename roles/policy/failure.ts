@@ -102,17 +102,6 @@ export function isUnavailable(error: unknown): boolean {
   return detectOutage(error) !== undefined || isTooSlow(error);
 }
 
-/** Messages of git for a repository that does not exist, or that the server hides. */
-const GIT_NOT_FOUND = /repository .*not found|does not appear to be a git repository|returned error: 404/i;
-
-/**
- * Whether access to a repository was denied. That may apply to this repository alone, or to all. A deleted or hidden
- * repository does not count: an App may be installed on only some of the repositories that send webhooks.
- */
-export function isAccessRefused(error: MeshError): boolean {
-  return hasCategory(error, 'forbidden') || (hasCode(error, 'git-failed') && !GIT_NOT_FOUND.test(error.message));
-}
-
 /** Values of `reason` with which a model or a service rejects the node, whatever its request. */
 const ACCOUNT_REASONS: readonly unknown[] = ['key', 'workspace', 'account'];
 
@@ -121,6 +110,8 @@ const ACCOUNT_REASONS: readonly unknown[] = ['key', 'workspace', 'account'];
  * attempt (W4).
  */
 export function detectBlockage(error: MeshError): ServiceOutage | undefined {
+  const forge = hasCategory(error, 'unauthorized') ? forgeErrorOf(error)?.forge : undefined;
+  if (forge !== undefined) return { service: forge };
   if (!ACCOUNT_REASONS.includes(error.facts.reason)) return detectOutage(error);
   if (hasCode(error, 'model-refused')) return { service: 'model' };
   return hasCode(error, 'endpoint-failed') ? { service: 'endpoint' } : detectOutage(error);

@@ -148,6 +148,7 @@ export function checkPostponedTasks({ postponed = [] }: ConcernFacts): Concern[]
   });
 }
 
+// compat: 0.4.0 pauses a general after several failed tasks, without naming a service.
 export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
   const failing = listPausedGenerals(facts).filter(({ service }) => service === undefined);
   return [...Map.groupBy(failing, ({ general }) => general)].map(([general, paused]) => {

@@ -1,14 +1,9 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { MeshError } from '../../../protocols/errors.ts';
 import type { CircuitStatus } from '../../../protocols/presence.ts';
 import { BACKOFF_CAP_MS, serviceBackoffMs } from '../../policy/backoff.ts';
-import { detectBlockage, isAccessRefused } from '../../policy/failure.ts';
+import { detectBlockage } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
-/** After this many repositories refused access in a row, the fault is in the node's credential. */
-export const FAILURE_THRESHOLD = 3;
-/** Time between probes of a general that keeps failing. */
-export const PROBE_INTERVAL_MS = 60_000;
 /** Minimum pause, even if a service's retry-after time has already passed. */
 const MIN_PAUSE_MS = 1_000;
 /**
@@ -16,6 +11,8 @@ const MIN_PAUSE_MS = 1_000;
  * for.
  */
 const MODEL_PROBE_MS = 10_000;
+/** Other services may fail only after a timeout. */
+const PROBE_MS = 60_000;
 /** A failure that follows the last one after more than this time belongs to a new incident. */
 const MEMORY_MS = 2 * BACKOFF_CAP_MS;
 
@@ -39,8 +36,6 @@ interface OpenCircuit extends CircuitStatus {
 export class CircuitBreaker {
   readonly #runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>;
   readonly #open = new Map<string, OpenCircuit>();
-  /** General → the repositories that refused access since the last success, and when. */
-  readonly #refusals = new Map<string, Map<string, number>>();
 
   constructor(runtime: Pick<Runtime, 'monotonic' | 'wall' | 'random'>) {
     this.#runtime = runtime;
@@ -53,24 +48,17 @@ export class CircuitBreaker {
 
   close(general: string): void {
     this.#open.delete(general);
-    this.#refusals.delete(general);
   }
 
   /** Returns the wall-clock time before which the general accepts no work; undefined if the circuit stays closed. */
   failed(general: string, error: MeshError, repository: string): number | undefined {
     const { wall, random } = this.#runtime;
-    const outage = detectBlockage(error);
-    if (outage?.until !== undefined)
-      return this.#openCircuit(general, Math.max(MIN_PAUSE_MS, outage.until - wall()), outage.service);
-    if (outage !== undefined) {
-      // Executions that were in flight when the service failed do not extend the pause.
-      const ms = this.#isOpen(general) ? 0 : serviceBackoffMs(this.#findCircuit(general)?.tries ?? 0, random());
-      return this.#openCircuit(general, ms, outage.service, [repository]);
-    }
-    if (!isAccessRefused(error)) return undefined;
-    const refusing = this.#addRefusal(general, repository);
-    if (refusing.length < FAILURE_THRESHOLD) return undefined;
-    return this.#openCircuit(general, PROBE_INTERVAL_MS, undefined, refusing);
+    const { service, until } = detectBlockage(error) ?? {};
+    if (service === undefined) return undefined;
+    if (until !== undefined) return this.#openCircuit(general, Math.max(MIN_PAUSE_MS, until - wall()), service);
+    // Executions that were in flight when the service failed do not extend the pause.
+    const ms = this.#isOpen(general) ? 0 : serviceBackoffMs(this.#findCircuit(general)?.tries ?? 0, random());
+    return this.#openCircuit(general, ms, service, repository);
   }
 
   /** Milliseconds until the next probe: 0 when it is due, undefined while the breaker is closed for the repository. */
@@ -85,7 +73,7 @@ export class CircuitBreaker {
   msUntilClosed(general: string): number {
     const open = this.#open.get(general);
     if (open === undefined) return 0;
-    const probeMs = open.service === 'model' || open.service === 'endpoint' ? MODEL_PROBE_MS : PROBE_INTERVAL_MS;
+    const probeMs = open.service === 'model' || open.service === 'endpoint' ? MODEL_PROBE_MS : PROBE_MS;
     return Math.max(0, open.until + probeMs - this.#runtime.monotonic());
   }
 
@@ -107,14 +95,8 @@ export class CircuitBreaker {
     return open !== undefined && this.#runtime.monotonic() < open.until + MEMORY_MS ? open : undefined;
   }
 
-  #addRefusal(general: string, repository: string): string[] {
-    const now = this.#runtime.monotonic();
-    const refusals = getOrCreate(this.#refusals, general, () => new Map<string, number>()).set(repository, now);
-    return [...refusals].flatMap(([name, at]) => (now - at < MEMORY_MS ? name : []));
-  }
-
-  /** @param affected default: all repositories */
-  #openCircuit(general: string, ms: number, service?: string, affected?: readonly string[]): number {
+  /** @param repository that has met the failure. Absent: the pause applies to all */
+  #openCircuit(general: string, ms: number, service: string, repository?: string): number {
     const { monotonic, wall } = this.#runtime;
     const before = this.#findCircuit(general);
     const isOpen = this.#isOpen(general);
@@ -122,8 +104,8 @@ export class CircuitBreaker {
     const since = Math.round(before?.service === service ? (before?.since ?? wall()) : wall());
     const retryAt = Math.round(wall() + until - monotonic());
     const tries = (before?.tries ?? 0) + (isOpen ? 0 : 1);
-    const isForAll = affected === undefined || (isOpen && before?.repositories === undefined);
-    const repositories = isForAll ? undefined : new Set([...(before?.repositories ?? []), ...affected]);
+    const isForAll = repository === undefined || (isOpen && before?.repositories === undefined);
+    const repositories = isForAll ? undefined : new Set([...(before?.repositories ?? []), repository]);
     this.#open.set(general, { since, retryAt, until, tries, repositories, service });
     return retryAt;
   }

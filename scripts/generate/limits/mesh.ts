@@ -4,7 +4,6 @@ import { SESSION_STATE_BYTES } from '../../../protocols/records/record.ts';
 import { LEASE_MS, MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
 import { REPLICATION_TIMEOUT_MS } from '../../../roles/aggregator/aggregator.ts';
 import { DRAIN_MS } from '../../../roles/general/general.ts';
-import { FAILURE_THRESHOLD, PROBE_INTERVAL_MS } from '../../../roles/general/tasks/breaker.ts';
 import { MAX_RESUMES } from '../../../roles/general/workflow/session.ts';
 import { CARD_TTL_MS } from '../../../roles/orchestrator/cluster-view.ts';
 import { AGEING_MS } from '../../../roles/policy/priority.ts';
@@ -37,11 +36,6 @@ export const MESH_LIMITS: Limits = {
   'Task scheduling': [
     ['Attempts of a task', count(MAX_ATTEMPTS), 'The task becomes a dead letter.'],
     ['Lease of a task whose node does not report', duration(LEASE_MS), 'The task is reassigned.'],
-    [
-      'Repositories that deny a general access in a row',
-      count(FAILURE_THRESHOLD),
-      `The general accepts one of their tasks every ${duration(PROBE_INTERVAL_MS)} until one succeeds.`,
-    ],
     ['Interruptions of one step of a session', count(MAX_RESUMES), 'The task starts over with a new attempt.'],
     ['State of a session in one record', size(SESSION_STATE_BYTES), 'The state is copied to other nodes separately.'],
     ['Wait in one queue', duration(AGEING_MS), 'The task gains one priority class in that queue.'],

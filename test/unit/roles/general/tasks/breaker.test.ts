@@ -51,28 +51,6 @@ suite('general / breaker', () => {
     assert.equal(breaker.msUntilProbe(GENERAL), 2_500);
   });
 
-  test('repositories that are gone or hidden pause nothing', () => {
-    const breaker = breakerAt({ now: 0 });
-    for (const error of [
-      new MeshError('github-not-found', { request: 'GET /repos/acme/a', problem: 'Not Found' }),
-      new MeshError('git-failed', {
-        what: 'fetch',
-        problem: "fatal: repository 'https://github.com/acme/a/' not found",
-      }),
-    ]) {
-      for (const name of ['a', 'b', 'c', 'd']) breaker.failed(GENERAL, error, `acme/${name}`);
-    }
-    assert.equal(breaker.msUntilProbe(GENERAL), undefined);
-  });
-
-  test('a repository that refuses access counts once, and three of them pause the general', () => {
-    const breaker = breakerAt({ now: 0 });
-    const refused = new MeshError('github-forbidden', { request: 'POST /repos/acme/a/labels', problem: 'archived' });
-    for (let task = 0; task < 4; task++) assert.equal(breaker.failed(GENERAL, refused, 'acme/a'), undefined);
-    assert.equal(breaker.failed(GENERAL, refused, 'acme/b'), undefined);
-    assert.equal(breaker.failed(GENERAL, refused, 'acme/c'), WALL + MINUTE_MS);
-  });
-
   test('an error of one task alone, or a person’s decision, does not count against the general', () => {
     const breaker = breakerAt({ now: 0 });
     const own = [
@@ -80,6 +58,7 @@ suite('general / breaker', () => {
       new MeshError('record-too-large', { bytes: 2, limit: 1 }),
       new MeshError('model-nonsense', { model: 'm', problem: 'the answer is not JSON' }),
       new MeshError('endpoint-failed', { endpoint: 'lint', problem: 'it responded with HTTP 422' }),
+      new MeshError('github-forbidden', { request: 'POST /repos/acme/a/labels', problem: 'archived' }),
       new MeshError('model-cut', { model: 'm', limit: 100 }),
     ];
     for (const name of ['a', 'b', 'c', 'd']) for (const error of own) breaker.failed(GENERAL, error, `acme/${name}`);

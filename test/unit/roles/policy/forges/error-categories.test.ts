@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { ErrorCategory } from '../../../../../protocols/errors/entry.ts';
 import type { GITHUB_ERRORS } from '../../../../../protocols/errors/github.ts';
 import { ERRORS, type ErrorCode, forgeErrorOf, hasCategory, restoreError } from '../../../../../protocols/errors.ts';
-import { detectOutage, isAccessRefused, serviceName } from '../../../../../roles/policy/failure.ts';
+import { detectBlockage, detectOutage, serviceName } from '../../../../../roles/policy/failure.ts';
 import { FORGES } from '../../../../../roles/policy/forges/forges.ts';
 
 const CATEGORIES: Readonly<Record<keyof typeof GITHUB_ERRORS, ErrorCategory>> = {
@@ -24,7 +24,7 @@ for (const [code, category] of Object.entries(CATEGORIES)) {
     assert.ok(hasCategory(error, category));
     const isOutage = category === 'rate-limited' || category === 'unavailable';
     assert.deepEqual(detectOutage(error), isOutage ? { service: 'github', until: undefined } : undefined);
-    assert.equal(isAccessRefused(error), category === 'forbidden');
+    assert.equal(detectBlockage(error)?.service, isOutage || category === 'unauthorized' ? 'github' : undefined);
   });
 }
 
