@@ -9,6 +9,7 @@
 //    has read all the subject's open events, because any of them may go first or already be running.
 // In a partition, each side has an owner and a task may run twice. roles/effects/ reduces its writes to one.
 
+import { KeyedLimiter } from '../../lib/keyed-limiter.ts';
 import { asMeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';
@@ -27,7 +28,6 @@ import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner, NO_OWNERS, type Owners } from './ownership.ts';
 import { PendingTakeovers } from './pending-takeovers.ts';
-import { PriorityLimiter } from './priority-limiter.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
 
 export interface EventFlowOptions {
@@ -57,7 +57,7 @@ export class EventFlow {
   readonly #due: DelayQueue;
   readonly #awaited: AwaitedGenerals;
   readonly #piggyback: CommitPiggyback;
-  readonly #limiter: PriorityLimiter;
+  readonly #limiter = new KeyedLimiter(MAX_CONCURRENT_EVENTS);
   readonly #inFlight = new Set<Promise<void>>();
   readonly #inFlightEvents = new Set<OpenEvent>();
   /** Events whose first decision is being written in the same commit group. */
@@ -76,7 +76,6 @@ export class EventFlow {
   constructor(options: EventFlowOptions, parts: EventFlowParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#limiter = new PriorityLimiter(MAX_CONCURRENT_EVENTS, () => parts.runtime.monotonic());
     this.#piggyback = new CommitPiggyback({
       events: parts.events,
       worker: parts.worker,
@@ -315,7 +314,7 @@ export class EventFlow {
   #enqueue(event: OpenEvent): void {
     if (event.isQueued || !this.#isRunning) return;
     event.isQueued = true;
-    if (!event.isRunning) this.#limiter.run('events', 'normal', () => this.#track(this.#process(event)));
+    if (!event.isRunning) this.#limiter.run('events', () => this.#track(this.#process(event)));
   }
 
   #track(work: Promise<void>): Promise<void> {

@@ -1,3 +1,4 @@
+import { KeyedLimiter } from '../../../lib/keyed-limiter.ts';
 import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
@@ -9,7 +10,6 @@ import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
 import { BACKOFF_CAP_MS } from '../../policy/backoff.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
-import { PriorityLimiter } from '../priority-limiter.ts';
 import type { FullMarks } from './full-marks.ts';
 import { type OfferNote, OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
@@ -52,9 +52,7 @@ export interface OfferSenderParts {
   readonly getActorPermission: (eventId: EventId) => Permission | undefined;
 }
 
-/**
- * Offers in flight to one peer. More wait here, by priority and age. A larger value lets a slow peer hold more of them.
- */
+/** Offers in flight to one peer. More wait here. A larger value lets a slow peer hold more of them. */
 const MAX_OFFERS_PER_PEER = 64;
 /** How long an offer made after its deadline stays valid: longer than an answer takes, including clock differences. */
 const LATE_MARGIN_MS = 120_000;
@@ -62,16 +60,15 @@ const LATE_MARGIN_MS = 120_000;
 /** Sends offers and reports the replies. */
 export class OfferSender {
   readonly #parts: OfferSenderParts;
-  readonly #limiter: PriorityLimiter;
+  readonly #limiter = new KeyedLimiter(MAX_OFFERS_PER_PEER);
   readonly #log = new OffersLog();
 
   constructor(parts: OfferSenderParts) {
     this.#parts = parts;
-    this.#limiter = new PriorityLimiter(MAX_OFFERS_PER_PEER, () => parts.runtime.monotonic());
   }
 
   send(peer: PeerId, task: OfferedTask): void {
-    this.#limiter.run(peer, task.priority, () => this.#send(peer, task));
+    this.#limiter.run(peer, () => this.#send(peer, task));
   }
 
   offersOf(eventId: EventId): OfferNote[] {
