@@ -396,7 +396,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   async #isInTurn({ after, slot }: Pick<InboxTask, 'after' | 'slot'>): Promise<boolean> {
     if (after === undefined) return true;
     const earlier = { eventId: after, slot };
-    return this.#jobs.get(taskKey(earlier))?.hasFailed === false || this.#inbox.isFinished(earlier);
+    return this.#jobs.get(taskKey(earlier))?.hasFailed === false || (await this.#inbox.findEnd(earlier)) !== undefined;
   }
 
   #admissionState({ general, event }: Offer): AdmissionState {

@@ -2,7 +2,7 @@
 const TIE_MS = 0.001;
 
 /** A task that waits. Times are monotonic milliseconds. */
-interface Contender {
+export interface Contender {
   readonly priority: string;
   readonly repository: string;
   readonly since: number;

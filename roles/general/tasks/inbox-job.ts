@@ -146,7 +146,8 @@ export class InboxJob implements Job {
 
   /** Checks first whether the task is still needed: much may have happened while it waited. */
   async #beginLate(): Promise<boolean> {
-    if (await this.#inbox.isDone(this.task)) {
+    const end = await this.#inbox.findEnd(this.task);
+    if (end?.type === 'done') {
       await this.#inbox.failed(this.task, this.#attempt, DONE_ELSEWHERE);
       return false;
     }
@@ -156,7 +157,7 @@ export class InboxJob implements Job {
       await this.released();
       return false;
     }
-    const by = (await this.#successor()) ?? (await this.#inbox.supersededBy(this.task));
+    const by = (await this.#successor()) ?? end?.by;
     if (by !== undefined) {
       await this.#inbox.superseded(this.task, by);
       this.#hint(true);

@@ -156,14 +156,10 @@ export class Inbox {
     return getSessionOrders(task, this.#parts.tables);
   }
 
-  /** Whether the task is done or obsolete, as far as this node knows. */
-  async isFinished({ eventId, slot }: TaskId): Promise<boolean> {
-    return (await loadFacts(eventId, this.#parts, { types: ['done', 'superseded'], slot })).length > 0;
-  }
-
-  /** Whether any node has done the task, as far as this node knows. */
-  async isDone({ eventId, slot }: TaskId): Promise<boolean> {
-    return (await loadFacts(eventId, this.#parts, { types: ['done'], slot })).length > 0;
+  /** Returns the record by which the task is done on any node, or else obsolete, as far as this node knows. */
+  async findEnd({ eventId, slot }: TaskId) {
+    const facts = await loadFacts(eventId, this.#parts, { types: ['done', 'superseded'], slot });
+    return (filterByType(facts, 'done')[0] ?? filterByType(facts, 'superseded')[0])?.record;
   }
 
   /**
@@ -178,14 +174,6 @@ export class Inbox {
       if (record.type !== 'failed') return true;
       return position.origin === this.#self && record.attempt > attempts && Math.abs(now - record.at) < LEASE_MS;
     });
-  }
-
-  /** Returns the event that made a task obsolete, as recorded by its owner or by an earlier boot. */
-  async supersededBy({ eventId, slot }: TaskId): Promise<EventId | undefined> {
-    for (const { record } of await loadFacts(eventId, this.#parts, { types: ['superseded'], slot })) {
-      if (record.type === 'superseded') return record.by;
-    }
-    return undefined;
   }
 
   /** Ends a task before it began: a newer event covers everything that it would have shown (W2). */

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../lib/get-or-create.ts';
 import type { Priority } from '../../../protocols/work/dispatch.ts';
 import { effectiveRank, limitBackground } from '../../policy/priority.ts';
-import { Turns } from '../../policy/turns.ts';
+import { type Contender, Turns } from '../../policy/turns.ts';
 
 export interface QueueItem {
   readonly general: string;
@@ -35,13 +35,7 @@ interface GeneralTasks<T> {
 }
 
 /** The next task of a subject, with the urgency of the most urgent task that waits for that subject. */
-interface Head<T> {
-  readonly entry: Entry<T>;
-  readonly repository: string;
-  readonly priority: string;
-  readonly since: number;
-  readonly rank: number;
-}
+type Head<T> = Contender & { readonly entry: Entry<T> };
 
 /**
  * Queues the tasks of each general (W2). At most `concurrency` run at once, and one of each subject, in the order of
