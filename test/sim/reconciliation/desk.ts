@@ -8,11 +8,11 @@ import { replyWith } from '../../fakes/scripted-model.ts';
 import { OfficeMesh, type OfficeOptions } from '../month/office.ts';
 import { REPOSITORY } from '../month/payloads.ts';
 
-const about = { model: 'm', problem: 'it is switched off' };
+export const OUTAGE = { model: 'm', problem: 'it is switched off' };
 export const MODEL_FAILURES = {
-  refused: new MeshError('model-refused', about),
-  unavailable: new MeshError('model-unavailable', about),
-  nonsense: new MeshError('model-nonsense', about),
+  refused: new MeshError('model-refused', OUTAGE),
+  unavailable: new MeshError('model-unavailable', OUTAGE),
+  nonsense: new MeshError('model-nonsense', OUTAGE),
 };
 export const LOST = () => [];
 

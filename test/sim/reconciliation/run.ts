@@ -4,7 +4,7 @@ import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
 import type { Check } from '../month/github.ts';
 import { NODES, WITHOUT_FORGE, WITHOUT_MODEL } from '../month/office.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
-import { MODEL_FAILURES, openReviewDesk, type ReviewDesk } from './desk.ts';
+import { MODEL_FAILURES, OUTAGE, openReviewDesk, type ReviewDesk } from './desk.ts';
 import { Facts, isGreen, mayApprove } from './facts.ts';
 import { checkAtRest, listDueMerges } from './liveness.ts';
 import { NOTICE_MS, Oracle } from './oracle.ts';
@@ -95,8 +95,7 @@ class Run {
     const reconciled = this.#desk.reconciled().length > 0 ? ['reconciled'] : [];
     const passed = [...passes].map((reason) => `passed: ${reason}`);
     // A task that is no review fails with the error that the plan gave the model.
-    const planned = Object.values(MODEL_FAILURES).map(({ message }) => message);
-    const troubles = this.#desk.mesh.troubles.filter((each) => !planned.some((message) => each.includes(message)));
+    const troubles = this.#desk.mesh.troubles.filter((each) => !each.includes(OUTAGE.problem));
     return {
       violations: [...violations, ...troubles],
       story: this.#story,
