@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../lib/get-or-create.ts';
 import { EventIdSchema } from '../../protocols/ids.ts';
-import { findAwaitedEndpoint, type GeneralLoad, type NodeCard } from '../../protocols/presence.ts';
+import { findAwaitedEndpoint, type NodeCard } from '../../protocols/presence.ts';
 import { serviceName } from '../../roles/policy/failure.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
@@ -28,7 +28,7 @@ export async function loadQueues(members: readonly Member[], parts: EventHistory
       ...each,
       card: presence.card,
       isFull: each.running + each.queued >= each.capacity,
-      awaited: describeAwaited(each, findAwaitedEndpoint(presence, each.name)),
+      awaited: each.rest?.service && serviceName(each.rest.service, findAwaitedEndpoint(presence, each.name)),
     })),
   );
   const inboxes = generals.some(({ isFull, queued }) => isFull || queued > 0) ? await loadInboxes(parts) : undefined;
@@ -51,11 +51,6 @@ export async function loadQueues(members: readonly Member[], parts: EventHistory
     const first = ahead.find((each) => each.subject === subject) ?? ahead[0];
     return first && `queued behind ${first.eventId} (${first.subject}) on ${first.node}`;
   };
-}
-
-function describeAwaited({ rest }: GeneralLoad, endpoint: string | undefined): string | undefined {
-  if (endpoint !== undefined) return `the service ${endpoint}`;
-  return rest?.service === undefined ? undefined : serviceName(rest.service);
 }
 
 function mayRun(task: Task, { peer, cluster }: NodeCard): boolean {

@@ -25,15 +25,9 @@ export interface TaskListParts {
 export type TasksFilter = TasksQuery & { readonly limit: number };
 
 /**
- * Returns the tasks of every unsettled event of the org, those of the oldest event first. Without a state, only tasks
- * that have not ended.
- * @param maxEvents limit of open events that are read. Default: all
+ * Returns the tasks of every unsettled event of the org, those of the oldest event first, followed by the reviews that
+ * have no open task. Without a state, only tasks that have not ended.
  */
-export function listTasks(filter: TasksFilter, parts: TaskListParts, maxEvents?: number): Promise<Page<TaskLine>> {
-  return paginate('tasks', filter, (after) => iterateTasks(filter, after, parts, maxEvents));
-}
-
-/** The same, followed by the reviews that have no open task. */
 export function listTasksAndReviews(
   filter: TasksFilter,
   parts: TaskListParts & ReviewStateParts,
@@ -45,11 +39,11 @@ export function listTasksAndReviews(
   });
 }
 
-function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts, maxEvents?: number) {
+function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts) {
   const { describeWait, findOfflineHolder, describeQueue } = parts;
   const toLines = (history: EventHistory) =>
     buildTaskLines(history, describeWait, findOfflineHolder, describeQueue).filter((line) => isWanted(line, filter));
-  return iterateOpenEventLines(toLines, after, parts, maxEvents);
+  return iterateOpenEventLines(toLines, after, parts);
 }
 
 function isWanted(line: TaskLine, { state, general }: TasksFilter): boolean {
@@ -62,12 +56,10 @@ export async function* iterateOpenEventLines<Line extends { readonly slot: strin
   toLines: (history: EventHistory) => readonly Line[],
   after: string,
   parts: TaskListParts,
-  maxEvents = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<KeyedItem<Line>> {
   const events: KeyedItem<EventId>[] = [];
   for await (const [id] of eachRow(parts.tables, 'open')) {
     events.push([tableKey(sortable(getRow(parts.tables, 'ids', id)?.at ?? 0), id, ''), EventIdSchema.parse(id)]);
-    if (events.length >= maxEvents) break;
   }
   // The event at which a page ended may have more lines.
   const beforeEvent = after.slice(0, after.lastIndexOf(KEY_SEPARATOR));

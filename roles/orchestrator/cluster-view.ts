@@ -295,7 +295,7 @@ export class ClusterView {
 function describeOutage(circuit: CircuitStatus | undefined, { endpoint }: OfferedGeneral): string | undefined {
   if (circuit === undefined || circuit.service === 'quota') return undefined;
   if (circuit.service === undefined) return 'the general was paused after several failures';
-  return `${circuit.service === 'endpoint' ? `the service ${endpoint}` : serviceName(circuit.service)} was unavailable`;
+  return `${serviceName(circuit.service, endpoint)} was unavailable`;
 }
 
 function isSlot(general: string, cluster: string): boolean {

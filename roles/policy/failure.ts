@@ -25,7 +25,8 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Display name of a service. A newer version may know more services. */
-export function serviceName(service: string): string {
+export function serviceName(service: string, endpoint?: string): string {
+  if (service === 'endpoint' && endpoint !== undefined) return `the service ${endpoint}`;
   return (Object.hasOwn(SERVICE_NAMES, service) ? SERVICE_NAMES[service] : undefined) ?? service;
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Queries } from '../../operator/queries.ts';
-import { listTasks } from '../../operator/work/task-list.ts';
+import { listTasksAndReviews } from '../../operator/work/task-list.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { HOUR_MS } from '../../protocols/time.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
@@ -32,7 +32,10 @@ async function occupyWorker() {
   const parts = { journal: boot.replica, tables: disk, roster: boot.roster, runtime, openEvents: () => 0 };
   const queries = new Queries({ self: card.peer }, parts);
   const show = async (id: EventId) => {
-    const { items } = await listTasks({ limit: 100 }, { ...parts, describeQueue: await queries.loadQueues() });
+    const { items } = await listTasksAndReviews(
+      { limit: 100 },
+      { ...parts, describeQueue: await queries.loadQueues() },
+    );
     const { state, note } = items.find(({ eventId }) => eventId === id) ?? assert.fail();
     assert.equal((await queries.explain(id)).tasks[0]?.fix, note && `The task is ${note}.`);
     return [state, note];

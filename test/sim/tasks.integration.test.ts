@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createReplayEvent } from '../../operator/events/replay.ts';
 import { DeadLetters } from '../../operator/work/dead-letters.ts';
-import { listTasks } from '../../operator/work/task-list.ts';
+import { listTasksAndReviews } from '../../operator/work/task-list.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
 import { LEASE_MS, MAX_ATTEMPTS } from '../../protocols/work/dispatch.ts';
@@ -16,12 +16,12 @@ import { eventAbout, meshOf, only, TRIAGE, TWO } from '../fakes/sim-orchestratio
 /** Returns the operator's actions on one node. */
 function operatorOn(mesh: SimMesh, name: string) {
   const { boot, disk, runtime } = mesh.node(name);
-  const logs = { journal: boot.replica, tables: disk };
+  const logs = { journal: boot.replica, tables: disk, runtime };
   const findEvent = async (id: string) => EventIdSchema.parse(id);
-  const letters = new DeadLetters({ ...logs, runtime, findEvent });
+  const letters = new DeadLetters({ ...logs, findEvent });
   return {
     letters,
-    tasks: async (state?: string) => (await listTasks({ limit: 100, ...(state && { state }) }, logs)).items,
+    tasks: async (state?: string) => (await listTasksAndReviews({ limit: 100, ...(state && { state }) }, logs)).items,
   };
 }
 

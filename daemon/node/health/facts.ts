@@ -4,7 +4,7 @@ import { listLocallyRouted, STRANDED_RUN_MS } from '../../../operator/health/con
 import { listStalledReviews } from '../../../operator/reviews/review-view.ts';
 import { countDeadLetters } from '../../../operator/work/dead-letters.ts';
 import { buildLockLines, findContestedBranches } from '../../../operator/work/lock-lines.ts';
-import { countWaitingTasks, listPostponedTasks } from '../../../operator/work/waiting-work.ts';
+import { listWaitingTasks } from '../../../operator/work/waiting-work.ts';
 import { hasTrait } from '../../../protocols/generals.ts';
 import { SOURCES } from '../../../protocols/names.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
@@ -125,8 +125,7 @@ export async function collectWorkFacts({ core, queries }: HealthParts): Promise<
   return {
     contested: findContestedBranches(buildLockLines(await loadOpenRuns(tables))),
     strandedRuns: await listStrandedRuns(runtime.wall() - STRANDED_RUN_MS, tables),
-    waiting: await countWaitingTasks(roster.members(), { journal, tables }),
-    postponed: await listPostponedTasks(runtime.wall(), { journal, tables }),
+    waiting: await listWaitingTasks(roster.members(), { journal, tables }),
     retentionHolds: core.retention.holds(),
     deadLetters: await countDeadLetters(tables),
     limitedAlerts: await listLimitedAlerts(runtime.wall() - HOUR_MS, tables),

@@ -11,10 +11,10 @@ import type { RetiringModel } from '../../../roles/ports/models/model.ts';
 import type { PartnerState } from '../../../roles/ports/orgs/border.ts';
 import type { KnownNode } from '../../../roles/replica/queries/nodes/known-nodes.ts';
 import type { RetentionHold } from '../../../roles/replica/retention/holds.ts';
+import type { Task } from '../../../roles/replica/tables/event-history.ts';
 import type { PressureFacts } from '../../pressure-watch.ts';
 import type { StalledReviews } from '../../reviews/review-view.ts';
 import type { Unposted } from '../../unposted.ts';
-import type { PostponedTask } from '../../work/waiting-work.ts';
 
 export interface RefusedKey {
   readonly about: 'model' | 'github' | 'gitea';
@@ -190,9 +190,8 @@ export interface ConcernFacts {
   /** Coding agents run as processes of this node without a sandbox. */
   readonly bareAgents?: boolean;
   readonly missingSandbox?: MissingSandbox | undefined;
-  /** Waiting tasks by general; known while one of the generals accepts no work. */
-  readonly waiting?: ReadonlyMap<string, number>;
-  readonly postponed?: readonly PostponedTask[];
+  /** Tasks that wait after a failure, or for a general that accepts no work. */
+  readonly waiting?: readonly Pick<Task, 'general' | 'state' | 'attempts' | 'retried'>[];
   /** Tasks that were dead-lettered and neither retried nor dropped since. */
   readonly deadLetters?: number;
   /** Alerts of the last hour that the hourly limit has left uninvestigated, the most recent first. */

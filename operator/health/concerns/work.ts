@@ -1,5 +1,4 @@
 import { plural } from '../../../lib/plural.ts';
-import { sumBy } from '../../../lib/sum.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import { computeDigest } from '../../../protocols/ids.ts';
@@ -8,6 +7,7 @@ import { type CircuitStatus, findAwaitedEndpoint } from '../../../protocols/pres
 import { serviceName } from '../../../roles/policy/failure.ts';
 import { formatNames } from '../../../roles/policy/format-names.ts';
 import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
+import { findLastFailure, getRetryTime } from '../../../roles/replica/tables/event-history.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /** An event that is still open after this time deserves attention. */
@@ -131,7 +131,7 @@ export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
   const unavailable = listPausedGenerals(facts).filter(({ service }) => service !== undefined && service !== 'quota');
   return [...Map.groupBy(unavailable, ({ service, endpoint }) => `${service} ${endpoint}`).values()].map((paused) => {
     const { service = '', endpoint } = paused[0] ?? {};
-    const name = endpoint === undefined ? serviceName(service) : `the service ${endpoint}`;
+    const name = serviceName(service, endpoint);
     const since = formatTime(Math.min(...paused.map((each) => each.since)));
     const problem = `${name} has been unavailable since ${since} for ${formatLocations(paused)}: ${describeWaiting(paused, facts)}`;
     const fix = 'Work resumes automatically. If this persists, check the service’s URL, its key and its rate limits.';
@@ -140,10 +140,11 @@ export function checkUnavailableServices(facts: ConcernFacts): Concern[] {
 }
 
 /** The fix names the key of the budget, so each spent budget is one concern. */
-export function checkPostponedTasks({ postponed = [] }: ConcernFacts): Concern[] {
-  return [...Map.groupBy(postponed, ({ fix }) => fix)].map(([fix, tasks]) => {
-    const { problem, until = 0 } = tasks[0] ?? {};
-    const text = `${plural(tasks.length, 'task is', 'tasks are')} postponed until ${formatTime(until)}: ${problem}`;
+export function checkPostponedTasks({ waiting = [] }: ConcernFacts): Concern[] {
+  const failures = waiting.flatMap((task) => (getRetryTime(task) === undefined ? [] : (findLastFailure(task) ?? [])));
+  return [...Map.groupBy(failures, ({ fix = '' }) => fix)].map(([fix, tasks]) => {
+    const { message, notBefore = 0 } = tasks[0] ?? {};
+    const text = `${plural(tasks.length, 'task is', 'tasks are')} postponed until ${formatTime(notBefore)}: ${message}`;
     return { ...warning('work', text, fix), id: computeDigest([fix], 8), explains: ['oldest-open-event'] };
   });
 }
@@ -160,9 +161,9 @@ export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
   });
 }
 
-function describeWaiting(paused: readonly PausedGeneral[], { waiting }: ConcernFacts): string {
+function describeWaiting(paused: readonly PausedGeneral[], { waiting = [] }: ConcernFacts): string {
   const generals = new Set(paused.map(({ general }) => general));
-  const count = sumBy([...generals], (general) => waiting?.get(general) ?? 0);
+  const count = waiting.filter(({ general }) => generals.has(general)).length;
   const next = formatTime(Math.min(...paused.map(({ retryAt }) => retryAt)));
   return `${plural(count, 'task')} waiting, next retry at ${next}`;
 }

@@ -176,7 +176,7 @@ export function findLastFailure({ attempts, retried }: Pick<Task, 'attempts' | '
 /**
  * Returns the wall-clock time before which a retry is useless, as reported by the last execution. It may have passed.
  */
-export function getRetryTime(task: Task): number | undefined {
+export function getRetryTime(task: Pick<Task, 'state' | 'attempts' | 'retried'>): number | undefined {
   const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
   // If a service was unavailable, another node may run the task at any time.
   return failure?.away === undefined ? failure?.notBefore : undefined;

@@ -5,8 +5,8 @@ import {
   checkUnavailableServices,
 } from '../../../operator/health/concerns/work.ts';
 import { DeadLetters } from '../../../operator/work/dead-letters.ts';
-import { listTasks } from '../../../operator/work/task-list.ts';
-import { listPostponedTasks } from '../../../operator/work/waiting-work.ts';
+import { listTasksAndReviews } from '../../../operator/work/task-list.ts';
+import { listWaitingTasks } from '../../../operator/work/waiting-work.ts';
 import type { DeadLetter, TaskLine } from '../../../protocols/api/work.ts';
 import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
 import { BACKOFF_CAP_MS } from '../../../roles/policy/backoff.ts';
@@ -50,10 +50,11 @@ export class SimOperator {
     if (node === undefined) return;
     const parts = { journal: node.replica, tables: node.replica.tables, runtime: node.runtime };
     const dlq = new DeadLetters({ ...parts, findEvent: async (id) => EventIdSchema.parse(id) });
-    const [{ items: tasks }, { items: letters }] = [await listTasks(ALL, parts), await dlq.list(ALL)];
+    const [{ items: tasks }, { items: letters }] = [await listTasksAndReviews(ALL, parts), await dlq.list(ALL)];
     for (const letter of letters) this.#judgeCause(letter);
     for (const [eventId, ackedAt] of this.#observer.acked) this.#judgeListing(eventId, ackedAt, tasks, letters);
-    const facts = { members: node.roster.members(), postponed: await listPostponedTasks(node.runtime.wall(), parts) };
+    const members = node.roster.members();
+    const facts = { members, waiting: await listWaitingTasks(members, parts) };
     this.#judgeStatus(facts, tasks);
     const postponed = tasks.filter(({ nextAttemptAt }) => isRepaired && nextAttemptAt !== undefined);
     for (const { eventId, slot } of [...letters, ...postponed]) {
@@ -83,7 +84,7 @@ export class SimOperator {
   }
 
   /** `status` names a spent budget while a task waits for it, and nothing once the failures are over. */
-  #judgeStatus(facts: Pick<ConcernFacts, 'members' | 'postponed'>, tasks: readonly TaskLine[]): void {
+  #judgeStatus(facts: Pick<ConcernFacts, 'members' | 'waiting'>, tasks: readonly TaskLine[]): void {
     const { now } = this.#world.clock;
     const checks = [checkUnavailableServices, checkFailingGenerals, checkPostponedTasks];
     // These checks read no other facts.

@@ -124,7 +124,7 @@ test('operator / concerns / a machine that reaches no peer is advised to get the
   assert.match(fixOf({ members: [orchestrator] }), /^Check that the node is running/);
 });
 
-const WAITING = new Map([['security-general', 12]]);
+const WAITING = Array(12).fill({ general: 'security-general', state: 'offered', attempts: [] });
 
 function restingOn(name: string, service?: string) {
   const since = Date.UTC(2026, 11, 1, 12);

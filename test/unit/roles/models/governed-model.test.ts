@@ -125,7 +125,7 @@ describe('models / chain', () => {
     const { model } = governed({ small: [a], providers: { a: provider } });
     assert.equal(model.problem, undefined);
     await assert.rejects(model.turn(asked));
-    assert.match(model.problem?.message ?? '', errorPattern('model-unavailable', { model: /a-model/, problem: /503/ }));
+    assert.match(String(model.problem), errorPattern('model-unavailable', { model: /a-model/, problem: /503/ }));
     await model.turn(asked);
     assert.equal(model.problem, undefined);
     await assert.rejects(model.turn({ ...asked, signal: AbortSignal.abort() }));

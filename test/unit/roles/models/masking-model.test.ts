@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MeshError } from '../../../../protocols/errors.ts';
 import { MaskingModel } from '../../../../roles/models/masking-model.ts';
 import type { Message, Model } from '../../../../roles/ports/models/model.ts';
 import { createRedactor } from '../../../../roles/text/secrets/redact.ts';
@@ -9,7 +10,6 @@ const OWN = 'the-value-of-a-key';
 test('models / masking model / no message, call or tool result shows a secret, and arguments stay valid JSON', async () => {
   let asked: readonly Message[] = [];
   const model: Model = {
-    problem: 'away',
     turn: async ({ messages }) => {
       asked = messages;
       throw new Error('it is away');
@@ -23,7 +23,6 @@ test('models / masking model / no message, call or tool result shows a secret, a
     { role: 'tool', callId: 'call-1', text: `DB_PASS=hunter2hunter2 and ${OWN}` },
   ];
   await assert.rejects(masking.turn({ messages, modelClass: 'small', signal: AbortSignal.timeout(1_000) }));
-  assert.equal(masking.problem, 'away');
   assert.doesNotMatch(JSON.stringify(asked), /hunter2|the-value/);
   const [, assistant] = asked;
   assert.ok(assistant?.role === 'assistant');
@@ -36,7 +35,7 @@ test('models / masking model / no message, call or tool result shows a secret, a
 
 test('models / masking / what status reports about the models is passed on', () => {
   const facts = {
-    problem: 'down',
+    problem: new MeshError('model-unavailable', { model: 'a/old', problem: '503' }),
     retiring: [{ name: 'a/old', date: '2027-01-14' }],
     assumedContexts: [{ model: 'a/local', tokens: 32_768 }],
   };
