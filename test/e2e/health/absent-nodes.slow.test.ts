@@ -39,9 +39,10 @@ test('e2e / health / a crashed node and a lost cluster are problems until they r
   // The aggregator misses all of it.
   await stop('aggregator');
   await Promise.all([kill('crashing'), stop('leaving'), stop('far')]);
-  await expectOn('orchestrator', LOST, CRASHED);
+  await expectOn('orchestrator', /^no aggregator/, LOST, CRASHED);
   // Not earlier, because peers relay a heartbeat for a few seconds.
   mesh.start('aggregator');
+  await expectOn('orchestrator', LOST, CRASHED);
   await expectOn('aggregator', LOST, /^no heartbeat from node crashing since this node started$/);
   const check = await mindmesh('orchestrator', 'status', '--check');
   assert.equal(check.code, 1);
