@@ -37,5 +37,8 @@ test('policy / error categories / exactly the errors of a forge have one', () =>
 });
 
 test('policy / error categories / messages name a forge as its table does', () => {
-  assert.deepEqual(['github', 'model', 'constructor'].map((service) => serviceName(service)), ['GitHub', 'the model', 'constructor']);
+  assert.deepEqual(
+    ['github', 'model', 'constructor'].map((service) => serviceName(service)),
+    ['GitHub', 'the model', 'constructor'],
+  );
 });
