@@ -36,13 +36,13 @@ export async function brokenServer(misbehave: (socket: Socket) => void): Promise
 
 export const HEAD = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\n';
 
-const REFUSED = 'HTTP/1.1 401 Unauthorized\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
+const REFUSED = 'HTTP/1.1 422 Unprocessable Content\r\nContent-Length: 0\r\nConnection: close\r\n\r\n';
 
 export interface HeldRefusal extends BrokenServer {
   release(): void;
 }
 
-/** Starts a model that is silent until `release`, and then rejects the key, so that rules answer. */
+/** Starts a model that is silent until `release`, and then rejects each request, so that rules answer. */
 export async function heldRefusal(): Promise<HeldRefusal> {
   const { promise, resolve } = Promise.withResolvers<void>();
   const server = await brokenServer((socket) => void promise.then(() => socket.end(REFUSED)));
