@@ -34,8 +34,10 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
   const problems = [...collectProblems(document, RepositorySettingsSchema), ...findJoinedCommands(text, document)];
   const mayLackExclusions =
     problems.some(({ key }) => key === undefined || PATH_RELATED_KEY.test(key)) || hasStrayExclusion(document);
+  const settings = parseLeniently(RepositorySettingsSchema, document.value);
+  problems.push(...findExtendedGlobs(settings, document));
   return {
-    settings: parseLeniently(RepositorySettingsSchema, document.value),
+    settings,
     problems: problems.map(formatProblem),
     ...(mayLackExclusions && EXCLUSION_HINT.test(text) && { lacksExclusions: true }),
     ...(problems.length > 0 &&
@@ -64,6 +66,17 @@ function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocum
     const isList = below.length > 1 && isAligned && !/^["'|>]/.test(joined) && !CONTINUATION.test(joined);
     return isList ? [{ source: { from: 'file', file, line }, key, text: JOINED_MESSAGE } as const] : [];
   });
+}
+
+const EXTENDED_GLOB = /[!@+]\(|[*?]\([^()]*\|/;
+const EXTENDED_GLOB_MESSAGE =
+  'has an extended glob like !(a) or @(a|b), which is not supported: list the paths, or escape the parentheses of a name';
+
+/** The pattern is kept and stops no review, because it may name a directory like `(shop)` after all. */
+function findExtendedGlobs({ reviews }: RepositorySettings, { file, lineOf }: SettingsDocument): Problem[] {
+  if (!reviews.paths.some((pattern) => EXTENDED_GLOB.test(pattern))) return [];
+  const source = { from: 'file', file, line: lineOf(['reviews', 'paths']) } as const;
+  return [{ source, key: 'reviews.paths', text: EXTENDED_GLOB_MESSAGE }];
 }
 
 /** A file without any of these excludes nothing, however broken it is. */

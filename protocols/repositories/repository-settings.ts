@@ -51,6 +51,7 @@ const branches = patternListSchema(
       .replace(/^refs\/heads\//, '')
       .replace(/^\*$/, '**')
       .replaceAll(/(^|\/)\.\*/g, '$1**'),
+  findBranchProblem,
 );
 const paths = patternListSchema(
   /^!?(?:[^,{}]|\{[^{}]*\})+$/,
@@ -59,7 +60,9 @@ const paths = patternListSchema(
   findPathProblem,
 );
 const labels = patternListSchema(/^!?\s*[^,\s][^,]*$/, 'is not a label; write each on its own line');
-const authors = patternListSchema(/^!?\s*@?[\w*.-]+(?:\[bot\])?$/, 'is not a login', (text) => text.replace(/^@/, ''));
+const authors = patternListSchema(/^!?\s*@?[\w*-][\w*.-]*(?:\[bot\])?$/, 'is not a login', (text) =>
+  text.replace(/^@/, ''),
+);
 
 /** Spellings that disable reviews, proofs or pausing. */
 const NEVER = /^(?:off|no|never|false)$/i;
@@ -203,6 +206,14 @@ export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = RepositorySetting
 function normalizeSlashes(pattern: string): string {
   const hasEscapes = /\/|\\[\])]/.test(pattern);
   return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
+}
+
+/** `v1.*`, `c++` and `fix(ui)` are also regular expressions, but are more likely globs. */
+function findBranchProblem(pattern: string): string | undefined {
+  const isExpression = /[.\])]\+|[-_]\.\*|\||\$$/.test(pattern);
+  return isExpression
+    ? 'is a regular expression: use a glob like release/**, and list the default branch too'
+    : undefined;
 }
 
 /** Finds patterns that are valid but would not match what their author intended. */

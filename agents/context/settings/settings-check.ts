@@ -1,3 +1,4 @@
+import { truncate } from '../../../lib/truncate.ts';
 import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
@@ -6,11 +7,13 @@ import { getHeadToReview } from '../../../roles/policy/review.ts';
 import type { CommitRange } from '../../../roles/ports/forge/forge.ts';
 import { isPathReadable } from '../../../roles/text/patterns/selection.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { renderInline } from '../markdown/outgoing.ts';
+import { renderCode, renderInline } from '../markdown/outgoing.ts';
 import { ROOT_AGENT_FILES } from './agent-files.ts';
 import type { SettingsFile } from './repository-settings.ts';
+import { describeSettingsEffect } from './settings-effect.ts';
 
 export const SETTINGS_CHECK = 'mindmesh settings';
+const MAX_TITLE_CHARS = 200;
 
 /** A commit that may change the settings. */
 export interface SettingsCommit {
@@ -38,10 +41,10 @@ function touchesSettings({ added, modified }: { readonly added: string[]; readon
   return [...added, ...modified].some((path) => REPOSITORY_SETTINGS_FILES.includes(path));
 }
 
-/** Builds the check for a commit: the list of checks shows its title, its details show all problems. */
+/** Builds the check for a commit: the list of checks shows its title, its details the whole effect or all problems. */
 export function buildSettingsCheck(
   { path: file, read }: SettingsFile,
-  { source }: MeshEvent,
+  { source, data }: MeshEvent,
   sha: string,
   redact: Redact,
 ): CheckBody {
@@ -49,11 +52,15 @@ export function buildSettingsCheck(
   const page = /^https?:/.test(source) ? { url: `${source}/blob/${sha}/${file}` } : {};
   const common = { name: SETTINGS_CHECK, ...page };
   if (first === undefined) {
-    const summary = 'These settings take effect on the default branch.';
+    const effect = redact(describeSettingsEffect(read.settings, data.defaultBranch));
+    const summary = `${file} is valid. These settings take effect on the default branch:\n\n${renderCode(effect, redact)}`;
     const hidden = ROOT_AGENT_FILES.filter((path) => !isPathReadable(read.settings.reviews.paths, path));
-    if (hidden.length === 0) return { ...common, conclusion: 'success', title: `${file} is valid`, summary };
+    const title = truncate(
+      hidden.length === 0 ? effect : `Excludes the repository guidelines. ${effect}`,
+      MAX_TITLE_CHARS,
+    );
+    if (hidden.length === 0) return { ...common, conclusion: 'success', title, summary };
     const warning = `Models cannot read the repository guidelines in ${hidden.join(', ')}, because \`reviews.paths\` excludes them. Use a narrower exclusion, such as \`!docs/**\`.`;
-    const title = `${file} is valid, but excludes the repository guidelines`;
     return { ...common, conclusion: 'success', title, summary: `${summary}\n\n${warning}` };
   }
   const title = others.length === 0 ? first : `${first} (and ${others.length} more)`;

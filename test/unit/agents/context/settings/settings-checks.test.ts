@@ -84,7 +84,7 @@ test('general / settings checks / valid settings get one check for a pull reques
   assert.equal(world.writes, 1);
   assert.deepEqual(
     [body?.name, body?.conclusion, body?.title],
-    ['mindmesh settings', 'success', '.mindmesh.yaml is valid'],
+    ['mindmesh settings', 'success', 'Reviews pull requests only on request'],
   );
   const again = new SettingsChecks({ self: peer }, parts);
   await again.start();
