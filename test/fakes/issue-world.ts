@@ -77,7 +77,11 @@ export class IssueWorld {
         return world.comments;
       },
     };
-    return new MemoryForge(content);
+    const isOutsider = (login: string) =>
+      this.comments.some(({ author, association }) => author === login && association === 'NONE');
+    return Object.assign(new MemoryForge(content) as Forge, {
+      permission: async ({ login }) => (isOutsider(login) ? 'read' : 'write'),
+    } satisfies Partial<Forge>);
   }
 
   adapters(): EffectAdapters {

@@ -7,7 +7,9 @@ import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { Forge, ForgeComment } from '../../../roles/ports/forge/forge.ts';
 import type { RemovalCounts } from '../../../roles/text/markdown/removals.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
+import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
+import { fetchPermissions } from '../../repository/issues/permissions.ts';
 import { parseRefinedDescription } from '../../repository/issues/ready-comment.ts';
 import { computeEventTextHash } from '../tables/development-rule.ts';
 
@@ -70,19 +72,21 @@ export interface ReadIssueOptions {
  * issue.
  */
 export async function readIssue(
-  { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
+  { event, actorPermission, signal }: Pick<TaskContext, 'event' | 'actorPermission' | 'signal'>,
   forge: Forge | undefined,
   { approvers = {}, heard, code }: ReadIssueOptions = {},
 ): Promise<IssueSnapshot | undefined> {
   const { issue } = event.data;
   if (issue === undefined || issue.isPullRequest || event.repository === '') return undefined;
-  if (forge === undefined) return snapshotFromEvent(event, approvers);
+  if (forge === undefined) return snapshotFromEvent({ event, actorPermission }, approvers);
   const issueRef = { repository: event.repository, number: issue.number };
   const current = await forge.issue(issueRef, signal);
   const { items, cut } = await forge.comments(issueRef, signal);
   const { number, title, body, author, labels, state, locked } = current;
   const humanComments = items.filter(isHumanComment);
   const textHash = computeTextHash(current);
+  const permissions = await unlessRefused(fetchPermissions(humanComments, event.repository, forge, signal), signal);
+  const mayApprove = (comment: ForgeComment) => canCommentApprove(comment, approvers, permissions?.get(comment.author));
   return {
     number,
     title,
@@ -93,11 +97,11 @@ export async function readIssue(
     textHash,
     isLocked: locked ?? event.data.readers === 'nobody',
     comments: humanComments.map((comment) => ({ author: comment.author, body: comment.body })),
-    ranks: rankComments(items, author, approvers),
+    ranks: rankComments(items, author, mayApprove),
     ownComments: listOwnComments(items, { textHash, code }, approvers),
     ...(cut && { isCut: true }),
     heard: computeCursor(humanComments),
-    isAddedTo: filterSinceCursor(humanComments, heard).some((comment) => !canCommentApprove(comment, approvers)),
+    isAddedTo: filterSinceCursor(humanComments, heard).some((comment) => !mayApprove(comment)),
     said: parseAgentStatements(items.filter(({ body: text }) => parseHops(text) > 0).map(({ body: text }) => text)),
   };
 }
@@ -117,7 +121,7 @@ export function findHiddenText(
 function rankComments(
   comments: readonly ForgeComment[],
   opener: string,
-  approvers: ApproverOptions | undefined,
+  mayApprove: (comment: ForgeComment) => boolean,
 ): number[] {
   let answered: Set<string> | undefined;
   return comments.flatMap((comment) => {
@@ -126,7 +130,7 @@ function rankComments(
     if (!isHumanComment(comment)) return [];
     const isAnswer = answered?.has(author) === false;
     answered?.add(author);
-    return (author === opener || canCommentApprove(comment, approvers) ? 2 : 0) + (isAnswer ? 1 : 0);
+    return (author === opener || mayApprove(comment) ? 2 : 0) + (isAnswer ? 1 : 0);
   });
 }
 
@@ -161,7 +165,7 @@ function filterSinceCursor(comments: readonly ForgeComment[], cursor = ''): read
 
 /** Without access to GitHub, only the event is known: its issue, and at most one comment. */
 function snapshotFromEvent(
-  event: TaskContext['event'],
+  { event, actorPermission }: Pick<TaskContext, 'event' | 'actorPermission'>,
   approvers: ApproverOptions | undefined,
 ): IssueSnapshot | undefined {
   const { data, id, actor, actortype, hops, time } = event;
@@ -181,7 +185,7 @@ function snapshotFromEvent(
     isLocked: data.readers === 'nobody',
     comments: isFromPerson ? [{ author: actor, body: comment.body }] : [],
     heard: isFromPerson ? `${comment.id}${action === 'edited' ? ` ${time}` : ''}` : undefined,
-    isAddedTo: isFromPerson && !canApprove(event, comment, approvers),
+    isAddedTo: isFromPerson && !canApprove(event, comment, approvers, actorPermission),
     said: parseAgentStatements([]),
   };
 }

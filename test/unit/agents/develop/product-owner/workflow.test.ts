@@ -262,6 +262,25 @@ test('product owner / the code is keyed, holds while only members add something,
   assert.ok(codeOf().startsWith(codeIn(world.ofAgents[0]?.body)));
 });
 
+for (const [who, association, permission, isKept] of [
+  ['a collaborator with write permission', 'COLLABORATOR', 'write', true],
+  ['a member with read permission', 'MEMBER', 'read', false],
+  ['a member whose permission the token may not read', 'MEMBER', undefined, true],
+] as const) {
+  test(`product owner / a comment of ${who} ${isKept ? 'keeps' : 'changes'} the approval code`, async () => {
+    const world = new IssueWorld();
+    const refusal = new MeshError('github-not-found', { request: 'GET', problem: 'Not Found' });
+    const forge = Object.assign(world.forge(), { permission: async () => permission ?? Promise.reject(refusal) });
+    const node = await boot(world, { forge, model: new ScriptedModel(CLEAR), codeKey: async () => 'key of the org' });
+    const shownCode = () => /\/mindmesh ok (\w{12})/.exec(world.ofAgents.at(-1)?.body ?? '')?.[1] ?? assert.fail();
+    await node.general.start();
+    await works(node, world.opened());
+    const first = shownCode();
+    await works(node, world.says('ada', 'Looks right to me.', association));
+    assert.equal(shownCode() === first, isKept);
+  });
+}
+
 test('product owner / its own comment and its own label coming back change nothing, and ask no model', async () => {
   const world = new IssueWorld();
   const model = new ScriptedModel(unclear('Which pages?'));
