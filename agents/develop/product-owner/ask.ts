@@ -11,14 +11,13 @@ import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import { fitComments, formatOmissionNote } from '../../context/prompts/fit-comments.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
-import { createStepContext } from '../../context/task/step-context.ts';
 import type { Agent } from '../../runtime/loop/agent.ts';
 import { think } from '../../runtime/loop/think.ts';
 import { EMPTY_TRANSCRIPT, type Transcript } from '../../runtime/loop/transcript.ts';
 import { NO_MODEL, toFallbackReason } from '../../runtime/rules/offline-rules.ts';
 import { isFutile } from '../../runtime/rules/stand-in.ts';
 import { toToolSpecs } from '../../runtime/tools/tools.ts';
-import { listCodeTools } from './code-tools.ts';
+import { createCodeStep, listCodeTools } from './code-tools.ts';
 import { fitAnalysis, ISSUE_FORM, type IssueAnalysis, type IssueReply, SPLITTING_FORM } from './form.ts';
 import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueScope } from './machine.ts';
@@ -62,7 +61,7 @@ export async function analyseIssue(
     usage: transcript.usage,
   });
   if (model === undefined) return { ...byRules(NO_MODEL), actions: [] };
-  const step = createStepContext(context, parts);
+  const step = await createCodeStep(context, parts);
   const maySplit = await canSplit(request, parts);
   // The prompt itself cannot shrink, so after one that was too long the model answers from the issue alone.
   const hasTools = transcript.promptLimit === undefined || transcript.messages.length > 0;

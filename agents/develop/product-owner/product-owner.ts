@@ -23,7 +23,7 @@ import { parseRelayFacts } from '../tables/development-rule.ts';
 import { countDevelopments, type DevelopmentState, loadDevelopmentState } from '../tables/rounds.ts';
 import { computeApprovalCode } from './approval-code.ts';
 import { type AnalysisResult, analyseIssue } from './ask.ts';
-import { listCodeTools } from './code-tools.ts';
+import { createCodeStep, listCodeTools } from './code-tools.ts';
 import { loadStoredConversation, recordConversation } from './conversation-store.ts';
 import { isReportedReady, planIssueEffects } from './effects.ts';
 import { followProposal } from './follow-proposal.ts';
@@ -132,7 +132,7 @@ export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<O
       },
       act: async (state, context) => {
         if (state.transcript === undefined) return RESTART;
-        const step = createStepContext(context, parts);
+        const step = await createCodeStep(context, parts);
         const called = await act(state.transcript, grantTools(await listCodeTools(step), step), step);
         if (isWait(called)) return called;
         return { to: 'analyse', state: { ...state, transcript: called.transcript }, actions: called.actions };
