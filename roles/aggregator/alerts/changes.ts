@@ -8,7 +8,7 @@ import type { EventTruncator } from '../../text/truncate.ts';
 import { truncateText } from '../../text/truncate.ts';
 import { getObject, getString } from '../json.ts';
 import type { PreviousNotification } from '../normalizer.ts';
-import { type AlertGroup, computeAlertId, isResolved, listLabels, listTexts } from './group.ts';
+import { type AlertGroup, computeAlertId, isResolved, listLabels, listOtherAnnotations, listTexts } from './group.ts';
 
 /** How a group differs from its previous notification. */
 export interface GroupChanges {
@@ -85,7 +85,8 @@ export function listChanges(
         .filter(([name]) => !Object.hasOwn(omitted, name) || LINK_LABELS.includes(name))
         .slice(0, LIST_LIMITS.labels)
         .map(([name, value]) => [fit(name), fit(value)]);
-      const text = isResolved(alert) ? '' : listTexts(getObject(alert, 'annotations')).join(' ');
+      const annotations = isResolved(alert) ? {} : getObject(alert, 'annotations');
+      const text = [listTexts(annotations).join(' '), ...listOtherAnnotations(annotations)].filter(Boolean).join('; ');
       return {
         id: computeAlertId(alert),
         labels: Object.fromEntries(labels),

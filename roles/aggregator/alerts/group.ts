@@ -1,9 +1,11 @@
 import { hash } from 'node:crypto';
 import type { JsonObject } from '../../../lib/json.ts';
+import { plural } from '../../../lib/plural.ts';
 import type { Severity } from '../../../protocols/events/event.ts';
 import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
 import type { AlertsState } from '../../../protocols/records/record.ts';
 import { MAX_TRACKED_ALERTS, readSeverity, UNKNOWN_SEVERITY } from '../../policy/alerts.ts';
+import { truncateText } from '../../text/truncate.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';
 
@@ -127,4 +129,17 @@ const TEXT_ANNOTATIONS = ['summary', 'description', 'message'];
 
 export function listTexts(annotations: JsonObject): readonly string[] {
   return [...new Set(TEXT_ANNOTATIONS.map((key) => getString(annotations, key)))].filter((text) => text !== '');
+}
+
+export const MAX_OTHER_ANNOTATIONS = 10;
+export const MAX_ANNOTATION_CHARS = 500;
+
+/** Returns the other annotations as `name: value`. `runbook_url` is already a link of the event. */
+export function listOtherAnnotations(annotations: JsonObject): readonly string[] {
+  const all = listLabels(annotations).filter(([name]) => name !== 'runbook_url' && !TEXT_ANNOTATIONS.includes(name));
+  const kept = all.slice(0, MAX_OTHER_ANNOTATIONS).map(([name, value]) => {
+    const text = `${name}: ${value}`;
+    return text.length > MAX_ANNOTATION_CHARS ? truncateText(text, MAX_ANNOTATION_CHARS) : text;
+  });
+  return all.length === kept.length ? kept : [...kept, `Omitted ${plural(all.length - kept.length, 'annotation')}.`];
 }

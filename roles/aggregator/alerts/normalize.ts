@@ -17,6 +17,7 @@ import {
   findLastChange,
   findWorstSeverity,
   listLabels,
+  listOtherAnnotations,
   listTexts,
   readGroup,
 } from './group.ts';
@@ -168,23 +169,31 @@ const MAX_DESCRIBED_CHARS = 12_000;
 
 /** Shared annotations first, then one line for each alert, the firing ones first. */
 function formatSummary(payload: JsonObject, { alerts, firing }: AlertGroup, clip: EventTruncator): string {
-  const shared = listTexts(getObject(payload, 'commonAnnotations'));
+  const commonAnnotations = getObject(payload, 'commonAnnotations');
   const [only = {}] = alerts;
   if (alerts.length === 1) {
     // A sender other than Alertmanager may not repeat the alert's annotations as shared ones.
-    const texts = new Set([...shared, ...listTexts(getObject(only, 'annotations')), formatValues(only)]);
+    const own = getObject(only, 'annotations');
+    const others = listOtherAnnotations({ ...commonAnnotations, ...own }).join('\n');
+    const texts = new Set([...listTexts(commonAnnotations), ...listTexts(own), formatValues(only), others]);
     return [...texts].filter((text) => text !== '').join('\n\n');
   }
+  const shared = [...listTexts(commonAnnotations), ...listOtherAnnotations(commonAnnotations)];
   const common = getObject(payload, 'commonLabels');
   const lines = clip.list([...new Set([...firing, ...alerts])], LIST_LIMITS.paths, 'alert.summary', (alert) => {
-    const texts = listTexts(getObject(alert, 'annotations'));
+    const own = getObject(alert, 'annotations');
+    const texts = listTexts(own);
     const format = (kept: readonly string[]) =>
       formatAlertLine(
         alert,
         common,
         kept.filter((text) => !shared.includes(text)),
       );
-    return { short: format(texts.slice(0, 1)), full: format(texts) };
+    return {
+      short: format(texts.slice(0, 1)),
+      described: format(texts),
+      full: format([...texts, ...listOtherAnnotations(own)]),
+    };
   });
   return [...shared, fitLines(lines).join('\n')].join('\n\n');
 }
@@ -200,16 +209,19 @@ function formatOthers({ alerts }: AlertGroup, described: AlertGroup, labels: Ale
   return text.length > TEXT_LIMITS.message ? truncateText(text, TEXT_LIMITS.message) : text;
 }
 
-/** Every alert gets its short line, and the full one while that fits. */
-function fitLines(lines: readonly { readonly short: string; readonly full: string }[]): readonly string[] {
+/** Every alert gets its short line. While they fit, the descriptions are added, and then the other annotations. */
+function fitLines(lines: readonly Readonly<Record<'short' | 'described' | 'full', string>>[]): readonly string[] {
   let remaining = MAX_DESCRIBED_CHARS - sumBy(lines, ({ short }) => short.length);
-  const fitted = lines.map(({ short, full }) => {
-    if (full.length - short.length > remaining) return short;
-    remaining -= full.length - short.length;
-    return full;
-  });
+  const extend = (line: string, longer: string) => {
+    if (longer.length - line.length > remaining) return line;
+    remaining -= longer.length - line.length;
+    return longer;
+  };
+  const fitted = lines
+    .map(({ short, described, full }) => ({ line: extend(short, described), full }))
+    .map(({ line, full }) => extend(line, full));
   const omitted = lines.filter(({ full }, i) => fitted[i] !== full).length;
-  return omitted === 0 ? fitted : [...fitted, `Omitted the description of ${plural(omitted, 'alert')}.`];
+  return omitted === 0 ? fitted : [...fitted, `Omitted details of ${plural(omitted, 'alert')}.`];
 }
 
 /** `- firing (instance=b): 7 % of requests fail`. Names only labels that not all alerts share. */

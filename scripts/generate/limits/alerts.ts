@@ -14,6 +14,7 @@ import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/aler
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
+import { MAX_ANNOTATION_CHARS, MAX_OTHER_ANNOTATIONS } from '../../../roles/aggregator/alerts/group.ts';
 import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
 import { MAX_LOG_BYTES } from '../../../roles/ports/pod-logs.ts';
 import { characters, count, duration, type Limits, size } from './limit.ts';
@@ -23,6 +24,12 @@ export const ALERT_LIMITS: Limits = {
     ['Age of the last deployment', count(LOOK_BACK_DAYS, 'days'), 'The deployment is not mentioned.'],
     ['Flapping window', duration(FLAP_WINDOW_MS), 'The alert gets a new thread and a new investigation.'],
     ['Alerts of a group that the model reads', count(LIST_LIMITS.paths), 'The rest are omitted.'],
+    [
+      'Annotations of an alert, besides its summary and description',
+      count(MAX_OTHER_ANNOTATIONS),
+      'The rest are only counted.',
+    ],
+    ['Length of such an annotation', characters(MAX_ANNOTATION_CHARS), 'The text is truncated.'],
     ['Runbook', characters(MAX_RUNBOOK_CHARS), 'The text is truncated. The linked section comes first.'],
   ],
   'Code of investigations': [

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { buildAlertNotice } from '../../../../../operator/notices/messages/alert-notice.ts';
 import { decodeRecord } from '../../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../../roles/aggregator/delivery.ts';
 import { encodeDelivery } from '../../../../../roles/aggregator/prepare-delivery.ts';
+import { listStartedAlerts } from '../../../../../roles/policy/alerts.ts';
 import { AlertGroup } from '../../../../support/alerting/alert-event.ts';
 import { bearerRequest, type GivenAlert, notification } from '../../../../support/alerts.ts';
 import { OPTIONS, RECEIVED_AT } from '../../../../support/deliveries.ts';
@@ -101,10 +103,60 @@ test('aggregator / alerts / a label named runbook does not replace the annotatio
 test('aggregator / alerts / descriptions that do not fit are counted, and push out no alert', () => {
   const lines = describedGroup(90, ' More.'.repeat(200)).summary.split('\n');
   const count = (text: string) => lines.filter((line) => line.includes(text)).length;
-  assert.deepEqual(
-    [count('(claim='), count('is free'), lines.at(-1)],
-    [90, 8, 'Omitted the description of 82 alerts.'],
+  assert.deepEqual([count('(claim='), count('is free'), lines.at(-1)], [90, 8, 'Omitted details of 82 alerts.']);
+});
+
+function annotatedEvent(all: readonly object[], commonAnnotations: object = {}) {
+  const alerts = all.map((annotations, i) => ({ status: 'firing', labels: { queue: `q${i}` }, annotations }));
+  return eventOf(notification([], { alerts, commonAnnotations }));
+}
+
+function formatChannelText(event: ReturnType<typeof eventOf>): string {
+  const shown = { name: 'Backlog', identity: '', caption: 'Backlog', severityWord: 'high' };
+  const alerts = listStartedAlerts(event).map((alert) => ({ ...alert, ...shown }));
+  return buildAlertNotice('firing', { event, alerts }).text;
+}
+
+test('aggregator / alerts / other annotations reach the summary and the channel, and leave the identity alone', () => {
+  const summary = 'Mail is queued.';
+  const event = annotatedEvent([{ impact: 'No receipts', summary, value: '812', __panelId__: '4' }]);
+  assert.equal(event.data.alert?.summary, 'Mail is queued.\n\nimpact: No receipts\nvalue: 812');
+  assert.match(formatChannelText(event), /impact: No receipts\nvalue: 812/);
+  const identify = ({ id, subject, data }: typeof event) => [id, subject, data.alertChanges?.started[0]?.id];
+  assert.deepEqual(identify(event), identify(annotatedEvent([{ summary }])));
+});
+
+test('aggregator / alerts / a group has a shared annotation once, and the others with their alerts', () => {
+  const impact = 'No receipts';
+  const event = annotatedEvent(
+    [
+      { impact, value: '1' },
+      { impact, value: '2' },
+    ],
+    { impact },
   );
+  assert.equal(
+    event.data.alert?.summary,
+    'impact: No receipts\n\n- firing (queue=q0): value: 1\n- firing (queue=q1): value: 2',
+  );
+  assert.match(formatChannelText(event), /impact: No receipts; value: 1\n.*value: 2/);
+});
+
+test('aggregator / alerts / other annotations are limited, and push out no description', () => {
+  const many = Object.fromEntries(Array.from({ length: 30 }, (_, i) => [`note${i}`, 'word '.repeat(1_000)]));
+  const single = annotatedEvent([many]).data.alert?.summary ?? '';
+  assert.ok(single.length < 5_100);
+  assert.match(single, /^note9: word.*…\nOmitted 20 annotations\.$/m);
+  const alerts = Array.from({ length: 5 }, () => ({ ...many, summary: 'Queued.', description: 'Stuck. '.repeat(200) }));
+  const lines = annotatedEvent(alerts).data.alert?.summary.split('\n') ?? [];
+  assert.equal(lines.filter((line) => line.includes('Stuck.')).length, 5);
+  assert.match(lines.at(-1) ?? '', /^Omitted details of \d alerts\.$/);
+});
+
+test('aggregator / alerts / the channel masks a secret in an annotation', () => {
+  const secret = `ghp_${'a1B2c3'.repeat(6)}`;
+  const text = formatChannelText(annotatedEvent([{ dashboard: `Sign in with ${secret}` }]));
+  assert.ok(text.includes('dashboard: Sign in with') && !text.includes(secret));
 });
 
 const KINDS: readonly { id: string; alerts: readonly GivenAlert[]; is: string }[] = [
