@@ -162,6 +162,7 @@ function fitIssue(reading: IssueSnapshot, repository: string, redact: NonNullabl
   const notes = [
     formatRemovalNote(findHiddenText(reading, repository)),
     formatOmissionNote(texts),
+    reading.attachments && 'The attached files cannot be read.',
     isCut && 'The newest comments could not be read, because there are too many.',
   ];
   const ownTexts = comments

@@ -3,14 +3,13 @@ import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
 import type { Effect } from '../../../roles/ports/effects.ts';
-import { formatUnreadNote } from '../../../roles/text/markdown/removals.ts';
 import type { Signature } from '../../context/markdown/result-comment.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { parseRelayFacts } from '../tables/development-rule.ts';
 import type { AnalysisResult } from './ask.ts';
 import { formatQuestionsComment, formatReadyComment } from './comments.ts';
-import { findHiddenText, type IssueSnapshot } from './issue-snapshot.ts';
+import { formatUnreadContent, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueVerdict, StoredConversation } from './machine.ts';
 import type { ProductOwnerParts } from './parts.ts';
 
@@ -65,7 +64,7 @@ function buildComment(outcome: IssueOutcome, parts: ProductOwnerParts): string |
   const { general, event } = context;
   const { title } = resolveManifest(general, parts.manifests);
   const signature: Signature = { general: general.name, cluster: parts.self.cluster, title, redact: parts.redact };
-  const by = { ...asked.by, unread: formatUnreadNote('this issue', findHiddenText(reading, event.repository)) };
+  const by = { ...asked.by, unread: formatUnreadContent(reading, event.repository) };
   if (verdict.status === 'needs_clarification') {
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, by, signature);
   }

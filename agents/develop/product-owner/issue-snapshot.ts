@@ -1,3 +1,5 @@
+import { plural } from '../../../lib/plural.ts';
+import { sumBy } from '../../../lib/sum.ts';
 import { parseHops } from '../../../protocols/effects/marker.ts';
 import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
 import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
@@ -5,7 +7,8 @@ import { type ApproverOptions, canApprove, canCommentApprove } from '../../../ro
 import { isOnlyCommands } from '../../../roles/policy/commands.ts';
 import { issueTextHash } from '../../../roles/policy/text-hash.ts';
 import type { Forge, ForgeComment } from '../../../roles/ports/forge/forge.ts';
-import type { RemovalCounts } from '../../../roles/text/markdown/removals.ts';
+import { IMAGE_PLACEHOLDER } from '../../../roles/text/markdown/page-text.ts';
+import { formatUnreadNote, type RemovalCounts } from '../../../roles/text/markdown/removals.ts';
 import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatOwnAuthor, isOwnComment, parseOwnQuestion } from '../../repository/issues/own-questions.ts';
@@ -33,6 +36,8 @@ export interface IssueSnapshot {
   readonly ownComments?: readonly OwnComment[];
   /** The issue has more comments than the forge lists: the newest are missing. */
   readonly isCut?: boolean;
+  /** Number of files that are attached to the issue and to those comments. */
+  readonly attachments?: number;
   /**
    * Cursor: identifies the last of those comments and the last edit of any; empty before the first, undefined if
    * unknown.
@@ -100,6 +105,7 @@ export async function readIssue(
     ranks: rankComments(items, author, mayApprove),
     ownComments: listOwnComments(items, { textHash, code }, approvers),
     ...(cut && { isCut: true }),
+    attachments: sumBy([current, ...humanComments], (each) => each.attachments ?? 0) || undefined,
     heard: computeCursor(humanComments),
     isAddedTo: filterSinceCursor(humanComments, heard).some((comment) => !mayApprove(comment)),
     said: parseAgentStatements(items.filter(({ body: text }) => parseHops(text) > 0).map(({ body: text }) => text)),
@@ -112,6 +118,33 @@ export function findHiddenText(
   repository: string,
 ): RemovalCounts {
   return cleanJson({ title, body, comments }, repository).removed;
+}
+
+/** Returns the note for the author on what no model has read; empty if the model has read everything. */
+export function formatUnreadContent(
+  { title, body, comments, attachments = 0 }: IssueSnapshot,
+  repository: string,
+): string {
+  const source = { title, body, comments };
+  const { value, removed } = cleanJson(source, repository);
+  // Code may contain the same word as the placeholder.
+  const images = countImagePlaceholders(value) - countImagePlaceholders(source);
+  const files = [images > 0 && plural(images, 'image'), attachments > 0 && plural(attachments, 'attachment')].filter(
+    Boolean,
+  );
+  return [
+    files.length > 0 && `Not read: ${files.join(' and ')}. Paste any text from them that matters into a comment.`,
+    // The note on an image covers its alt text.
+    formatUnreadNote('this issue', { ...removed, image: undefined }),
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+/** After a `!`, the word is an alt text. */
+function countImagePlaceholders(value: unknown): number {
+  const textsBefore = JSON.stringify(value).split(IMAGE_PLACEHOLDER).slice(0, -1);
+  return textsBefore.filter((text) => !text.endsWith('!')).length;
 }
 
 /**

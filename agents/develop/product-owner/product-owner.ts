@@ -65,6 +65,7 @@ const IssueSnapshotSchema = z.object({
   ranks: z.array(z.number()).optional(),
   ownComments: z.array(z.object({ author: z.string(), body: z.string(), before: z.int() })).optional(),
   isCut: z.boolean().optional(),
+  attachments: z.int().optional(),
   heard: z.string().optional(),
   isAddedTo: z.boolean().optional(),
   said: z.object({ questions: z.array(z.string()), hashes: z.array(z.string()) }),

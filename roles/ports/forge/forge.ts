@@ -223,6 +223,8 @@ export interface ForgeIssue extends IssueRef {
   readonly isPullRequest: boolean;
   /** True if it was closed as not planned, or as a duplicate. */
   readonly isDiscarded?: true;
+  /** Number of attached files, without images that the body shows. */
+  readonly attachments?: number;
 }
 
 export type OwnIssue = Pick<ForgeIssue, 'number' | 'title' | 'body' | 'state' | 'url' | 'isPullRequest'>;
@@ -238,6 +240,8 @@ export interface ForgeComment {
   readonly createdAt: string;
   /** Absent if the comment was never edited. */
   readonly editedAt?: string;
+  /** Number of attached files, without images that the body shows. */
+  readonly attachments?: number;
   /** The review that a review comment belongs to. */
   readonly reviewId?: string;
   /** Id of the first comment of its review thread, if it is a reply. */

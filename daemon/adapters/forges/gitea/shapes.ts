@@ -51,10 +51,23 @@ function toThreadFields(repository: string, thread: z.infer<typeof ThreadSchema>
   return { repository, number, title, body, state, author: toAuthor(thread).author, labels, url, locked };
 }
 
-export const IssueSchema = ThreadSchema.extend({ pull_request: z.object({}).nullish() });
+const AssetsSchema = z.array(z.object({ name: z.string(), uuid: z.string() })).nullish();
+const IMAGE_NAME = /\.(?:png|jpe?g|gif|webp|avif|svg)$/i;
+
+/** Gitea also lists an image that was pasted into the body. */
+function countAttachments({ body, assets }: { body: string; assets?: z.infer<typeof AssetsSchema> }): number {
+  return assets?.filter(({ name, uuid }) => !(IMAGE_NAME.test(name) && body.includes(uuid))).length ?? 0;
+}
+
+export const IssueSchema = ThreadSchema.extend({ pull_request: z.object({}).nullish(), assets: AssetsSchema });
 
 export function toIssue(repository: string, issue: z.infer<typeof IssueSchema>): Unassociated<ForgeIssue> {
-  return { ...toThreadFields(repository, issue), isPullRequest: Boolean(issue.pull_request) };
+  const attachments = countAttachments(issue);
+  return {
+    ...toThreadFields(repository, issue),
+    isPullRequest: Boolean(issue.pull_request),
+    ...(attachments > 0 && { attachments }),
+  };
 }
 
 const BranchSchema = z.object({
@@ -105,12 +118,21 @@ export const CommentSchema = AuthoredSchema.extend({
   html_url: z.string(),
   created_at: z.iso.datetime({ offset: true }),
   updated_at: z.iso.datetime({ offset: true }),
+  assets: AssetsSchema,
 });
 
 export function toComment(comment: z.infer<typeof CommentSchema>): Unassociated<ForgeComment> {
   const [createdAt, editedAt] = [toUtc(comment.created_at), toUtc(comment.updated_at)];
   const { id, body } = comment;
-  return { id: String(id), ...toAuthor(comment), body, createdAt, ...(editedAt !== createdAt && { editedAt }) };
+  const attachments = countAttachments(comment);
+  return {
+    id: String(id),
+    ...toAuthor(comment),
+    body,
+    createdAt,
+    ...(editedAt !== createdAt && { editedAt }),
+    ...(attachments > 0 && { attachments }),
+  };
 }
 
 /** Gitea uses the server's time zone, and roles compare times as strings. */

@@ -67,12 +67,21 @@ export const IssueSchema = z.object({
   state_reason: z.string().nullish(),
 });
 
+/** GitHub writes an attached file into the body as a link, and a video as a URL on its own line. */
+const ATTACHMENT = /\/user-attachments\/files\/|^https:\/\/[^\s/]+\/user-attachments\/assets\//gm;
+
+function readAttachments(body: string): Pick<ForgeIssue, 'attachments'> {
+  const links = body.match(ATTACHMENT);
+  return links === null ? {} : { attachments: links.length };
+}
+
 export function toIssue(repository: string, issue: z.infer<typeof IssueSchema>): ForgeIssue {
   const isDiscarded = issue.state_reason === 'not_planned' || issue.state_reason === 'duplicate';
   return {
     ...toThreadFields(repository, issue),
     isPullRequest: issue.pull_request !== undefined,
     ...(isDiscarded && { isDiscarded }),
+    ...readAttachments(issue.body),
   };
 }
 
@@ -127,6 +136,7 @@ export const CommentSchema = z
       association,
       isBot: user?.type === 'Bot',
       body,
+      ...readAttachments(body),
       createdAt: fields.created_at,
       ...(fields.updated_at !== undefined &&
         fields.updated_at !== fields.created_at && { editedAt: fields.updated_at }),
