@@ -160,6 +160,15 @@ test('contract / init / a terminal is asked again after a wrong answer, and show
   assert.notEqual(other.requests[0]?.headers.authorization, 'Bearer key');
 });
 
+test('contract / init / a new install says that it only reviews, and the printed command adds issues', async (t) => {
+  const { target, init, read } = await setUp(t);
+  const printed = await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
+  const [, options = ''] = /only reviews pull requests\. .* run `mindmesh init (.*)`/.exec(printed) ?? [];
+  assert.match(read('mindmesh.yaml'), /name: issue-opened/);
+  assert.doesNotMatch(await init(0, options), /only reviews|does not answer issues/);
+  assert.doesNotMatch(read('mindmesh.yaml'), /name: issue-opened/);
+});
+
 test('contract / init / an assumed context window is reported with its fix, and does not fail the setup', async (t) => {
   const { target, init } = await setUp(t);
   const model = await startModelServer(ollama, () => ({ value: 'OK' }));
@@ -252,7 +261,8 @@ test('contract / init / a new configuration turns routes off, and an existing on
   const { target, init, config, read, write, dir } = await setUp(t);
   const listNames = () => config().routes?.map(({ name }: { name: string }) => name);
   await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
-  assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed']);
+  const ofOwner = ['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'];
+  assert.deepEqual(listNames(), ['commit-graph', 'issue-sorted', 'pr-merged', 'pull-request-closed', ...ofOwner]);
   assert.deepEqual(config().routing, { reviewers: 'one' });
   const { identity } = await loadIdentity(join(dir, '.mindmesh', 'node.key'));
   assert.deepEqual(config().definitions, { from: [identity.peer] });

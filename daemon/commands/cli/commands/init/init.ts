@@ -25,7 +25,7 @@ import { NodeFiles } from './node-files.ts';
 import { optInToOwnSets } from './opt-in.ts';
 import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
-import { listDisabledRoutes } from './unused-routes.ts';
+import { ISSUE_EFFECTS, listDisabledRoutes } from './unused-routes.ts';
 
 const SECRET_OPTIONS = ['token-file', 'model-key-file', 'chat-token-file', 'tailnet-key'];
 
@@ -111,9 +111,22 @@ function listNextSteps({ files, terminal }: InitContext, settings: Settings): st
     ...(settings.effects.checks === 'on'
       ? ['To block merges, require the `mindmesh` check in branch protection.']
       : []),
+    ...describeIssues(files, settings),
     ...(off.length > 0
       ? [`These routes are disabled: ${off.join(', ')}. The configuration file explains how to enable them.`]
       : []),
+  ];
+}
+
+/** Says how to add issues, if `init` has disabled their routes for a missing effect. */
+function describeIssues({ command }: NodeFiles, settings: Settings): string[] {
+  const [off, enabled] = [listDisabledRoutes(settings), listEnabledWrites(settings.effects)];
+  const wanted = [...new Set([...enabled, ...ISSUE_EFFECTS])];
+  if (!off.includes('issue-opened') || wanted.length === enabled.length) return [];
+  const isOnlyReviewing = off.includes('issue-sorted') && off.includes('pr-merged');
+  const state = isOnlyReviewing ? 'only reviews pull requests' : 'does not answer issues';
+  return [
+    `This install ${state}. To have issues answered and built, run \`${command} --effects ${wanted.join(',')}\`.`,
   ];
 }
 

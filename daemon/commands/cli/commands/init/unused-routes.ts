@@ -5,17 +5,20 @@ import { type Changes, ListEdit } from './edit-yaml.ts';
 
 type Switches = Readonly<Record<string, string>>;
 
-/** Built-in routes to generals that call a model, with the effect that their answers need. */
-const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string; readonly effect?: string }[] = [
+/** The product owner invites an approval, which is of use only if the mesh may build the issue. */
+export const ISSUE_EFFECTS = ['comments', 'pullRequests'];
+
+/** Built-in routes to generals that call a model, with the effects that their answers need. */
+const OPTIONAL_ROUTES: readonly { readonly name: string; readonly about: string; readonly effects?: string[] }[] = [
   // Only an App's check run could show these; a commit status is too short.
   { name: 'commit-graph', about: 'statistics of each push, for the dashboard' },
-  { name: 'issue-sorted', about: 'triage and priority of issues', effect: 'labels' },
-  { name: 'pr-merged', about: 'documentation of merges', effect: 'pullRequests' },
-  { name: 'pull-request-closed', about: 'outcome of the developer agent’s pull requests', effect: 'pullRequests' },
+  { name: 'issue-sorted', about: 'triage and priority of issues', effects: ['labels'] },
+  { name: 'pr-merged', about: 'documentation of merges', effects: ['pullRequests'] },
+  { name: 'pull-request-closed', about: 'outcome of the developer agent’s pull requests', effects: ['pullRequests'] },
   ...['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'].map((name) => ({
     name,
     about: 'the product owner',
-    effect: 'comments',
+    effects: ISSUE_EFFECTS,
   })),
 ];
 
@@ -32,8 +35,10 @@ export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switc
   const off = listDisabledRoutes({ routes });
   if (off.length === 0) return {};
   const [old, now] = [listUnused(before), listUnused(after)];
+  // Only the loss of an effect disables a route, so one that an older `init` or the user has enabled stays enabled.
+  const isLost = (effect: string) => before[effect] !== 'off' && after[effect] === 'off';
   return toChanges(
-    now.filter((name) => !old.includes(name)),
+    OPTIONAL_ROUTES.filter(({ name, effects }) => effects?.some(isLost) && !off.includes(name)).map(({ name }) => name),
     old.filter((name) => !now.includes(name) && off.includes(name)),
   );
 }
@@ -50,17 +55,17 @@ export function listDisabledRoutes({ routes }: Pick<Settings, 'routes'>): string
   return OPTIONAL_ROUTES.map(({ name }) => name).filter(isOff);
 }
 
-function listUnused(effects: Switches): string[] {
-  return OPTIONAL_ROUTES.filter(({ effect }) => effect === undefined || effects[effect] === 'off').map(
+function listUnused(switches: Switches): string[] {
+  return OPTIONAL_ROUTES.filter(({ effects }) => effects?.some((effect) => switches[effect] === 'off') ?? true).map(
     ({ name }) => name,
   );
 }
 
 /** With `enabled: false` the events would be unrouted, and go to the general-purpose general. */
 function toChanges(added: readonly string[], removed: readonly string[]): Changes {
-  const items = OPTIONAL_ROUTES.filter(({ name }) => added.includes(name)).map(({ name, about, effect }) => ({
+  const items = OPTIONAL_ROUTES.filter(({ name }) => added.includes(name)).map(({ name, about, effects }) => ({
     value: { name, match: { kind: findRouteKind(name) }, generals: [] },
-    comment: effect === undefined ? about : `${about}; requires effects.${effect}`,
+    comment: effects === undefined ? about : `${about}; requires effects.${effects.join(' and effects.')}`,
   }));
   return items.length + removed.length === 0 ? {} : { routes: new ListEdit(COMMENT, items, removed) };
 }

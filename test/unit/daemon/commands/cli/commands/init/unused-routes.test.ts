@@ -26,10 +26,11 @@ function route(text: string, kind: Kind): string[] {
 
 const MERGES = { pr_merged: [], pr_closed: [] };
 const ISSUES = { issue_opened: [], issue_labeled: [], issue_commented: [], issue_updated: [], issue_closed: [] };
+const OWNER_ROUTES = ['issue-opened', 'issue-labeled', 'issue-commented', 'issue-updated'];
 const CASES = [
-  ['the default effects', DEFAULTS, { commit_graph: [], issue_opened: ['product-owner-general'], ...MERGES }],
+  ['the default effects', DEFAULTS, { commit_graph: [], ...MERGES, ...ISSUES }],
   ['all effects', ALL, { commit_graph: [] }],
-  ['no comments', { ...DEFAULTS, comments: 'off' }, { commit_graph: [], ...MERGES, ...ISSUES }],
+  ['no comments', { ...ALL, comments: 'off', labels: 'off' }, { commit_graph: [], ...ISSUES }],
 ] as const;
 
 for (const [name, effects, expected] of CASES)
@@ -43,8 +44,13 @@ test('cli / init / deleting one line turns one route on', () => {
   const text = editYaml('# mine\n', planRoutes(DEFAULTS));
   assert.equal(editYaml(text, planRoutes(DEFAULTS)), text);
   const without = text.replace(/.*issue-sorted.*\n/, '');
-  assert.deepEqual(route(without, 'issue_opened'), route('', 'issue_opened'));
-  assert.deepEqual(listDisabledRoutes(load(without)), ['commit-graph', 'pr-merged', 'pull-request-closed']);
+  assert.deepEqual(route(without, 'issue_opened'), ['triage-general', 'priority-general']);
+  assert.deepEqual(listDisabledRoutes(load(without)), [
+    'commit-graph',
+    'pr-merged',
+    'pull-request-closed',
+    ...OWNER_ROUTES,
+  ]);
 });
 
 test('cli / init / routes follow later effects, except those that the user wrote or deleted', () => {
@@ -53,11 +59,25 @@ test('cli / init / routes follow later effects, except those that the user wrote
   const more = editYaml(first, replanRoutes(load(first), DEFAULTS, ALL));
   assert.deepEqual(listDisabledRoutes(load(more)), ['commit-graph']);
   const fewer = editYaml(more, replanRoutes(load(more), ALL, DEFAULTS));
-  assert.deepEqual(listDisabledRoutes(load(fewer)), ['commit-graph', 'issue-sorted', 'pull-request-closed']);
+  assert.deepEqual(listDisabledRoutes(load(fewer)), [
+    'commit-graph',
+    'issue-sorted',
+    'pull-request-closed',
+    ...OWNER_ROUTES,
+  ]);
   assert.deepEqual(route(fewer, 'pr_merged'), ['security-general']);
   assert.match(fewer, /# mine/);
 
   const deleted = fewer.replace(/.*issue-sorted.*\n/, '');
   assert.deepEqual(replanRoutes(load(deleted), DEFAULTS, { ...DEFAULTS, checks: 'off' }), {});
   assert.deepEqual(replanRoutes(load(''), ALL, DEFAULTS), {});
+});
+
+test('cli / init / a configuration of 0.4.0 answers issues until it may no longer comment', () => {
+  const released = editYaml('', planRoutes(DEFAULTS)).replace(/.*the product owner.*\n/g, '');
+  const routeAfter = (effects: typeof DEFAULTS) =>
+    route(editYaml(released, replanRoutes(load(released), DEFAULTS, effects)), 'issue_commented');
+  for (const effects of [DEFAULTS, { ...DEFAULTS, labels: 'on' }, { ...DEFAULTS, checks: 'off' }, ALL])
+    assert.deepEqual(routeAfter(effects), ['product-owner-general']);
+  assert.deepEqual(routeAfter({ ...DEFAULTS, comments: 'off' }), []);
 });
