@@ -9,7 +9,7 @@ import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { NoticeProblem } from '../../roles/ports/notice-channel.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
-import { createApprovalPredicate } from './forges/approvers.ts';
+import { createInvitationPredicate } from './forges/approvers.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { type Chat, type ConfiguredChannel, listChannels } from './notice-channels.ts';
 
@@ -43,7 +43,7 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters, stalls: core.stalls });
   const options = {
     self: card.peer,
-    needsApproval: createApprovalPredicate(config),
+    needsApproval: createInvitationPredicate(config, core),
     dashboardUrl: config.notices.dashboardUrl,
     clusterLabel: config.alerts.clusterLabel,
   };

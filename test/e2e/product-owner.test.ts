@@ -24,7 +24,8 @@ describe('a product owner at GitHub, without a model', () => {
       generals: ['product-owner-general', 'developer-general'],
       env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token },
       overrides: {
-        effects: { comments: 'on', labels: 'on' },
+        effects: { comments: 'on', labels: 'on', pullRequests: 'on' },
+        sandbox: { enabled: 'off' },
         github: { baseUrl: lab.url, token: { env: 'GITHUB_TOKEN' }, throttle: false },
         // There are no other generals, and only its labels are set.
         routes: [{ name: 'issue-sorted', enabled: false }],
@@ -77,7 +78,7 @@ describe('a product owner at GitHub, without a model', () => {
     return stories();
   };
   const isUnequipped = ({ attempts }: ExplainView['tasks'][number]) =>
-    attempts.some(({ error = '' }) => /needs a model, effects\.pullRequests: on/.test(error));
+    attempts.some(({ error = '' }) => /needs a model/.test(error));
   /** Returns the events that started a development. */
   const developed = async (number: number): Promise<string[]> =>
     (await settled(number)).flatMap(({ kind, tasks }) =>

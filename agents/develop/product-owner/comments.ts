@@ -35,6 +35,8 @@ export interface ReadyIssue {
   readonly code?: string;
   /** Development requires an approval. */
   readonly isApprovalWanted: boolean;
+  /** False if no node may build it. Default: true. */
+  readonly isBuildable?: boolean;
   /** Number of the pull request whose closing led to this comment. */
   readonly closedPull?: number;
   readonly proposal?: Proposal;
@@ -68,7 +70,8 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
   ]);
 }
 
-function formatNextStep({ textHash, isApprovalWanted, proposal }: ReadyIssue, shortCode: string): string {
+function formatNextStep({ textHash, isApprovalWanted, isBuildable, proposal }: ReadyIssue, shortCode: string): string {
+  if (isBuildable === false) return 'Automatic development is not enabled, so implement this issue manually.';
   if (textHash === '') return 'This issue is too long for automatic development. Shorten it to less than 32 KiB.';
   if (proposal?.plan !== undefined)
     return `Each part becomes a sub-issue when someone with write access approves this plan by commenting \`/mindmesh ok ${shortCode}\`. To get a different split or a single pull request, ask in a comment.`;

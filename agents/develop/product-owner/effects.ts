@@ -11,7 +11,7 @@ import type { AnalysisResult } from './ask.ts';
 import { formatQuestionsComment, formatReadyComment } from './comments.ts';
 import { formatUnreadContent, type IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueVerdict, StoredConversation } from './machine.ts';
-import type { ProductOwnerParts } from './parts.ts';
+import { hasBuilder, type ProductOwnerParts } from './parts.ts';
 
 export interface IssueOutcome {
   readonly context: TaskContext;
@@ -74,7 +74,7 @@ function buildComment(outcome: IssueOutcome, parts: ProductOwnerParts): string |
   const isApprovalWanted = isBuilt || parts.isApprovalWanted(event.repository);
   const ready = { description: asked.analysis.refined_description, textHash: reading.textHash, code, isApprovalWanted };
   return formatReadyComment(
-    { ...ready, proposal: asked, closedPull: parseRelayFacts(event)?.closedPull },
+    { ...ready, isBuildable: hasBuilder(parts), proposal: asked, closedPull: parseRelayFacts(event)?.closedPull },
     by,
     signature,
   );

@@ -1,3 +1,4 @@
+import { mayBuildIssues } from '../../../protocols/work/builders.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 
 export interface ProductOwnerParts extends AgentParts {
@@ -5,4 +6,9 @@ export interface ProductOwnerParts extends AgentParts {
   readonly isApprovalWanted: (repository: string) => boolean;
   /** Returns the key of the org's approval codes; undefined while an orchestrator supports only text hashes. */
   readonly codeKey: () => Promise<string | undefined>;
+}
+
+/** Nodes that are down count too, because a task waits for them. */
+export function hasBuilder({ self, roster }: Pick<AgentParts, 'self' | 'roster'>): boolean {
+  return mayBuildIssues([self, ...(roster?.members() ?? []).map(({ presence }) => presence.card)]);
 }

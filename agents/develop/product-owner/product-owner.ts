@@ -37,7 +37,7 @@ import {
   planTransition,
   type StoredConversation,
 } from './machine.ts';
-import type { ProductOwnerParts } from './parts.ts';
+import { hasBuilder, type ProductOwnerParts } from './parts.ts';
 import { advancePlan, findActivePlan } from './split/parent.ts';
 import { followPart } from './split/part.ts';
 import { canSplit } from './split/proposal.ts';
@@ -304,14 +304,14 @@ async function publishVerdict(
     name: 'verdict',
     payload: { asked: verdict.ask, shown: published, textHash: reading.textHash },
   };
-  return { end: toAnalysis(asked, verdict.ask), actions: [action, ...refused] };
+  return { end: toAnalysis(asked, verdict.ask, hasBuilder(parts)), actions: [action, ...refused] };
 }
 
 function toAnalysisAction({ analysis, by }: AnalysisResult, { textHash, heard }: IssueSnapshot): AuditedAction {
   return { type: 'analysed', name: 'analysis', payload: { ...analysis, ...by, textHash, heard: heard ?? '' } };
 }
 
-function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly string[]): Analysis {
+function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly string[], isBuildable: boolean): Analysis {
   const isOpen = analysis.needs_clarification;
   const summary = isOpen
     ? `Needs clarification. Asked ${plural(ask.length, 'new question')} (${analysis.questions.length} unanswered).`
@@ -319,7 +319,7 @@ function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly strin
   const findings = analysis.questions.map((question) => {
     return { severity: 'medium' as const, title: 'Question', detail: question, where: 'description' };
   });
-  const recommendations = isOpen ? [] : ['Approve the issue with `/mindmesh ok`, or edit it.'];
+  const recommendations = isOpen || !isBuildable ? [] : ['Approve the issue with `/mindmesh ok`, or edit it.'];
   return {
     answer: { summary, findings, recommendations, confidence: by.engine === 'model' ? 0.7 : 0.3 },
     ...by,

@@ -33,7 +33,7 @@ import { SAMPLE_REPOSITORY } from '../../adapters/forges/sample/sample-forge.ts'
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import { buildConfigRows } from '../config/view.ts';
 import type { Core } from '../core.ts';
-import { createApprovalPredicate } from '../forges/approvers.ts';
+import { createInvitationPredicate } from '../forges/approvers.ts';
 import { composeListConnected } from '../forges/connected.ts';
 import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
@@ -69,7 +69,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     queries,
     addresses,
     org: card.org,
-    isWanted: createApprovalPredicate(config),
+    isWanted: createInvitationPredicate(config, core),
   });
   const onEvent = (listener: (line: EventLine) => void) => queries.onEvent(listener);
   const live = new LiveFeed({ journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation });

@@ -2,6 +2,7 @@ import { loadCodeKey } from '../../../agents/develop/tables/code-key.ts';
 import { Permissions, type PermissionsParts } from '../../../agents/people/permissions.ts';
 import { asMeshError } from '../../../protocols/errors.ts';
 import { hasFeature } from '../../../protocols/presence.ts';
+import { mayBuildIssues } from '../../../protocols/work/builders.ts';
 import type { ApproverOptions, PeopleOptions } from '../../../roles/policy/approvers.ts';
 import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
 import { mayVouch } from '../../../roles/policy/record-rights.ts';
@@ -92,8 +93,15 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
   return { name: 'permissions', start: () => permissions.start(), stop: () => permissions.stop() };
 }
 
+/** Whether people are asked to approve the ready issues of a repository: not if no node may build them. */
+export function createInvitationPredicate(config: Config, { card, roster }: Core): (repository: string) => boolean {
+  const isWanted = createApprovalPredicate(config);
+  return (repository) =>
+    isWanted(repository) && mayBuildIssues([card, ...roster.members().map(({ presence }) => presence.card)]);
+}
+
 /** Whether development in a repository requires an approval. */
-export function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
+function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
   return (repository) => approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
 }
 

@@ -10,7 +10,7 @@ import type { AgentParts } from '../../../context/task/agent-parts.ts';
 import { countDevelopments } from '../../tables/rounds.ts';
 import type { ProposedPart } from '../form.ts';
 import type { IssueScope } from '../machine.ts';
-import type { ProductOwnerParts } from '../parts.ts';
+import { hasBuilder, type ProductOwnerParts } from '../parts.ts';
 
 export const MAX_PARTS = 8;
 /** With the description, a plan must fit into one comment and one record. */
@@ -29,7 +29,7 @@ export async function canSplit(
   const approval = getRow(tables, 'approvals', tableKey(event.subject, textHash));
   const isUnused = (approval?.round ?? 0) >= countDevelopments({ subject: event.subject, textHash }, tables);
   if (approval?.verdict === 'approved' && approval.plan === undefined && isUnused) return false;
-  return textHash !== '' && (await parts.codeKey()) !== undefined;
+  return textHash !== '' && hasBuilder(parts) && (await parts.codeKey()) !== undefined;
 }
 
 export interface Proposal {

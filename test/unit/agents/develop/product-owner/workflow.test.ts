@@ -9,6 +9,7 @@ import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
+import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
@@ -26,6 +27,7 @@ import {
 } from '../../../../fakes/general-node.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../../../../fakes/governed.ts';
 import { IssueWorld } from '../../../../fakes/issue-world.ts';
+import { memberOf } from '../../../../fakes/members.ts';
 import { distributionRecord } from '../../../../fakes/records.ts';
 import { ScriptedModel, type Turn } from '../../../../fakes/scripted-model.ts';
 
@@ -531,3 +533,21 @@ test('product owner / its code is on disk before the comment shows it', async ()
   const coded = records.findIndex((record) => record.type === 'conversation' && record.code !== undefined);
   assert.ok(coded >= 0 && coded < records.findIndex(({ type }) => type === 'intended'));
 });
+
+for (const [effects, isInvited] of [
+  [['comments'], false],
+  [['pullRequests'], true],
+] as const) {
+  test(`product owner / beside a node with ${effects}, an approval is ${isInvited ? '' : 'not '}invited`, async () => {
+    const world = new IssueWorld();
+    const card = cardOf('node', { offers: [PO], effects: ['comments'], level: NODE_LEVEL });
+    const other = memberOf('other', { offers: ['developer-general'], effects: [...effects], level: NODE_LEVEL });
+    const roster = { members: () => [other] };
+    const node = await boot(world, { model: new ScriptedModel(CLEAR), card, roster });
+    await node.general.start();
+    await works(node, world.opened());
+    const said = world.ofAgents[0]?.body ?? '';
+    assert.match(said, /As an editor I see/);
+    assert.deepEqual([said.includes('/mindmesh ok'), said.includes('manually')], [isInvited, !isInvited]);
+  });
+}
