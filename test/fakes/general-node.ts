@@ -57,6 +57,7 @@ export interface BootOptions {
   readonly customisations?: AgentParts['customisations'];
   /** Opts the node in to applied definitions. */
   readonly applied?: Pick<AppliedGeneralsParts, 'sets' | 'localNames' | 'isPermitted'>;
+  readonly rereadsOn?: HandlerParts['rereadsOn'];
   readonly roster?: AgentParts['roster'];
   readonly sets?: AgentParts['sets'];
   /** Default: each template renders as its own name. */
@@ -129,6 +130,7 @@ export async function bootGeneral(options: BootOptions = {}) {
       hasSpareQuota: options.hasSpareQuota,
       handler: options.handler,
       applied,
+      rereadsOn: options.rereadsOn,
       roster: options.roster,
       sets: options.sets,
       customisations: options.customisations ?? defaults.customisations,

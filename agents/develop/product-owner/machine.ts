@@ -50,6 +50,10 @@ export interface ObservedIssue {
   readonly development?: DevelopmentState['is'];
   /** A transition that only the event shows. */
   readonly news?: 'reopened' | 'pull-closed';
+  /** The mesh has never written on the issue, and the event neither opens it nor asks for a reading. */
+  readonly isUnasked?: boolean;
+  /** The comments below a ready issue are left to people, because the event does not address the mesh. */
+  readonly ignoresTalk?: boolean;
 }
 
 export type ConversationPlan =
@@ -66,12 +70,21 @@ export function planTransition(known: StoredConversation | undefined, observed: 
   const isTextChanged = known?.textHash !== observed.textHash;
   if (observed.isBegun)
     return isResumed(known, observed) ? { do: 'analyse', isResumed: true } : planInDevelopment(known, isTextChanged);
+  if (known === undefined && observed.isUnasked === true)
+    return { do: 'nothing', why: 'the issue is not new, and nobody asked for it to be read' };
   if (known === undefined || known.status === 'completed' || known.status === 'analyzing') return { do: 'analyse' };
+  if (!isTextChanged && observed.ignoresTalk === true && isFinished(known))
+    return { do: 'nothing', why: 'comments are read only if they mention mindmesh' };
   if (isTextChanged || (observed.heard !== undefined && known.heard !== observed.heard)) return { do: 'analyse' };
   if (known.status === 'needs_clarification' && hasLabel(observed.labels, READY_LABEL)) {
     return { do: 'become', status: 'ready_for_dev', why: 'the ready label was added' };
   }
   return { do: 'nothing', why: 'the issue has no new edits or comments' };
+}
+
+/** The announcement of a plan, or of another attempt, asks people for comments. */
+function isFinished({ status, plan, resumed }: StoredConversation): boolean {
+  return status === 'ready_for_dev' && plan === undefined && resumed === undefined;
 }
 
 function planClosed(known: StoredConversation | undefined): ConversationPlan {

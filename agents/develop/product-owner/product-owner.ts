@@ -38,6 +38,7 @@ import {
   type StoredConversation,
 } from './machine.ts';
 import { hasBuilder, type ProductOwnerParts } from './parts.ts';
+import { addressesMesh, asksForFirstReading } from './requests.ts';
 import { advancePlan, findActivePlan } from './split/parent.ts';
 import { followPart } from './split/part.ts';
 import { canSplit } from './split/proposal.ts';
@@ -201,6 +202,10 @@ async function converse(
     isBegun: development !== undefined,
     development: development?.is,
     news: readTransition(event, development),
+    // The record of a conversation may have expired, or may not have arrived yet.
+    isUnasked:
+      reading.said.questions.length + reading.said.hashes.length === 0 && !asksForFirstReading(event, parts.approvers),
+    ignoresTalk: parts.rereadsOn === 'mentions' && !addressesMesh(event, parts.approvers),
   });
   if (plan.do === 'analyse' && plan.isResumed === true) return resume({ context, reading, known }, builds, parts);
   await recordPlan(plan, { context, reading, known }, parts);

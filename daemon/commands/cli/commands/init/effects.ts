@@ -36,7 +36,11 @@ export async function chooseEffects(
   const routes =
     isConnected || isInUse(settings)
       ? replanRoutes(settings, current, switches)
-      : { 'routing.reviewers': settings.routing.reviewers ?? 'one', ...planRoutes(switches) };
+      : {
+          'routing.reviewers': settings.routing.reviewers ?? 'one',
+          'approvals.rereadOn': 'mentions',
+          ...planRoutes(switches),
+        };
   return {
     switches,
     changes: { ...Object.fromEntries(toggled.map(([name, state]) => [`effects.${name}`, state])), ...routes },

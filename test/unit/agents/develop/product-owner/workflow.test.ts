@@ -551,3 +551,45 @@ for (const [effects, isInvited] of [
     assert.deepEqual([said.includes('/mindmesh ok'), said.includes('manually')], [isInvited, !isInvited]);
   });
 }
+
+const KNOWS_ACCOUNT = { isAskable: (account: string) => account === 'mesh-bot' };
+
+for (const [request, ask] of Object.entries({
+  'a mention': (world: IssueWorld) => world.says('ada', '@mesh-bot please read this.'),
+  'the ready label': (world: IssueWorld) => world.labeled('ready-for-dev'),
+  'an approval': (world: IssueWorld) => world.says('ada', '/mindmesh ok'),
+})) {
+  test(`product owner / an issue from before the install is not read until ${request}`, async () => {
+    const [world, model] = [new IssueWorld(), new ScriptedModel(CLEAR)];
+    const node = await boot(world, { model, approvers: KNOWS_ACCOUNT });
+    await node.general.start();
+    await works(node, world.says('eve', '+1, @ada?', 'NONE'));
+    await works(node, world.labeled('bug'));
+    await works(node, world.edited({ body: 'Show all pages.' }));
+    assert.deepEqual([model.requests.length, world.writes], [0, []]);
+    await works(node, ask(world));
+    assert.match(world.ofAgents[0]?.body ?? '', /ready for development/);
+  });
+}
+
+test('product owner / with rereadOn: mentions, talk below a ready issue costs no call and no edit', async () => {
+  const [world, model] = [new IssueWorld(), new ScriptedModel(unclear('Which pages?'), CLEAR)];
+  const node = await boot(world, {
+    model,
+    approvers: KNOWS_ACCOUNT,
+    rereadsOn: 'mentions',
+    codeKey: async () => 'key',
+  });
+  await node.general.start();
+  await works(node, world.opened());
+  await works(node, world.says('ada', 'All of them.'));
+  const count = () => [model.requests.length, world.texts.length];
+  assert.deepEqual(count(), [2, 2]);
+  await works(node, world.says('eve', 'I need this too.', 'NONE'));
+  await works(node, world.says('ada', 'After lunch.'));
+  assert.deepEqual(count(), [2, 2]);
+  await works(node, world.says('eve', '@mesh-bot drafts count too.', 'NONE'));
+  assert.deepEqual(count(), [3, 3]);
+  await works(node, world.edited({ body: 'Show all pages.' }));
+  assert.deepEqual(count(), [4, 4]);
+});
