@@ -200,18 +200,23 @@ export class IssueStory {
         // The following checks concern its newest commit.
         return (await this.#findPull()) && (await this.#isSaid(`In \`${this.#sha.slice(0, 7)}\``));
       case 'failed':
-        return this.#isSaid(`\`${LINT}\` failed`);
+        return this.#hasSeenChecks('failed');
       case 'checked':
-        // Released builds, whose data directories come from this story, say "settled".
-        return (
-          !(await this.#pullNow()).draft &&
-          (await this.#comments(this.#pull)).some((body) => /1 earlier finding is (?:addressed|settled)\./.test(body))
-        );
+        return !(await this.#pullNow()).draft && (await this.#hasSeenChecks('passed'));
       case 'merged':
         return (await this.#pullNow()).merged === true;
       case 'deployed':
         return this.#isSaid(this.#page);
     }
+  }
+
+  /** The mesh posts nothing about checks, so only `explain` shows their verdict. */
+  async #hasSeenChecks(verdict: 'failed' | 'passed'): Promise<boolean> {
+    const client = this.#parts.mesh.client('orchestrator');
+    const events = (await client.events({ limit: 1_000 })).filter(({ kind }) => kind === 'check_completed');
+    const views = await Promise.all(events.map(({ eventId }) => client.explain(eventId)));
+    const summary = `Checks on #${this.#pull}: ${verdict}.`;
+    return views.some(({ tasks }) => tasks.some(({ result }) => result?.answer.summary === summary));
   }
 
   /** Returns everything that exists once nothing is left to do. */

@@ -28,8 +28,8 @@ import { recordAction } from '../tables/record-action.ts';
 import type { DeploymentParts } from './parts.ts';
 
 /**
- * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are remarks in
- * its summary until they pass. A developer's draft is marked ready for review once all checks have passed and no
+ * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are recorded as
+ * context for reviewers, and are not posted. A developer's draft is marked ready for review once all checks have passed and no
  * finding of the mesh blocks it, and merged if that is configured.
  */
 export function createPullMonitor(parts: DeploymentParts): Workflow<null> {

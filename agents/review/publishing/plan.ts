@@ -72,7 +72,9 @@ export function planReview({
   hasNotice = false,
   advice = [],
 }: ReviewPlanInput): ReviewPlan {
-  const shown = remarks.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
+  // The forge already shows a failed check of another tool.
+  const own = remarks.filter(({ isOfChecks }) => isOfChecks !== true);
+  const shown = own.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
   const open = shown.filter(isOpenRemark).sort(bySeverityDesc);
   const unposted =

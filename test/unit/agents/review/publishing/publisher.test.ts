@@ -120,26 +120,24 @@ test('review / a review that requested changes is dismissed once they are made',
 const CHECKS = { title: 'Deployment', ofChecks: true, least: 'medium', onLines: false } as const;
 const UNIT = { severity: 'medium', title: '`unit` failed', detail: '', where: 'unit' } as const;
 
-test('review / a failed check stays in the summary until it passes, and a passed one costs no request', async () => {
+test('review / a failed check causes no post, and a passed one costs no request', async () => {
   const { clock, world, node } = await begun({}, ['deployment']);
   const fields = { engine: 'offline-rules', note: CHECKS } as const;
   await says(node, 1, 'deployment', { findings: [], ...fields }, true);
   await clock.advance(GATHERED);
   assert.deepEqual(world.forge.asked, []);
-  for (const [number, findings, headline] of [
-    [2, [UNIT], '### 1 finding'],
-    [3, [], '### All findings are addressed'],
+  for (const [number, findings] of [
+    [2, [UNIT]],
+    [3, []],
   ] as const) {
     await asks(node, number, ['deployment']);
     await says(node, number, 'deployment', { findings, ...fields }, true);
     await clock.advance(GATHERED);
-    const [summary = '', ...more] = world.texts('comment');
-    assert.equal(summary.split('\n')[0], headline);
-    assert.deepEqual([more, world.texts('review')], [[], []]);
+    assert.deepEqual([world.texts('comment'), world.texts('review')], [[], []]);
   }
 });
 
-test('review / checks whose event names only the branch appear in the summary of its pull request', async () => {
+test('review / a failed check whose event names only the branch causes no post either', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await says(node, 1, 'security', { findings: [] }, true);
   const status = { id: eventId(2), type: 'com.github.status', kind: 'check_completed' } as const;
@@ -151,7 +149,7 @@ test('review / checks whose event names only the branch appear in the summary of
   const note = { ...CHECKS, subject: 'acme/app#7' };
   await says(node, 2, 'deployment', { findings: [UNIT], engine: 'offline-rules', note }, true);
   await clock.advance(GATHERED);
-  assert.match(world.texts('comment').join(), /`unit` failed/);
+  assert.deepEqual(world.texts('comment'), []);
 });
 
 const SUITE = { type: 'com.github.check_suite.completed', kind: 'check_completed' } as const;
@@ -172,11 +170,11 @@ test('review / the last review and the end of its event are published in one pas
   assert.deepEqual(await requestsWith(50), await requestsWith(0));
 });
 
-test('review / a check suite reaches the forge only if it changes the summary', async () => {
+test('review / a check suite does not change the summary', async () => {
   const { clock, world, node } = await begun({}, ['security']);
   await says(node, 1, 'security', {}, true);
   await clock.advance(GATHERED);
-  const asked = world.forge.asked.length;
+  const [asked, summaries] = [world.forge.asked.length, world.texts('comment')];
   await asks(node, 2, ['deployment'], SUITE);
   await says(node, 2, 'deployment', PASSED, true);
   await clock.advance(GATHERED);
@@ -184,7 +182,7 @@ test('review / a check suite reaches the forge only if it changes the summary', 
   await asks(node, 3, ['deployment'], SUITE);
   await says(node, 3, 'deployment', { ...PASSED, findings: [UNIT] }, true);
   await clock.advance(GATHERED);
-  assert.match(world.texts('comment').join(), /`unit` failed/);
+  assert.deepEqual([summaries.length, world.texts('comment')], [1, summaries]);
 });
 
 test('review / a resolved thread that waited for the result of a check suite is published with it', async () => {
