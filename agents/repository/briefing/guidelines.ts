@@ -56,9 +56,11 @@ export async function loadGuidelines(
   const { files, unread } = await readRuleFiles(paths, read, isReadable);
   const clean = (text: string) => redact(cleanPlain(text).value);
   const shown = files.map(({ name, text }) => {
-    const maxChars = name.endsWith(CONTRIBUTING_FILE) ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
+    const isGuide = name.endsWith(CONTRIBUTING_FILE);
+    const maxChars = isGuide ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
     const whole = clean(text);
-    const caveats = whole.length > maxChars ? [`Only ${maxChars} characters of ${name} were read.`] : [];
+    // A guide is written for people, so nobody would shorten it for a model.
+    const caveats = !isGuide && whole.length > maxChars ? [`Only ${maxChars} characters of ${name} were read.`] : [];
     return { text: `${clean(`=== ${name}${describeScope(name)}`)}\n${excerptGuideline(whole, maxChars)}`, caveats };
   });
   const rules = reader === 'reviewer' ? await loadReviewRules(changed, base, files, toolContext, forge) : undefined;

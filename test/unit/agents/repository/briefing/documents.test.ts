@@ -222,9 +222,10 @@ test('briefing / guidelines / of a long one, rules about code come first, and th
   assert.ok(text.endsWith(['[The rest is truncated.]', setup, style, '[Omitted sections: History.]'].join('\n')));
 });
 
-test('briefing / guidelines / truncated rules about code are reported', async () => {
+test('briefing / guidelines / truncation is reported for a file for agents, and not for a guide for people', async () => {
   const guide = `## Roadmap\nMore.\n## Style\n${lines('rule', 1_000)}`;
   const { texts, caveats } = await loadRules({ files: { 'CONTRIBUTING.md': guide } });
   assert.match(texts.join(), /rule \d+\n\[The rest is truncated\.\]\n\[Omitted sections: Roadmap\.\]$/);
-  assert.match(caveats.join(), /4000 .*CONTRIBUTING\.md/);
+  assert.deepEqual(caveats, []);
+  assert.match((await loadRules({ files: { 'AGENTS.md': guide } })).caveats.join(), /8000 .*AGENTS\.md/);
 });
