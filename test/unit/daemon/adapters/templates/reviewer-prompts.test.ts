@@ -93,3 +93,10 @@ test('reviewer prompts / a customised code reviewer gets the duties of one revie
     assert.doesNotMatch((await render(REVIEWER, {}, loaded)).text, ANY_VULNERABILITY);
   }
 });
+
+test('templates / neither a reviewer nor the check accepts a guess that code will not compile', async () => {
+  for (const name of [REVIEWER, ...SPECIALISTS])
+    assert.match((await render(name, ONE)).text, /Do not report a guess that the code will not compile, .* not exist/);
+  const check = SHIPPED.templates.render('generals/_shared/check-findings', { repository: 'acme/app' });
+  assert.match(check, /will not compile, .* does not exist, is a `false-alarm` unless the code that you see proves it/);
+});
