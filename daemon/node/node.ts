@@ -21,7 +21,7 @@ import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
 import { withdrawWhileStalled } from './stalls.ts';
 import { STARTED_CHANNEL } from './started.ts';
-import { logAcceptedEvents } from './telemetry/log-accepted-events.ts';
+import { logWork } from './telemetry/log-work.ts';
 import { composeTracing } from './telemetry/tracing.ts';
 import { countTransitions } from './telemetry/transitions.ts';
 
@@ -45,7 +45,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   for (const { problem, fix } of findUnclearValues(loaded)) core.runtime.log.warn({ problem, fix }, 'unclear setting');
   exitOnDiskFailure(core);
   const { metrics: meter, runtime, replica: journal, store } = core;
-  if (isPrettyFormat(config.log.format)) logAcceptedEvents(core);
+  if (isPrettyFormat(config.log.format)) logWork({ runtime, journal, tables: store.tables });
   countTransitions({ meter, runtime, journal, tables: store.tables });
   const roles = await composeRoles(config, core);
   const { poller, aggregator, general } = roles;
