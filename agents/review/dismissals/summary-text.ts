@@ -39,14 +39,19 @@ export function formatLiftedRequest(
   return `This review no longer requests changes: ${renderInline(cause, redact)}.`;
 }
 
-/**
- * Says how to clear the open serious findings, because the one line of a commit status cannot.
- * @param isStandalone set if no node may be there to answer a comment
- */
-export function formatNextSteps(open: readonly RemarkAtForge[], isStandalone: boolean, redact: Redact): string {
+/** Says how to clear the open serious findings, because the one line of a commit status cannot. */
+export function formatNextSteps(
+  open: readonly RemarkAtForge[],
+  {
+    isStandalone,
+    isMerged,
+    redact,
+  }: { readonly isStandalone?: boolean; readonly isMerged?: boolean; readonly redact: Redact },
+): string {
   const serious = open.filter((each) => isSeriousRemark(each) && !each.isOfChecks);
   const [first] = serious;
   if (first === undefined) return '';
+  if (isMerged) return 'Fix each serious finding in a new pull request.';
   const command = `\`/mindmesh override ${formatFindingId(first.id)} REASON\``;
   const unnamed = serious.filter(({ isResolvedByNobody }) => isResolvedByNobody);
   const ids = unnamed.slice(0, MAX_LISTED_DISMISSALS).map(({ id }) => renderCode(formatFindingId(id), redact));

@@ -51,7 +51,7 @@ export async function countOutcomes(facts: PullFacts, written: readonly Remark[]
 
 /**
  * Records an objection to a posted remark. The publisher cannot do this: only the answering general knows what a reply
- * means, and nothing is published on a closed pull request.
+ * means, and nothing is published on an abandoned pull request.
  */
 export async function countObjection(
   {

@@ -11,6 +11,7 @@ export interface OpeningFacts {
   readonly reviews?: readonly Review[];
   readonly open: readonly Remark[];
   readonly gaps: readonly ReviewGap[];
+  readonly isMerged?: boolean;
 }
 
 /** A model may praise a change in which it has found a defect. */
@@ -21,6 +22,7 @@ const ALL_CLEAR =
 export function chooseOpeningSentence(facts: OpeningFacts): string {
   const defects = facts.open.filter((each) => !each.isWish);
   const serious = defects.filter(({ severity }) => isAtLeast(severity, 'high'));
+  if (facts.isMerged && serious.length > 0) return 'This pull request is already merged.';
   const own = facts.gaps.length === 0 ? findReviewerSentence(facts, defects, serious) : undefined;
   if (own !== undefined) return own;
   if (serious.some(({ isBlocking }) => isBlocking)) return 'Changes are needed before merging.';

@@ -52,7 +52,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
 export function findAffectedPull(line: Row<'events'> | undefined, tables: Tables): string | undefined {
   if (line === undefined || parseIssueSubject(line.subject) === undefined) return undefined;
   const isProcessed = listRecordPositions(line.eventId, tables, { types: ['done', 'dead'] }).length > 0;
-  // Nothing is published while a pull request is closed.
+  // Nothing is published while a pull request is closed and not merged.
   const mayBeReopened = isPullRequestResumed(line) || isReconciledState(line);
   return isProcessed || isThreadChange(line) || mayBeReopened ? line.subject : undefined;
 }

@@ -39,7 +39,7 @@ import { deriveReviewKey, encodeRemarks, withForgeState } from './posted-comment
 import { formatProofNote } from './proof-text.ts';
 import { readPublished } from './published.ts';
 import { formatLineComment, formatReviewSummary, formatReviewText, type SummaryFacts } from './summary.ts';
-import { encodeCoverage, summaryKey } from './summary-coverage.ts';
+import { encodeCoverage, isUpToDate, summaryKey } from './summary-coverage.ts';
 
 export interface PublishReviewOptions extends Pick<SummaryFacts, 'isStandalone'> {
   /** Reviews may request changes (`effects.reviews: verdicts`). */
@@ -65,8 +65,8 @@ const SHIPPED_TITLES = GENERALS.map(({ name, title }) => [name, title] as const)
 /**
  * Checks new findings, and updates a pull request from the records: one review of its newest commit with remarks on
  * lines, resolved threads for settled remarks, notes, and the summary last. Each is an effect, so a node that is
- * interrupted can start again without duplicates. A pull request that is locked or not reviewable gets nothing, and one
- * whose newest commit has no review yet gets only the decisions of people.
+ * interrupted can start again without duplicates. A pull request that is locked, or closed without a merge, gets
+ * nothing. One whose newest commit has no review yet gets only the decisions of people.
  * @returns `lagging` if the forge does not show the reviewed commit yet
  */
 export async function publishReview(
@@ -95,7 +95,11 @@ export async function publishReview(
   const isUnreviewed = !reviews.some(({ note }) => note.head === head);
   const writtenAt = Math.max(-1, ...written.flatMap(({ key, at }) => (key === summaryKey(subject) ? at : [])));
   const isClosed = !isReviewable(subject, pull, parts.tables);
-  if (isClosed || isLocked || (isUnreviewed && decided.every(({ at }) => at < writtenAt))) return undefined;
+  // No further review will come, so this is the last chance to show what was found in the merged code.
+  const isLate = isClosed && pull.merged && (hasAdvice || hasFindings(reviews)) && !isUpToDate(subject, unchecked);
+  const awaitsReview = isUnreviewed && !isLate;
+  if ((isClosed && !isLate) || isLocked || (awaitsReview && decided.every(({ at }) => at < writtenAt)))
+    return undefined;
   const branch = event.data.defaultBranch;
   const settingsSource = { repository: at.repository, branch, forge, share: parts.reads?.forEvent(event), signal };
   const {
@@ -121,11 +125,10 @@ export async function publishReview(
     commits: { base: pull.base.sha, head },
     paths: lacksExclusions ? undefined : settings.paths,
   };
-  const isChecked = !isUnreviewed && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));
+  const isChecked = !awaitsReview && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));
   const recorded = isChecked || read.hasRecorded ? await reloadDecisions(subject, unchecked, parts) : unchecked;
   // The pull request may have been closed or updated during the model call.
-  if (isChecked && parts.model !== undefined && !(await isStillAt({ subject, at, head }, parts, signal)))
-    return undefined;
+  if (isChecked && parts.model !== undefined && !(await isStillAt({ at, head }, parts, signal))) return undefined;
   const isSame = recorded.verdicts.length === unchecked.verdicts.length && !read.hasRecorded;
   const remarks = isSame ? all : await locate(read.collect(reviews, recorded.verdicts));
   const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
@@ -135,7 +138,7 @@ export async function publishReview(
   const plan = planReview({
     remarks,
     settings,
-    allowed: { ...allowed, verdicts: options.verdicts && override === undefined },
+    allowed: { ...allowed, verdicts: options.verdicts && override === undefined && !pull.merged },
     isReviewed: isUnreviewed || written.some((each) => each.key === key),
     hasPublished: written.length > 0 || hasSummary,
     hasNotice: gaps.some(({ needsNotice }) => needsNotice) || hasSummary,
@@ -177,14 +180,14 @@ export async function publishReview(
   if (!isUnreviewed && !pull.merged)
     await requestProofs({ event, subject, pull, least: settings.prove, remarks: shown }, parts);
   // The first summary, and a review of this commit, come with its result.
-  if (isUnreviewed && (!hasSummary || plan.summary !== 'comment')) return undefined;
+  if (awaitsReview && (!hasSummary || plan.summary !== 'comment')) return undefined;
   await writeSummary({ ...publication, facts: { ...facts, open } });
   if (plan.summary !== undefined) await countOutcomes(pullFacts, open, parts);
   return undefined;
 }
 
 export function buildSummaryFacts(
-  { head: { sha: head }, url }: ForgePullRequest,
+  { head: { sha: head }, url, merged }: ForgePullRequest,
   plan: ReviewPlan,
   recorded: PullRecords,
   redact: Redact,
@@ -197,6 +200,7 @@ export function buildSummaryFacts(
     dismissed: plan.dismissed,
     advice: plan.advice,
     reviews: newest,
+    isMerged: merged,
     head,
     gaps: findReviewGaps(head, recorded, redact),
     hasComplete: newest.some(isFullyRead),
@@ -207,13 +211,17 @@ export function buildSummaryFacts(
   };
 }
 
+function hasFindings(reviews: PullRecords['reviews']): boolean {
+  return collectRemarks(reviews).some(({ isOfChecks }) => !isOfChecks);
+}
+
 async function isStillAt(
-  { subject, at, head }: Pick<Publication, 'subject' | 'at' | 'head'>,
-  { forge, tables }: PublishReviewParts,
+  { at, head }: Pick<Publication, 'at' | 'head'>,
+  { forge }: PublishReviewParts,
   signal: AbortSignal,
 ): Promise<boolean> {
   const pull = await forge.pullRequest(at, signal);
-  return isReviewable(subject, pull, tables) && pull.head.sha === head;
+  return (pull.merged || pull.state !== 'closed') && pull.head.sha === head;
 }
 
 interface Publication {
@@ -238,7 +246,8 @@ async function writeReview({ key, at, head, facts, plan, perform }: Publication)
 }
 
 function buildReviewBody(text: string, sha: string, { lines, blocking }: ReviewPlan, facts: SummaryFacts): ReviewBody {
-  const isBlocking = facts.override === undefined && [...lines, ...blocking].some((remark) => remark.isBlocking);
+  const canBlock = facts.override === undefined && !facts.isMerged;
+  const isBlocking = canBlock && [...lines, ...blocking].some((remark) => remark.isBlocking);
   const comments = lines.flatMap((remark) => {
     const { id, path, lineNow, suggestion } = remark;
     if (path === undefined || lineNow === undefined) return [];

@@ -33,11 +33,11 @@ import {
   toMarkedRemark,
 } from './summary-marker.ts';
 
-export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews'> {
+export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick<OpeningFacts, 'reviews' | 'isMerged'> {
   readonly dismissed?: ReviewPlan['dismissed'];
   /** Set if a person overrode the check of `head`. */
   readonly override?: Pick<Override, 'by' | 'reason'>;
-  /** Set if no review of `head` is recorded, and the summary is only updated for a decision of a person. */
+  /** Set if no review of `head` is recorded: the summary is written for a decision of a person, or after a merge. */
   readonly isUnreviewed?: boolean;
   readonly advice?: readonly Advice[];
   /** Reviewed commit. */
@@ -124,7 +124,7 @@ export function formatReviewSummary(facts: SummaryFacts): string {
 }
 
 function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
-  const { open, settled, dismissed = [], override, head, gaps, omitted, isStandalone = false, redact } = facts;
+  const { open, settled, dismissed = [], override, head, gaps, omitted, redact } = facts;
   const omitsSettledCount = open.length + gaps.length + dismissed.length === 0 || settled.length === 0;
   const gapNotes = [...Map.groupBy(gaps, ({ text }) => text)].map(
     ([text, same]) => `> ${same.map(({ title }) => renderInline(title, redact)).join(', ')}: ${text}`,
@@ -138,7 +138,8 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const folded = items.splice(MAX_UNFOLDED);
   const suggestionItems = format(testSuggestions.slice(0, Math.max(0, limits.remarks - defects.length)));
   const cut = open.length - items.length - folded.length - suggestionItems.length;
-  const invitation = isStandalone ? '' : ' A maintainer can comment `/mindmesh review` for another review.';
+  const invitation =
+    facts.isStandalone || facts.isMerged ? '' : ' A maintainer can comment `/mindmesh review` for another review.';
   const commit = facts.isUnreviewed
     ? 'These findings are from earlier reviews.'
     : `Commit ${renderCode(head.slice(0, 7), redact)}.`;
@@ -156,7 +157,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     omitsSettledCount
       ? ''
       : `${plural(settled.length, 'earlier finding')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,
-    override === undefined ? formatNextSteps(sorted, isStandalone, redact) : '',
+    override === undefined ? formatNextSteps(sorted, facts) : '',
     formatDismissedList(dismissed, redact),
     ...formatCaveats(facts.reviews ?? [], redact),
     `<sub>${commit}${invitation}</sub>`,
