@@ -3,7 +3,7 @@ import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import type { Severity } from '../../protocols/events/event.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { OutputKind } from '../../protocols/manifest.ts';
-import type { Answer, Finding, ReviewNote } from '../../protocols/work/result.ts';
+import { type Answer, type Finding, isTestSuggestion, type ReviewNote } from '../../protocols/work/result.ts';
 import type { Analysis } from '../../roles/general/workflow/analysis.ts';
 import { allowedOutput } from '../../roles/policy/allowed-tools.ts';
 import { rankFinding } from '../../roles/policy/fit-answer.ts';
@@ -15,10 +15,11 @@ import { unlessRefused } from '../context/task/unless-refused.ts';
 import { describeOtherFiles } from '../repository/diff/changed-files.ts';
 import type { CumulativeAnalysis } from '../runtime/outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../runtime/outputs/output.ts';
+import { findCarriedDismissals } from './dismissals/other-pulls.ts';
 import { listAwaited } from './publishing/awaited-specialists.ts';
 import { loadPullRecords } from './pull-records.ts';
 import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './remarks/earlier-remarks.ts';
-import { collectRemarks, isSeriousRemark } from './remarks/remarks.ts';
+import { collectRemarks, deriveRemarkId, isSeriousRemark } from './remarks/remarks.ts';
 import { assignRemarkIds, findRepeats, type ReadFile } from './remarks/repeats.ts';
 import type { ReviewSession } from './reviewing.ts';
 
@@ -49,15 +50,23 @@ export async function buildReviewResult(
   const answer = withSettled(analysis, earlier);
   if (task.event.hops + 1 > MAX_HOPS) return { answer };
   const position = { head, earlier };
+  const read = createFileReader(toolContext);
   const repeats = {
     ...assignRemarkIds(answer, position),
-    ...(await findRepeats(answer, position, createFileReader(toolContext))),
+    ...(await findRepeats(answer, position, read)),
   };
+  const found = answer.findings.map((finding, i) => ({
+    ...finding,
+    id: repeats[i] ?? deriveRemarkId(finding, { general: task.general.name, note: { head } }),
+    head,
+    path: finding.where,
+    isWish: isTestSuggestion(finding) || undefined,
+  }));
+  const stillOpen = earlier.filter((each) => isOwnOpen(each) && !answer.settled?.includes(each.id));
+  const dismissals = await findCarriedDismissals([...found, ...stillOpen], read, step);
   // compat: 0.1.0 knows only this sentence of an incomplete review.
   const unread = analysis.incomplete && formatIncompleteReason(analysis.incomplete, toolContext.redact);
-  const carried = earlier
-    .filter((each) => isOwnOpen(each) && isSeriousRemark(each) && !answer.settled?.includes(each.id))
-    .map(({ id }) => id);
+  const carried = stillOpen.filter(isSeriousRemark).map(({ id }) => id);
   const review: ReviewNote = {
     title: manifest.title,
     head,
@@ -66,6 +75,7 @@ export async function buildReviewResult(
     ...(hasListedFiles(analysis) && (await describeOtherFiles(toolContext))),
     narrowed,
     ...(carried.length > 0 && { carried }),
+    ...(dismissals.length > 0 && { dismissals }),
     awaits: listAwaited(head, analysis.requested, unmet),
     least: minSeverityOf(step),
     onLines: allowedOutput(trust, 'review') === 'review' || isOwnWork(task.event, parts.tables),

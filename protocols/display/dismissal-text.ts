@@ -29,8 +29,8 @@ export function formatLogins(logins: readonly string[]): string {
 }
 
 /** `dismissed by alice with an override: only tests call it`. */
-export function describeDismissal({ how, by, reason }: Dismissal): string {
-  return `dismissed by ${by} ${ACTIONS[how]}${reason ? `: ${reason}` : ''}`;
+export function describeDismissal({ how, by, reason, pull }: Dismissal): string {
+  return `dismissed by ${by}${pull ? ` in pull request ${pull}` : ''} ${ACTIONS[how]}${reason ? `: ${reason}` : ''}`;
 }
 
 /** `1a2b3c4 overridden by alice: hotfix`. */

@@ -9,8 +9,20 @@ export const DismissalSchema = z.object({
   by: z.string(),
   /** Of an override, in the person's words. Untrusted. */
   reason: z.string().optional(),
+  /** Number of the pull request on which it was decided, if that is another one. */
+  pull: z.int().positive().optional(),
 });
 export type Dismissal = z.infer<typeof DismissalSchema>;
+
+/** A dismissal on another pull request that covers a remark, because its code is the same. */
+export const CarriedDismissalSchema = z.object({
+  /** Id of the remark. */
+  remark: z.string(),
+  dismissal: DismissalSchema,
+  /** The finding as the person knew it. */
+  known: z.object({ severity: SeveritySchema, isWish: z.literal(true).optional() }),
+});
+export type CarriedDismissal = z.infer<typeof CarriedDismissalSchema>;
 
 /** Types of the `action` records of a change in a finding's thread. Only the forge knows who resolved it. */
 export const FINDING_RESOLVED = 'finding_resolved';

@@ -6,6 +6,7 @@ import { PeerIdSchema } from '../ids.ts';
 import { AttestationSchema } from '../orgs/proof.ts';
 import { ChangeVerdictSchema } from './change-verdict.ts';
 import { ShownCodeSchema } from './code-place.ts';
+import { CarriedDismissalSchema } from './dismissal.ts';
 import { ProposalNoteSchema } from './proposal.ts';
 import { NarrowedSchema, OpenRequestSchema, SpecialistRequestSchema } from './review-team.ts';
 import { RunIdSchema } from './run.ts';
@@ -100,6 +101,7 @@ const ReviewNoteSchema = z.object({
   narrowed: NarrowedSchema.optional(),
   /** Ids of the general's serious remarks from earlier commits that are still open. They outlive those reviews. */
   carried: z.array(z.string()).optional(),
+  dismissals: z.array(CarriedDismissalSchema).optional(),
   /** The specialists that must read the change: those in `requested`, and those still missing from earlier commits. */
   awaits: z.array(OpenRequestSchema).optional(),
   /** Minimum severity of the findings that are published. */

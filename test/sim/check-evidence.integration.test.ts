@@ -198,9 +198,9 @@ for (const [what, isKnown] of [
 test('evidence / with a person’s token, a thread that they resolve is dismissed, and one that the mesh resolves is not', async () => {
   const desk = await openReviewDesk({ keepMs: HOUR_MS });
   const { mesh, github, check } = desk;
-  const [resolved = 0, fixed = 0] = ['resolved', 'fixed'].map((branch) =>
-    github.openPull('ada', { branch, files: FLAWED }),
-  );
+  // Different code, because a dismissal would cover the same code on both.
+  const resolved = github.openPull('ada', { branch: 'resolved', files: { 'src/other.ts': flaw('other') } });
+  const fixed = github.openPull('ada', { branch: 'fixed', files: FLAWED });
   const { head } = github.stateOf(fixed);
   await mesh.pass(SOON_MS);
   for (const thread of github.threadsOf(resolved)) github.setResolved(thread, BOT, true);

@@ -24,7 +24,10 @@ export interface DecisionTime {
 
 type TimedDismissal = Pick<Dismissed, 'remark' | 'dismissal'> & DecisionTime;
 
-/** Returns the overrides of findings and the withdrawals, oldest first, and then the resolved threads. */
+/**
+ * Returns the overrides of findings and the withdrawals, oldest first, then the resolved threads, and last the
+ * dismissals on other pull requests.
+ */
 export function listRecordedDismissals(records: DismissalRecords): readonly Dismissed[] {
   const { reviews, judgements, overrides, threadChanges } = records;
   const overridden = overrides.map(
@@ -41,7 +44,10 @@ export function listRecordedDismissals(records: DismissalRecords): readonly Dism
     const known = then && { severity: then.severity, isWish: then.isWish };
     dismissed.push({ remark, outcome: 'dismissed', dismissal, known });
   }
-  return [...dismissed.slice(resolved), ...dismissed.slice(0, resolved)];
+  const carried = reviews
+    .flatMap(({ review }) => review.note.dismissals ?? [])
+    .map((each): Dismissed => ({ ...each, outcome: 'dismissed' }));
+  return [...dismissed.slice(resolved), ...dismissed.slice(0, resolved), ...carried];
 }
 
 export function listWithdrawals(judgements: readonly RecordedJudgement[]): readonly TimedDismissal[] {

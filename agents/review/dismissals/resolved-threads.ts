@@ -13,7 +13,7 @@ const MAX_TITLE_CHARS = 200;
 /** Updates decisions from the threads, which are newer than any record. Only a person's resolution dismisses. */
 export function withResolvedThreads(decisions: readonly Decision[], threads: readonly ReviewThread[]): Decision[] {
   const isResolution = (each: Decision, remark: string): each is Dismissed =>
-    each.outcome === 'dismissed' && each.dismissal.how === 'resolved' && each.remark === remark;
+    each.outcome === 'dismissed' && each.dismissal.how === 'resolved' && !each.dismissal.pull && each.remark === remark;
   const current = threads.flatMap(({ remark, resolvedBy: by }): Dismissed[] => {
     if (by === undefined) return [];
     const known = decisions.find((each) => isResolution(each, remark))?.known;

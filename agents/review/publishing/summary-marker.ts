@@ -65,8 +65,8 @@ export function formatSummaryMarker(remarks: readonly MarkedRemark[]): string {
 
 export function formatDismissedMarker(remarks: readonly DismissedRemark[], redact: Redact): string {
   const marked = remarks.map((remark): z.infer<typeof MarkedDismissalSchema> => {
-    const { how, by, reason } = remark.dismissal;
-    const dismissal = { how, by: redact(by), reason: reason && redact(reason) };
+    const { how, by, reason, pull } = remark.dismissal;
+    const dismissal = { how, by: redact(by), reason: reason && redact(reason), pull };
     return { ...toMarkedRemark(remark, undefined, redact), aliases: remark.aliases, dismissal };
   });
   return marked.length === 0 ? '' : formatMarker('dismissed', marked);

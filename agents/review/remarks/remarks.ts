@@ -133,7 +133,7 @@ export function isFoundIn(review: Review, remark: Remark): boolean {
  */
 export function deriveRemarkId(
   { where = '', line, title }: Finding,
-  { general, note }: Pick<Review, 'general' | 'note'>,
+  { general, note }: { readonly general: string; readonly note: Pick<ReviewNote, 'head' | 'ofChecks'> },
 ) {
   // A check is the same at every commit.
   if (note.ofChecks === true) return computeDigest(['check', where], 6);

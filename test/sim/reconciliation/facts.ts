@@ -54,6 +54,8 @@ export class Facts {
   readonly #reviewer: Reviewer;
   /** `NUMBER FLAW`. A summary is rewritten, so it does not keep them. */
   readonly #posted = new Set<string>();
+  /** A thread may be reopened after another pull request has taken over its dismissal. */
+  readonly #everResolved = new Map<string, { readonly number: number; readonly flaw: string; readonly by: string }>();
 
   constructor(github: TeamGitHub, reviewer: Reviewer) {
     this.#github = github;
@@ -74,6 +76,10 @@ export class Facts {
     const comments = github.comments.filter((each) => each.number === number && each.by === BOT);
     for (const { body } of [...comments, ...threads.map(({ root }) => root)])
       for (const [, flaw] of body.matchAll(/\bFlaw (\w+)/g)) this.#posted.add(`${number} ${flaw}`);
+    const resolved = threads.flatMap(({ text, resolver: by }) =>
+      by === undefined || by === BOT ? [] : [{ flaw: findReportedFlaw(text) ?? '', by }],
+    );
+    for (const { flaw, by } of resolved) this.#everResolved.set(`${number} ${flaw} ${by}`, { number, flaw, by });
     const lines = files.flatMap(({ path, patch = '', mode, previousMode }) => [
       ...listChangedLines(path, patch).map((line) =>
         withPosition(line, github.textAt(head, path).split('\n').indexOf(line.text) + 1),
@@ -93,9 +99,7 @@ export class Facts {
       ),
       lines,
       posted: [...this.#posted].flatMap((each) => (each.startsWith(`${number} `) ? each.split(' ').slice(1) : [])),
-      resolved: threads.flatMap(({ text, resolver: by }) =>
-        by === undefined || by === BOT ? [] : [{ flaw: findReportedFlaw(text) ?? '', by }],
-      ),
+      resolved,
     };
   }
 
@@ -137,6 +141,13 @@ export class Facts {
   listDismissals({ number, resolved }: View, flaw: string): ({ readonly by: string } | Command)[] {
     const commands = this.commandsOn(number).filter(({ by, dismisses }) => mayApprove(by) && dismisses === flaw);
     return [...resolved.filter((each) => each.flaw === flaw), ...commands];
+  }
+
+  /** Returns who has dismissed a flaw on another pull request. A later review takes that over. */
+  listDismissalsElsewhere({ number }: View, flaw: string): { readonly by: string }[] {
+    const commands = this.commands.filter(({ by, dismisses }) => mayApprove(by) && dismisses === flaw);
+    const resolved = [...this.#everResolved.values()].filter((each) => each.flaw === flaw);
+    return [...resolved, ...commands].filter((each) => each.number !== number);
   }
 }
 

@@ -80,8 +80,11 @@ function findDue(view: View, mustRead: boolean, facts: Facts): Due {
   if (facts.listOverrides(view).length > 0) return 'either';
   // Only a review closes a finding whose line is gone.
   if (!mustRead) return view.isPostponed || view.posted.length > 0 ? 'either' : 'green';
-  const dismissals = facts.listFlaws(view).map((flaw) => facts.listDismissals(view, flaw));
-  if (dismissals.some(({ length }) => length === 0)) return 'red';
+  const flaws = facts.listFlaws(view);
+  const isOpen = (flaw: string) =>
+    facts.listDismissals(view, flaw).length + facts.listDismissalsElsewhere(view, flaw).length === 0;
+  if (flaws.some(isOpen)) return 'red';
+  const dismissals = flaws.map((flaw) => facts.listDismissals(view, flaw));
   // The webhook of a comment may be lost.
   const isKnown = (each: (typeof dismissals)[0][0]) => !('comment' in each) || facts.isAccepted(each);
   return dismissals.every((some) => some.some(isKnown)) ? 'green' : 'either';

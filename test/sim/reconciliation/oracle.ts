@@ -98,7 +98,8 @@ export class Oracle {
     // An answer may be lost with its node, so only a posted finding holds back an excluded pull request.
     const flaws = facts.listFlaws(view).filter((flaw) => !view.isExcluded || view.posted.includes(flaw));
     for (const flaw of flaws) {
-      const names = facts.listDismissals(view, flaw).map(({ by }) => by);
+      const dismissals = [...facts.listDismissals(view, flaw), ...facts.listDismissalsElsewhere(view, flaw)];
+      const names = dismissals.map(({ by }) => by);
       if (names.length === 0) return { problem: `${flaw} is open` };
       if (!names.some((name) => new RegExp(`\\b${name}\\b`).test(`${title} ${summary}`)))
         return { problem: `it does not name ${names.join(' or ')}, who dismissed ${flaw}` };
