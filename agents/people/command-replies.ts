@@ -1,7 +1,7 @@
 import { COMMENT_KINDS } from '../../protocols/definitions/command.ts';
 import { MAX_HOPS } from '../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind } from '../../protocols/generals.ts';
+import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
 import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '../../protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
@@ -18,6 +18,7 @@ import {
   isCommandComment,
   parseCommands,
 } from '../../roles/policy/commands.ts';
+import { findLooseCommand, type LooseCommand } from '../../roles/policy/loose-commands.ts';
 import { mentionsMesh } from '../../roles/policy/question.ts';
 import { SAME_ACT_RULE } from '../../roles/policy/same-act.ts';
 import type { Effect, EffectService } from '../../roles/ports/effects.ts';
@@ -33,7 +34,7 @@ import { findThreadTarget } from '../context/task/tool-context.ts';
 import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
 import { getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
-import { type CommandReply, chooseReply, OWN_ACCOUNT_REPLY } from './command-reply.ts';
+import { type CommandReply, chooseReply, explainLooseCommand, OWN_ACCOUNT_REPLY } from './command-reply.ts';
 import { describeOutcome, explainUnstarted, listUsedCommands } from './defined-commands.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 import { describeOverrides } from './override-reply.ts';
@@ -64,6 +65,7 @@ const STARTUP_SCAN_LIMIT = 1_000;
 /**
  * Replies once to each comment with commands from a person who may use some: with a reaction if they were accepted,
  * otherwise with the reason. Others get no reply. Commands run when their event is decided, so the reply waits for that.
+ * A command in a form that does not run gets a hint.
  * If a Markdown general ends without answering its command, a second reply reports that.
  */
 export class CommandReplies {
@@ -83,10 +85,7 @@ export class CommandReplies {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (
-          record.type === 'event' &&
-          (isCommandComment(record.event) || mentionsMesh(record.event, options.approvers))
-        )
+        if (record.type === 'event' && addressesMesh(record.event, options.approvers))
           this.#scheduleReply(record.event.id, record.at);
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
@@ -100,7 +99,8 @@ export class CommandReplies {
   /** Schedules the replies that an earlier boot did not post. */
   async start(): Promise<void> {
     for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: STARTUP_SCAN_LIMIT })) {
-      if (COMMENT_KINDS.includes(line.kind)) this.#scheduleReply(line.eventId, line.at);
+      if (COMMENT_KINDS.includes(line.kind) || line.kind === 'review_submitted')
+        this.#scheduleReply(line.eventId, line.at);
     }
   }
 
@@ -159,6 +159,8 @@ export class CommandReplies {
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
     const { event, receivedAt } = comment;
     const { tables } = this.#parts;
+    const loose = findLooseCommand(event, this.#options.approvers);
+    if (loose !== undefined) return this.#buildHint(loose, comment);
     if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
     const statement = isCommandComment(event) ? event.data.comment : undefined;
     const place = getCommentPlace(event);
@@ -200,6 +202,16 @@ export class CommandReplies {
     });
   }
 
+  #buildHint(loose: LooseCommand, { event, distribution }: DecidedComment): CommandReply | undefined {
+    const names = COMMAND_NAMES.filter((each) => canActorUse(each, event, this.#parts.tables, this.#options.approvers));
+    // On its own pull request, the developer takes such a request in any form.
+    const isDeveloping = [...distribution.slots, ...distribution.waiting].some(({ general }) =>
+      hasTrait(general, 'develops'),
+    );
+    if (names.length === 0 || (isDeveloping && (loose.name === 'fix' || loose.name === 'steer'))) return undefined;
+    return { say: explainLooseCommand(loose, { place: getCommentPlace(event) ?? 'pull request', names }) };
+  }
+
   /**
    * A mention that reaches no general gets no explanation: answers may be disabled, and the account may be a person's.
    */
@@ -207,6 +219,10 @@ export class CommandReplies {
     const isAllowed = canActorUse('ask', event, this.#parts.tables, this.#options.approvers);
     return isAllowed && distribution.isQuestion === true ? { react: 'eyes' } : undefined;
   }
+}
+
+function addressesMesh(event: MeshEvent, approvers: ApproverOptions | undefined): boolean {
+  return isCommandComment(event) || mentionsMesh(event, approvers) || findLooseCommand(event, approvers) !== undefined;
 }
 
 /** Undefined if nobody could read the reply. */
@@ -219,7 +235,7 @@ function toEffect(
   const { id: eventId, kind, repository, hops, time } = event;
   const { comment, issue, pullRequest, readers } = event.data;
   const number = issue?.number ?? pullRequest?.number;
-  if (comment === undefined || number === undefined || readers === 'nobody' || hops + 1 > MAX_HOPS) return undefined;
+  if (number === undefined || readers === 'nobody' || hops + 1 > MAX_HOPS) return undefined;
   // Another node may have written it before this one took its turn.
   const base = { eventId, slot: SLOT, name, hops: hops + 1, isRepeat: true };
   if ('say' in reply) {
@@ -227,6 +243,7 @@ function toEffect(
     const since = new Date(Date.parse(time) - MAX_CLOCK_SKEW_MS).toISOString();
     return { ...base, kind: 'comment', target: { repository, number, since }, body: reply.say };
   }
+  if (comment === undefined) return undefined;
   const target = { repository, comment: comment.id, on: kind === 'review_commented' ? 'line' : 'thread' };
   return { ...base, kind: 'reaction', target, body: { content: reply.react } };
 }

@@ -3,6 +3,7 @@ import { findNearest } from '../../protocols/settings/nearest.ts';
 import { SPECIALIST_NAMES, splitWords } from '../../roles/policy/command-arguments.ts';
 import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '../../roles/policy/command-table.ts';
 import { type CommentCommand, isRouted } from '../../roles/policy/commands.ts';
+import type { LooseCommand } from '../../roles/policy/loose-commands.ts';
 import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */
@@ -40,6 +41,14 @@ export function chooseReply(comment: CommentCommands): CommandReply | undefined 
   const say = texts.filter((text) => text !== undefined).join('\n\n');
   if (say !== '') return { say };
   return commands.length + defined.length === 0 ? undefined : { react: commands.every(isRouted) ? 'eyes' : '+1' };
+}
+
+/** Says how to write a command that did not run because of its form or its place. */
+export function explainLooseCommand({ name }: LooseCommand, usable: UsableCommands): string {
+  const how =
+    'Post it in a new comment, not in the text of a review: at the start of a line, in lower case and without backticks.';
+  if (name === undefined) return `The command was not run. ${how} \`/mindmesh help\` lists all commands.`;
+  return findObstacle(name, usable) ?? `\`/mindmesh ${name}\` was not run. ${how}`;
 }
 
 function findProblem(comment: CommentCommands): string | undefined {

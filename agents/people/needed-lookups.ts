@@ -1,6 +1,7 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../../roles/policy/approvers.ts';
 import { isAddressed } from '../../roles/policy/commands.ts';
+import { findLooseCommand } from '../../roles/policy/loose-commands.ts';
 import { mentionsMesh } from '../../roles/policy/question.ts';
 import type { Tables } from '../../roles/ports/store/tables.ts';
 import { getNewCommentOrReview } from '../../roles/replica/queries/permissions.ts';
@@ -18,6 +19,7 @@ export function needsPermissionLookup(
   const { isOwn, isAlways } = scopeApprovers(approvers, event.repository);
   if (isOwn?.(event.actor) === true || isAlways?.(event.actor) === true) return false;
   if (event.kind === 'pr_commented' && lookupEventPull(event, tables) !== undefined) return true;
+  if (findLooseCommand(event, approvers) !== undefined) return true;
   if (event.kind !== 'review_submitted') {
     return (
       (getNewCommentOrReview(event) !== undefined && isAddressed(comment.body)) ||

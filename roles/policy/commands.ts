@@ -70,7 +70,7 @@ export function findCommands<Name extends CommentCommand['name']>(
 }
 
 /**
- * Whether the author of an event's comment may use a command.
+ * Whether the author of an event's comment or review may use a command.
  * @param permission their permission as the forge reports it; undefined if it was not asked or did not answer
  */
 export function canUseCommand(
@@ -79,16 +79,16 @@ export function canUseCommand(
   options: ApproverOptions = {},
   permission?: Permission,
 ): boolean {
-  const { comment, issue, pullRequest } = event.data;
+  const { review, comment = review, issue, pullRequest } = event.data;
   if (comment === undefined) return false;
   if (canApprove(event, comment, options, permission)) return true;
   const isAuthor = getCommentPlace(event) !== 'issue' && (pullRequest ?? issue)?.author === event.actor;
   return getCommandRow(name).who === 'authors' && isAuthor && isByWriter(event, options, permission);
 }
 
-/** Whether a person with write permission wrote the event's comment. @param permission see `canUseCommand` */
+/** Whether a person with write permission wrote the comment or review. @param permission see `canUseCommand` */
 export function isByWriter(event: MeshEvent, options: ApproverOptions, permission: Permission | undefined): boolean {
-  const { comment } = event.data;
+  const { review, comment = review } = event.data;
   const by = ['owner', 'member', 'collaborator'] as const;
   return comment !== undefined && canApprove(event, comment, { ...options, by }, permission);
 }

@@ -9,6 +9,7 @@ import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
 import { type Placement, planPlacement } from '../../../roles/orchestrator/routing/distribution.ts';
 import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
 import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import { findLooseCommand } from '../../../roles/policy/loose-commands.ts';
 import { parseQuestion } from '../../../roles/policy/question.ts';
 import {
   canRequestReview,
@@ -78,6 +79,8 @@ export class Reviews implements Adviser<ReviewSnapshot> {
     if (hasReviewableChange(event)) return 'changed';
     if (isReviewOfClosedPull(event)) return 'over';
     if (isReply(event)) return 'reply';
+    // It gets a hint, and needs no model.
+    if (findLooseCommand(event, this.#approvers) !== undefined) return undefined;
     // The general checks whose thread it is, and who may ask questions in it.
     const question = parseQuestion(event, this.#approvers);
     if (question?.isCommand === true) return 'question';

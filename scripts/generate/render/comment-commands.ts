@@ -28,6 +28,9 @@ mindmesh ignores a command:
 
 Leave a blank line after a quote, because the line directly below it is part of the quote.
 
+A command does not run, but gets a hint, if it is capitalised, follows other words, stands alone in backticks,
+or is in the text of a review. So does \`@mesh-bot review\`, with the name of your mesh's account.
+
 With \`effects.comments: on\`, an accepted command gets a 👍.
 ${listNames(({ match }) => match !== undefined)} get 👀 instead, because an agent answers later. A review that finds nothing
 posts no comment: the check and \`/mindmesh why\` show who read the commit.
