@@ -100,7 +100,7 @@ export async function composeGeneral(
     findEndpoint: endpoints.find,
     redact,
     isApprovalWanted: isWanted,
-    rereadsOn: config.approvals.rereadOn,
+    rereadsOn: config.issues.rereadOn,
     isMergeWanted,
     alerts: config.alerts,
     sources: composeCodeSources(config, core, access.git),

@@ -15,6 +15,7 @@ import { giteaSection } from './sections/gitea.ts';
 import { githubSection } from './sections/github.ts';
 import { httpSection } from './sections/http.ts';
 import { ingestSection } from './sections/ingest.ts';
+import { issuesSection } from './sections/issues.ts';
 import { jobsSection } from './sections/jobs.ts';
 import { logSection } from './sections/log.ts';
 import { meshSection } from './sections/mesh.ts';
@@ -53,6 +54,7 @@ export const SECTIONS: readonly Section[] = [
   githubSection,
   giteaSection,
   effectsSection,
+  issuesSection,
   approvalsSection,
   sandboxSection,
   jobsSection,
@@ -84,6 +86,7 @@ export const SettingsSchema = z.strictObject({
   github: githubSection.schema,
   gitea: giteaSection.schema,
   effects: effectsSection.schema,
+  issues: issuesSection.schema,
   approvals: approvalsSection.schema,
   sandbox: sandboxSection.schema,
   jobs: jobsSection.schema,

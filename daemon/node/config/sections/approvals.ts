@@ -25,12 +25,6 @@ const schema = z
       .describe(
         'Repositories (`owner/name` with * and **) in which an issue is implemented only after a person has approved its exact text with a `/mindmesh ok` comment. In other repositories the label ready-for-dev is enough. An empty list disables approvals, except for issues that a general proposed.',
       ),
-    rereadOn: z
-      .enum(['comments', 'mentions'])
-      .default('comments')
-      .describe(
-        'What makes the product owner read a ready issue again, besides an edit. `comments`: every comment. `mentions`, which `mindmesh init` writes: only a comment that addresses the account of mindmesh. Set it on the nodes of the product owner.',
-      ),
     waive: z
       .array(waiver)
       .max(MAX_WAIVERS)

@@ -38,7 +38,7 @@ export async function chooseEffects(
       ? replanRoutes(settings, current, switches)
       : {
           'routing.reviewers': settings.routing.reviewers ?? 'one',
-          'approvals.rereadOn': 'mentions',
+          'issues.rereadOn': 'mentions',
           ...planRoutes(switches),
         };
   return {
