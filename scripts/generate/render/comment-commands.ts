@@ -44,7 +44,7 @@ except on a [brief](automations.md#from-a-brief-to-a-draft), whose developer nev
 
 | You approved | The approval ends when such a person | Then |
 |---|---|---|
-| with the code, or after the issue was announced as ready | adds a comment | The product owner reads the issue again, and puts a new code into its comment. |
+| with the code, or after the issue was announced as ready | adds a comment | The product owner reads the issue again, and puts a new code into its comment. With \`issues.rereadOn: mentions\`, it reads the issue only if the comment mentions mindmesh. |
 | while questions were open: your own issue, or with the text's full hash | adds or edits a comment | Approve again. \`mindmesh approvals ls --all\` shows the state. |
 
 <!-- Generated from roles/policy/command-table.ts by scripts/generate/comment-commands.ts: change the table there. -->
