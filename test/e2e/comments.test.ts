@@ -10,7 +10,9 @@ const [OWNER = '', REPO = ''] = REPOSITORY.split('/');
 
 /** Returns a real payload about an issue that exists at the stand-in. */
 function aboutIssue(number: number): Webhook {
-  const webhook = exampleWebhooks().find(({ event }) => event === 'issues') as Webhook;
+  const webhook = exampleWebhooks().find(
+    ({ event, payload }) => event === 'issues' && Object(payload).action === 'opened',
+  ) as Webhook;
   const { issue, repository, ...payload } = Object(webhook.payload);
   return {
     ...webhook,
@@ -33,6 +35,8 @@ describe('a mesh that may comment', () => {
       env: { GITHUB_TOKEN: TOKENS['mesh-bot'] },
       overrides: {
         effects: { comments: 'on' },
+        // These generals set labels, and post no comment.
+        routes: [{ name: 'issue-sorted', enabled: false }],
         github: { baseUrl: github.url, token: { env: 'GITHUB_TOKEN' }, throttle: false },
       },
     });
