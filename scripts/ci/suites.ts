@@ -34,21 +34,19 @@ const inHost = (...names: readonly string[]) => names.map((name) => `host/${name
 const TABLE = {
   test: {
     about: 'unit, contract, simulated, mesh and surface tests whose file takes under three seconds; one real review',
-    minutes: 3,
+    minutes: 2,
     isGate: true,
     tests: ['', 'e2e/one-review.'],
   },
   integration: {
     about: 'real processes and long simulations that need only npm packages and git',
-    minutes: 12,
-    isEstimate: true,
+    minutes: 11,
     isGate: true,
     tests: ['e2e/', 'journeys/'],
   },
   journeys: {
     about: 'journeys on Gitea, the sandbox and Chromium; an upgrade',
-    minutes: 6,
-    isEstimate: true,
+    minutes: 4,
     isGate: true,
     tests: inHost(
       'journeys/',
@@ -64,8 +62,7 @@ const TABLE = {
   },
   'cluster-journey': {
     about: 'Helm installs on one real Kubernetes cluster, and on two',
-    minutes: 6,
-    isEstimate: true,
+    minutes: 3,
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.', 'cluster/chart/'],
     tools: [...CLUSTER, 'curl'],
@@ -140,7 +137,6 @@ const TABLE = {
   services: {
     about: 'generals that are services: the Python SDK of A2A, Pydantic AI, and a linter on Gitea',
     minutes: 3,
-    isEstimate: true,
     isForRelease: true,
     paths: ['daemon/adapters/endpoints/', 'agents/review/default-workflow/service/', 'examples/services/'],
     tests: ['host/services/'],
@@ -204,8 +200,7 @@ const TABLE = {
   },
   releases: {
     about: 'mixed meshes with the oldest and the newest release; upgrades; checkpoints of the releases',
-    minutes: 6,
-    isEstimate: true,
+    minutes: 4,
     isForRelease: true,
     paths: [
       'protocols/',
@@ -220,7 +215,7 @@ const TABLE = {
   },
   year: {
     about: 'a mesh that nobody attends for a year; real processes at later dates',
-    minutes: 7,
+    minutes: 6,
     paths: [
       'daemon/adapters/credentials/',
       'operator/notices/health/',
