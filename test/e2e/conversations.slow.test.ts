@@ -104,7 +104,8 @@ describe('conversations on pull requests', () => {
   /** Opens a pull request, and returns it once the mesh has begun a thread. */
   async function openReviewed(author: AccountName = 'alice') {
     const branch = `order-${++pulls}`;
-    await lab.as(author).push({ branch, files: { [PATH]: `${CODE}// ${branch}\n` } });
+    // Each has its own code, because a dismissal covers the same line in other pull requests.
+    await lab.as(author).push({ branch, files: { [PATH]: `${CODE.replace('mean', `mean${pulls}`)}// ${branch}\n` } });
     const number = await lab.as(author).openPull({ head: branch });
     const remark = await waitFor(
       'a remark',

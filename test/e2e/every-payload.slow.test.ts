@@ -81,7 +81,7 @@ function needsNoModel({ kind }: ExplainView, { general, result }: Task): boolean
 }
 
 const NOTHING_TO_ASK =
-  /^(?:Skipped|Analysis in progress|Waiting for answers|Ready for development|Completed): (?:the issue is closed|the issue has no new edits or comments|the ready label was added)\.$/;
+  /^(?:Skipped|Analysis in progress|Waiting for answers|Ready for development|Completed): (?:the issue is closed|the issue has no new edits or comments|the ready label was added|the issue is not new, and nobody asked for it to be read)\.$/;
 
 describe('every example payload, no model', () => {
   let stop: (() => Promise<void>) | undefined;
