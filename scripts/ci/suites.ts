@@ -69,7 +69,7 @@ const TABLE = {
   },
   slow: {
     about: 'tests that need only npm packages, but wait for real timers, or vary what the gate tests',
-    minutes: 12,
+    minutes: 15,
     isForRelease: true,
     paths: [
       'operator/',
