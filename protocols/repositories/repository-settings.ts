@@ -111,6 +111,8 @@ const ReviewsSchema = z.strictObject({
   /** Logins. */
   authors,
   drafts: z.boolean().default(true),
+  /** After the first review, pushes are read only while a serious finding is open. */
+  once: z.boolean().default(false),
   /** Findings below this severity are hidden. */
   severity: z.enum(SEVERITIES).default('low'),
   show: z.enum(['summary', 'lines', 'both']).default('both'),
