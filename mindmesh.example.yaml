@@ -39,6 +39,10 @@ routing:
   # The code reviewer reads each pull request, and specialists join when needed. `all`: five reviewers read it.
   reviewers: one
 
+# Defaults for all repositories, with the keys of `reviews` in .mindmesh.yaml.
+reviews:
+  drafts: false
+
 # In addition to the built-in routes. A route with the name of a built-in one replaces it.
 routes:
   - name: payments-security

@@ -4,6 +4,7 @@ import { PostedProblemSchema } from './effects/posted-problem.ts';
 import { findGeneralKind } from './generals.ts';
 import { compareText, EpochSchema, PeerIdSchema } from './ids.ts';
 import { ROLES } from './names.ts';
+import { ReviewLayerSchema } from './repositories/review-defaults.ts';
 import { AssumedContextSchema } from './work/context-window.ts';
 import { WaiverSchema } from './work/waiver.ts';
 
@@ -92,6 +93,8 @@ const FEATURE_LEVELS = {
   replyLabels: 16,
   /** Sends a general's tasks to a service. compat: 0.3.0 cannot parse such a file. */
   endpoints: 17,
+  /** Applies the defaults for all repositories. compat: 0.4.0 ignores them, and cannot parse a set that has some. */
+  reviewDefaults: 18,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
 
@@ -103,8 +106,8 @@ export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: Feat
 }
 
 /**
- * Description of a node. While it runs, only its generals and polled repositories change. A new feature that depends only
- * on the version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`. The released flags stay.
+ * Description of a node. While it runs, only its generals, defaults and polled repositories change. A new feature that
+ * depends only on the version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`.
  */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
@@ -118,6 +121,8 @@ export const NodeCardSchema = z.object({
   shadowedGenerals: z.array(z.string()).optional(),
   /** Applied generals that the node does not offer, because its credential does not name them (T2). */
   deniedGenerals: z.array(z.string()).optional(),
+  /** The defaults for all repositories that this orchestrator has in its configuration and its applied set. */
+  reviewDefaults: z.array(ReviewLayerSchema).optional(),
   /** Sources whose webhooks this aggregator accepts. compat: 0.2.0 omits this. */
   webhooks: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */

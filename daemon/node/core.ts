@@ -8,6 +8,7 @@ import { errorMessage } from '../../protocols/errors.ts';
 import type { EventId, PeerId } from '../../protocols/ids.ts';
 import { SOURCES } from '../../protocols/names.ts';
 import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '../../protocols/presence.ts';
+import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
 import { withPolls } from '../../roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../roles/membership/roster.ts';
@@ -60,6 +61,7 @@ import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
 import { loadNodeHistory } from './orgs/node-history.ts';
 import { composeOverlay } from './orgs/overlay.ts';
+import { createReviewDefaultsStep } from './review-defaults.ts';
 import type { ComposedSandbox } from './sandbox.ts';
 import { collectSecrets } from './secrets.ts';
 
@@ -117,6 +119,7 @@ interface LateBindings {
   health?: () => Health | undefined;
   concerns?: () => Promise<readonly Concern[]>;
   partners?: () => string[] | undefined;
+  reviewDefaults?: () => readonly ReviewLayer[];
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
@@ -147,8 +150,13 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const { disk } = opened;
   const polling = withPolls(configured, config.ingest.poll.repositories);
   const now = runtime.wall();
-  const reconcilesSince = getRow(opened.tables, 'cards', polling.peer)?.card.reconcilesSince ?? Math.round(now);
-  const card = withSweeps({ ...polling, reconcilesSince }, config, { platform, tables: opened.tables, now });
+  const { reconcilesSince = Math.round(now), reviewDefaults } =
+    getRow(opened.tables, 'cards', polling.peer)?.card ?? {};
+  const card = withSweeps({ ...polling, reconcilesSince, ...omitUndefined({ reviewDefaults }) }, config, {
+    platform,
+    tables: opened.tables,
+    now,
+  });
   const findOrg = (org: string) => orgPolicy.orgs().find(({ name }) => name === org);
   const keysOf = (org: string) => findOrg(org)?.keys ?? [];
   const networkOf = (org: string) => findOrg(org)?.network;
@@ -195,6 +203,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const openEvents = () => openCount.value;
   const pressure = new PressureWatch(config.ingest, { room: createDiskGauge(dir), ballast, openEvents, runtime });
   const late: LateBindings = {};
+  if (platform.client) platform.client.forge.reviewDefaults = () => late.reviewDefaults?.() ?? [];
   const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: createDispatchHandler(late) });
   const isRejected = (peer: PeerId) =>
     peer === card.peer
@@ -338,7 +347,10 @@ async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ b
  * Returns the steps before and after those of the roles. The store starts first and the mesh next, so that a node is
  * operational by the time it is announced.
  */
-export function buildCoreSteps(core: Core): {
+export function buildCoreSteps(
+  config: Config,
+  core: Core,
+): {
   readonly below: readonly LifecycleStep[];
   readonly above: readonly LifecycleStep[];
 } {
@@ -352,6 +364,7 @@ export function buildCoreSteps(core: Core): {
       { name: 'log', start: () => replica.start(), stop: () => replica.stop() },
       createIntroductionStep(core),
       createDefinitionsStep(core),
+      createReviewDefaultsStep(config, core),
       { name: 'open events', start: () => openCount.start(), stop: () => openCount.stop() },
       { name: 'room', start: () => pressure.start(), stop: () => pressure.stop() },
       { name: 'sandbox', start: () => core.sandbox.start?.(), stop: () => core.sandbox.stop?.() },

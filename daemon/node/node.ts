@@ -54,7 +54,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   const pollList =
     poller && new PollListWatch(loaded, { runtime, apply: (list) => changePolledRepositories(core, poller, list) });
   const surfaces = await composeServers(pollList?.loaded ?? loaded, core, roles);
-  const { below, above } = buildCoreSteps(core);
+  const { below, above } = buildCoreSteps(config, core);
   const required = createRequireCredentialsStep(config, core);
   const log = core.runtime.log;
   return {

@@ -8,7 +8,7 @@ export function compareFiles(before: readonly DefinitionFile[], after: readonly 
   return compareMaps(index(before), index(after));
 }
 
-/** Returns the generals, routes and pauses that differ. A change of comments or layout is none. */
+/** Returns the generals, routes, pauses and defaults that differ. A change of comments or layout is none. */
 export function compareDefinitions(before: Definitions | undefined, after: Definitions): Change[] {
   const compare = (kind: Change['kind'], list: (definitions: Definitions) => (readonly [string, unknown])[]) => {
     const index = (definitions?: Definitions) =>
@@ -20,6 +20,7 @@ export function compareDefinitions(before: Definitions | undefined, after: Defin
     ...compare('instructions', ({ extensions }) => extensions.map((each) => [each.general, each.instructions])),
     ...compare('route', ({ routes }) => routes.map((each, i) => [each.name ?? `number ${i + 1}`, each])),
     ...compare('pause', ({ paused = [] }) => paused.map((each) => [each === '**' ? '*' : each, true])),
+    ...compare('default', ({ reviews = {} }) => Object.entries(reviews).map(([key, each]) => [`reviews.${key}`, each])),
   ];
 }
 

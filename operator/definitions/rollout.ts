@@ -51,8 +51,8 @@ export function formatOptIn(from: readonly string[], entry: string): string {
 }
 
 /** Whether orchestrators need the set. Added instructions concern only generals. */
-export function affectsRouting({ generals, routes, paused = [] }: Definitions): boolean {
-  return generals.length + routes.length + paused.length > 0;
+export function affectsRouting({ generals, routes, paused = [], reviews }: Definitions): boolean {
+  return generals.length + routes.length + paused.length > 0 || reviews !== undefined;
 }
 
 /** Returns the live orchestrators that will not follow the routes of the set. */

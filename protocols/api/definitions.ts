@@ -55,7 +55,7 @@ export type ApplyRequest = z.output<typeof ApplyRequestSchema>;
 
 const ChangeSchema = z.object({
   /** `instructions` are added to a built-in general, and a `pause` is named by its repository pattern. */
-  kind: z.enum(['general', 'instructions', 'route', 'pause']),
+  kind: z.enum(['general', 'instructions', 'route', 'pause', 'default']),
   name: z.string(),
   change: z.enum(['added', 'changed', 'removed']),
 });

@@ -1,5 +1,6 @@
 import type { Manifest } from '../manifest.ts';
 import type { Feature } from '../presence.ts';
+import type { WrittenReviews } from '../repositories/repository-settings.ts';
 import type { FileRule } from '../work/route.ts';
 
 /** A set must fit into one record, also with JSON escapes. */
@@ -65,6 +66,8 @@ export interface Definitions {
   readonly routes: readonly FileRule[];
   /** Patterns of the repositories that `routes.yaml` pauses. */
   readonly paused?: readonly string[];
+  /** The defaults for all repositories in `routes.yaml`. */
+  readonly reviews?: WrittenReviews;
 }
 
 /** Returns the general's `when.command`. */

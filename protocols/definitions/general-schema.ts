@@ -73,7 +73,7 @@ const WhenSchema = z.preprocess(
   expandWhen,
   z.strictObject({
     events: restriction(EventsSchema),
-    paths: restriction(boundedPaths.unwrap()),
+    paths: restriction(boundedPaths),
     /** Matchers for alerts, and otherwise patterns, so `checkLabels` has the rest of the checks. */
     labels: restriction(match.label.unwrap()),
     repositories: patterns(listOf(repositorySelector)),

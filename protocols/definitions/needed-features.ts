@@ -35,8 +35,13 @@ export function findNeededFeature(
     : findRouteFeature(routes);
 }
 
-export function listNeededFeatures({ generals, routes }: Definitions): (NeededFeature & { readonly file: string })[] {
-  const files = [{ file: ROUTES_FILE, needs: findRouteFeature(routes) }, ...generals];
+export function listNeededFeatures({
+  generals,
+  routes,
+  reviews,
+}: Definitions): (NeededFeature & { readonly file: string })[] {
+  const defaults = reviews && ({ feature: 'reviewDefaults', setting: '`reviews`' } as const);
+  const files = [{ file: ROUTES_FILE, needs: defaults ?? findRouteFeature(routes) }, ...generals];
   return files.flatMap(({ file, needs }) => (needs === undefined ? [] : { file, ...needs }));
 }
 

@@ -36,6 +36,7 @@ export function parseDefinitions(files: readonly DefinitionFile[]): ParsedDefini
     extensions: parts.flatMap(({ extensions = [] }) => extensions),
     routes: parts.flatMap(({ routes = [] }) => routes),
     paused: parts.find(({ paused }) => paused !== undefined)?.paused,
+    reviews: parts.find(({ reviews }) => reviews !== undefined)?.reviews,
   };
   const shared = findSharedCommands(definitions);
   return { definitions: shared.length > 0 ? NO_DEFINITIONS : definitions, problems: shared };

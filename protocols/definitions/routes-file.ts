@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { JITLESS } from '../compiled-parser.ts';
 import { hasTrait } from '../generals.ts';
+import { ReviewDefaultsSchema } from '../repositories/review-defaults.ts';
 import { AMBIGUOUS_ZONE_MESSAGE, isAmbiguousZone } from '../settings/cron.ts';
 import { parseSettings } from '../settings/document.ts';
 import { isSwitchWord, RESTRICTIONS } from '../settings/off.ts';
@@ -31,9 +32,10 @@ const RoutesFileSchema = z.strictObject({
     )
     .optional()
     .register(RESTRICTIONS),
+  reviews: ReviewDefaultsSchema.optional(),
 });
 
-export function parseRoutesFile({ name: file, text }: DefinitionFile): Parsed<Pick<Definitions, 'routes' | 'paused'>> {
+export function parseRoutesFile({ name: file, text }: DefinitionFile): Parsed<Partial<Definitions>> {
   if (/^(?:(?:#.*|---|[ \t]*)\n)*- /.test(text))
     return { problems: [problemAt(file, 1, 'is a list: put the line `routes:` above it, as in mindmesh.yaml')] };
   const document = parseSettings(text, file, RoutesFileSchema, DEFINITION_YAML_BOUNDS);

@@ -8,14 +8,19 @@ import { listSchemaKeys } from '../settings/shapes.ts';
 import { normalizeNewlines } from '../settings/text.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
+  EXTENDED_GLOB_MESSAGE,
+  hasExtendedGlob,
   REPOSITORY_SETTINGS_FILE,
   type RepositorySettings,
   RepositorySettingsSchema,
 } from './repository-settings.ts';
+import { mergeReviewLayers, type ReviewLayer } from './review-defaults.ts';
 
 export interface ParsedRepositorySettings {
   /** Invalid values are replaced by defaults. */
   readonly settings: RepositorySettings;
+  /** What `settings.reviews` was merged from. Absent: nothing sets a key of it. */
+  readonly layers?: readonly ReviewLayer[];
   /** Each with its line and what is valid there, but without values from the file. */
   readonly problems: readonly string[];
   /** Set if the unreadable part may exclude files. Then no file may be sent to a model. */
@@ -34,15 +39,28 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
   const problems = [...collectProblems(document, RepositorySettingsSchema), ...findJoinedCommands(text, document)];
   const mayLackExclusions =
     problems.some(({ key }) => key === undefined || PATH_RELATED_KEY.test(key)) || hasStrayExclusion(document);
-  const settings = parseLeniently(RepositorySettingsSchema, document.value);
+  const written = parseLeniently(RepositorySettingsSchema, document.value);
+  const layers = [{ source: file, values: written.reviews }];
+  const settings = { ...written, reviews: mergeReviewLayers(layers) };
   problems.push(...findExtendedGlobs(settings, document));
   return {
     settings,
+    layers,
     problems: problems.map(formatProblem),
     ...(mayLackExclusions && EXCLUSION_HINT.test(text) && { lacksExclusions: true }),
     ...(problems.length > 0 &&
       problems.every(({ key = '' }) => UNRELATED_TO_TESTS.test(key)) && { hasIntactTests: true }),
   };
+}
+
+/** Puts the organisation's defaults below what a repository sets. */
+export function withReviewDefaults(
+  read: ParsedRepositorySettings,
+  defaults: readonly ReviewLayer[] = [],
+): ParsedRepositorySettings {
+  if (defaults.length === 0) return read;
+  const layers = [...defaults, ...(read.layers ?? [])];
+  return { ...read, layers, settings: { ...read.settings, reviews: mergeReviewLayers(layers) } };
 }
 
 /** Returns the defaults for a file that is entirely unusable. @param problem text that follows the file's name */
@@ -68,13 +86,9 @@ function findJoinedCommands(text: string, { file, value, lineOf }: SettingsDocum
   });
 }
 
-const EXTENDED_GLOB = /[!@+]\(|[*?]\([^()]*\|/;
-const EXTENDED_GLOB_MESSAGE =
-  'has an extended glob like !(a) or @(a|b), which is not supported: list the paths, or escape the parentheses of a name';
-
 /** The pattern is kept and stops no review, because it may name a directory like `(shop)` after all. */
 function findExtendedGlobs({ reviews }: RepositorySettings, { file, lineOf }: SettingsDocument): Problem[] {
-  if (!reviews.paths.some((pattern) => EXTENDED_GLOB.test(pattern))) return [];
+  if (!hasExtendedGlob(reviews.paths)) return [];
   const source = { from: 'file', file, line: lineOf(['reviews', 'paths']) } as const;
   return [{ source, key: 'reviews.paths', text: EXTENDED_GLOB_MESSAGE }];
 }

@@ -39,7 +39,7 @@ function patternListSchema(
       if (message !== undefined) ctx.addIssue({ code: 'custom', message });
       return mapPattern(normalized, normalize);
     });
-  return listOf(pattern).prefault([]);
+  return listOf(pattern);
 }
 
 const branches = patternListSchema(
@@ -78,7 +78,7 @@ export const MAX_INSTRUCTION_CHARS = 4_000;
 const InstructionSchema = z.preprocess(
   (value) => (typeof value === 'string' ? { text: value } : value),
   z.strictObject({
-    paths: boundedPaths,
+    paths: boundedPaths.prefault([]),
     text: z
       .string()
       .trim()
@@ -98,31 +98,31 @@ const SpecialistSchema = z.preprocess(
       .string()
       .transform(parseGeneralName)
       .refine((name) => SPECIALISTS.includes(name), NOT_A_SPECIALIST_MESSAGE),
-    paths: boundedPaths,
+    paths: boundedPaths.prefault([]),
   }),
 );
 
 const ReviewsSchema = z.strictObject({
-  enabled: z.boolean().default(true),
+  enabled: z.boolean(),
   /** Base branches of pull requests. */
   branches,
   paths: boundedPaths,
   labels,
   /** Logins. */
   authors,
-  drafts: z.boolean().default(true),
+  drafts: z.boolean(),
   /** After the first review, pushes are read only while a serious finding is open. */
-  once: z.boolean().default(false),
+  once: z.boolean(),
   /** Findings below this severity are hidden. */
-  severity: z.enum(SEVERITIES).default('low'),
-  show: z.enum(['summary', 'lines', 'both']).default('both'),
+  severity: z.enum(SEVERITIES),
+  show: z.enum(['summary', 'lines', 'both']),
   /** Findings of this severity or higher are proved with a test. Absent: only on request. */
   prove: z.preprocess((value) => (isNever(value) ? undefined : value), z.enum(SEVERITIES).optional()),
   /** 0: never. */
-  pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative().default(0)),
+  pauseAfterCommits: z.preprocess((value) => (isNever(value) ? 0 : value), z.int().nonnegative()),
   /** Specialists that read a change without a signal. */
-  specialists: listOf(SpecialistSchema).prefault([]),
-  instructions: listOf(InstructionSchema).prefault([]),
+  specialists: listOf(SpecialistSchema),
+  instructions: listOf(InstructionSchema),
   /** Language of the remarks. It goes into the prompt unfenced, so it must be too short for an instruction. */
   language: z
     .string()
@@ -130,6 +130,28 @@ const ReviewsSchema = z.strictObject({
     .regex(/^\p{L}[\p{L}\p{M}\d ()_-]{1,29}$/u, 'is not a language like German or pt-BR')
     .optional(),
 });
+
+/** The keys of `reviews` that one file sets. */
+export const WrittenReviewsSchema = z.preprocess(
+  (value) => (isNever(value) ? { enabled: false } : value),
+  ReviewsSchema.partial(),
+);
+export type WrittenReviews = z.infer<typeof WrittenReviewsSchema>;
+
+export const DEFAULT_REVIEWS: z.infer<typeof ReviewsSchema> = {
+  enabled: true,
+  branches: [],
+  paths: [],
+  labels: [],
+  authors: [],
+  drafts: true,
+  once: false,
+  severity: 'low',
+  show: 'both',
+  pauseAfterCommits: 0,
+  specialists: [],
+  instructions: [],
+};
 
 const INVALID_FOLDER_MESSAGE = 'is not a directory in the repository, like web or services/api';
 
@@ -184,7 +206,7 @@ const BranchPrefixSchema = z
 
 /** Settings that a repository's maintainers choose for the mesh. */
 export const RepositorySettingsSchema = z.strictObject({
-  reviews: z.preprocess((value) => (isNever(value) ? { enabled: false } : value), ReviewsSchema.prefault({})),
+  reviews: WrittenReviewsSchema.prefault({}),
   /** In which the tests run, where the sandbox is a Job. Default: the official image of the language. */
   image: ImageSchema.optional(),
   services: ServicesSchema,
@@ -200,9 +222,19 @@ export const RepositorySettingsSchema = z.strictObject({
   /** Commits of agents get the trailer `Signed-off-by`. templates/run/branch.sh.hbs reads this key too. */
   signOff: z.boolean().optional(),
 });
-export type RepositorySettings = z.infer<typeof RepositorySettingsSchema>;
+export type RepositorySettings = z.infer<typeof RepositorySettingsSchema> & { reviews: typeof DEFAULT_REVIEWS };
 
-export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = RepositorySettingsSchema.parse({});
+export const DEFAULT_REPOSITORY_SETTINGS: RepositorySettings = {
+  ...RepositorySettingsSchema.parse({}),
+  reviews: DEFAULT_REVIEWS,
+};
+
+export const EXTENDED_GLOB_MESSAGE =
+  'has an extended glob like !(a) or @(a|b), which is not supported: list the paths, or escape the parentheses of a name';
+
+export function hasExtendedGlob(patterns: readonly string[]): boolean {
+  return patterns.some((pattern) => /[!@+]\(|[*?]\([^()]*\|/.test(pattern));
+}
 
 /** Windows separates directories with a backslash. In `.gitignore` it escapes, as in `\#1`, `a\ b` and `app/\[id\]`. */
 function normalizeSlashes(pattern: string): string {

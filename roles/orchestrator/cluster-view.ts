@@ -8,8 +8,10 @@ import {
   type NodeCard,
   type OfferedGeneral,
 } from '../../protocols/presence.ts';
+import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
+import { collectReviewDefaults } from '../membership/review-defaults.ts';
 import { serviceName } from '../policy/failure.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
@@ -136,6 +138,10 @@ export class ClusterView {
     const isOlder = ({ presence: { card } }: Member) =>
       card.org === this.org && card.roles.some((role) => role !== 'aggregator') && !hasFeature(card, feature);
     return !this.#parts.roster.members().some(isOlder);
+  }
+
+  get reviewDefaults(): readonly ReviewLayer[] {
+    return collectReviewDefaults(this.org, [...this.#members.values()]);
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */

@@ -142,7 +142,15 @@ export class PlacementReport {
     const forges = needs.includes('forge') && this.#forges.length > 0 ? this.#forges : [GITHUB];
     const isAlert = work === 'investigation' || work === 'answer';
     return forges.flatMap((forge) => {
-      const task = { needs, forge, namedClusters: [], isAlert, isOnPull: work === 'review', isProof: false };
+      const task = {
+        needs,
+        forge,
+        namedClusters: [],
+        isAlert,
+        lacksRepository: isAlert,
+        isOnPull: work === 'review',
+        isProof: false,
+      };
       const event = { id: SAMPLE_ID, subject: forge === GITHUB ? SAMPLE_SUBJECT : `${forge}/${SAMPLE_SUBJECT}` };
       const eligible = new Map(
         matchNodes(event, general, { needs: task }, this.#view).map((each) => [each.peer, each]),

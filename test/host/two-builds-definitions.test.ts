@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { parse } from 'yaml';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
+import { PRIVATE, REPOSITORIES, startDefaultsScene } from '../e2e/defaults-scene.ts';
 import { settledStory } from '../e2e/mesh.ts';
 import { answerWith } from '../e2e/review-command/rig.ts';
 import { postWebhook } from '../support/github.ts';
@@ -131,4 +132,32 @@ test('host / two builds / 7207cd8c0 works beside a set with a service, and apply
   };
   await waitFor('the older node to read the result of the service', hasResult);
   await assertReadsAll(mesh, 'old');
+});
+
+test('host / two builds / beside 93038ec63, no model gets a file that the defaults exclude', PATIENT, async (t) => {
+  const scene = await startDefaultsScene();
+  const nodes = OPTED_IN.map((each) => ({ ...each, generals: ['code-review-general'] }));
+  const builds = await prepareTwoBuilds('93038ec63', { nodes, env: scene.env, overrides: scene.overrides });
+  const { mesh, dir, run } = builds;
+  t.after(() => builds.end().finally(scene.end));
+  await builds.startAll('old', 'aggregator');
+  scene.lab.hook({ url: `${mesh.url('aggregator')}/webhook/github`, secret: mesh.secret });
+  await mkdir(join(dir, 'generals'));
+  await writeFile(join(dir, 'generals/routes.yaml'), 'reviews:\n  paths: ["!private/**"]\n');
+  const { stdout } = await run('apply', 'generals', '--socket', mesh.sockets.orchestrator ?? '');
+  assert.match(stdout, /older version.*routes\.yaml has `reviews`/s);
+
+  // Each pull request has its own order of the nodes that may check its findings.
+  for (const repository of [...REPOSITORIES, ...REPOSITORIES]) {
+    const { received } = await scene.propose(mesh, repository);
+    assert.match(received, /readPlan/);
+    assert.doesNotMatch(received, PRIVATE);
+  }
+  const status = await run('status', '--socket', mesh.sockets.orchestrator ?? '');
+  assert.match(status.stdout, /older version ignores the files/);
+
+  // The upgraded node stored the orchestrator's card without the defaults.
+  await builds.replace('old', 'new');
+  await builds.stop('new');
+  assert.doesNotMatch((await scene.propose(mesh, 'acme/greedy')).received, PRIVATE);
 });

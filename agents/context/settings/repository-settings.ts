@@ -3,6 +3,7 @@ import {
   type ParsedRepositorySettings,
   readRepositorySettings,
   unreadableSettings,
+  withReviewDefaults,
 } from '../../../protocols/repositories/read-repository-settings.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
@@ -31,10 +32,15 @@ export async function loadRepositorySettings(source: SettingsSource): Promise<Re
 }
 
 /**
- * Returns the settings with the problems of their file. Denied access to the file is one of them.
+ * Returns the settings over the organisation's defaults, with the problems of their file.
+ * Denied access to the file is one of them.
  * @throws MeshError while the forge is unavailable, or the reason of an aborted signal
  */
-export async function loadSettingsWithProblems({
+export async function loadSettingsWithProblems(source: SettingsSource): Promise<ParsedRepositorySettings> {
+  return withReviewDefaults(await loadOwnSettings(source), source.forge?.reviewDefaults?.());
+}
+
+async function loadOwnSettings({
   repository,
   branch = 'HEAD',
   forge,

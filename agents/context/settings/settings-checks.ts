@@ -2,6 +2,7 @@ import { targetKey } from '../../../protocols/effects/effects.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '../../../protocols/ids.ts';
+import { withReviewDefaults } from '../../../protocols/repositories/read-repository-settings.ts';
 import { HOUR_MS } from '../../../protocols/time.ts';
 import { StandbyRunner } from '../../../roles/background/standby-runner.ts';
 import type { QueueRuntime } from '../../../roles/background/work-queue.ts';
@@ -116,7 +117,8 @@ export class SettingsChecks {
       if (!changesSettings(file, items)) return;
     }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
-    const body = buildSettingsCheck(file, event, sha, this.#parts.redact);
+    const read = withReviewDefaults(file.read, forge.reviewDefaults?.());
+    const body = buildSettingsCheck({ ...file, read }, event, sha, this.#parts.redact);
     await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);
   }
 }

@@ -1,3 +1,4 @@
+import { listReviewSources } from '../../../protocols/repositories/review-defaults.ts';
 import type { ReviewState } from '../../../protocols/work/review-state.ts';
 import { formatReviewReason } from '../../../protocols/work/review-state.ts';
 import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
@@ -82,8 +83,17 @@ async function explainReview({ task: { event }, toolContext, parts }: StepContex
     return [reason, ADVICE.request, ADVICE.override(head.sha)].join('\n\n');
   }
   const { title, summary } = toCheckBody(judged.verdict);
-  const mistakes = formatMistakes((await context.loadSettings()).problems, redact);
-  return [`**${commit}: ${renderTitle(title)}**`, summary, mistakes].filter(Boolean).join('\n\n');
+  const { layers = [], problems } = await context.loadSettings();
+  const sources = listReviewSources(layers).map(([key, from]) => `reviews.${key} comes from ${from.join(' and ')}`);
+  return [
+    `**${commit}: ${renderTitle(title)}**`,
+    summary,
+    formatList('Where the settings come from:', sources, redact),
+    // A mistake in the settings may be why a reviewer was skipped.
+    formatList('Mistakes in the settings on the default branch:', problems, redact),
+  ]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 function describeLateReview(review: ReviewState): string {
@@ -92,9 +102,6 @@ function describeLateReview(review: ReviewState): string {
     : `It is not reviewed: ${renderTitle(formatReviewReason(review))}.`;
 }
 
-/** A mistake in the settings may be why a reviewer was skipped. */
-function formatMistakes(problems: readonly string[], redact: Redact): string {
-  if (problems.length === 0) return '';
-  const lines = problems.map((problem) => `- ${renderInline(problem, redact)}`);
-  return ['Mistakes in the settings on the default branch:', '', ...lines].join('\n');
+function formatList(heading: string, items: readonly string[], redact: Redact): string {
+  return items.length === 0 ? '' : [heading, '', ...items.map((item) => `- ${renderInline(item, redact)}`)].join('\n');
 }

@@ -34,6 +34,7 @@ export function listNarrowedReviews(
     ...paused.map(
       (each) => `reviews are paused for ${each === '**' ? 'all repositories' : formatPause(each, unmatchedPauses)}`,
     ),
+    ...(after.reviews?.enabled === false && before?.reviews?.enabled !== false ? ['reviews are off by default'] : []),
     ...reviewers.flatMap(([name, { manifest }]) => compareReviewer(manifest, next.generals.get(name)?.manifest) ?? []),
     ...old.routes.filter(mayMatchReview).flatMap((route) => compareRoute(route, isReviewer, { old, next })),
     ...old.routes.flatMap((route) => compareAlertRoute(route, next) ?? []),

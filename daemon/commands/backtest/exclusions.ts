@@ -26,13 +26,19 @@ export class Exclusions {
   readonly #signal: AbortSignal;
 
   /** @throws MeshError `exclusions-unknown` */
-  static async load(checkout: Checkout, tip: string, signal: AbortSignal): Promise<Exclusions> {
+  static async load(
+    checkout: Checkout,
+    tip: string,
+    defaults: readonly string[],
+    signal: AbortSignal,
+  ): Promise<Exclusions> {
     const { settings, problems, lacksExclusions } = await readSettings(checkout, tip, signal);
     if (lacksExclusions) throw unknownExclusions('HEAD', problems.join('; '), 'Fix .mindmesh.yaml and commit it.');
     const working = await readSettings(checkout, undefined, signal);
     if (working.lacksExclusions)
       throw unknownExclusions('the working tree', working.problems.join('; '), 'Fix .mindmesh.yaml.');
-    return new Exclusions(checkout, tip, [settings.reviews.paths, working.settings.reviews.paths], signal);
+    const excluded = defaults.filter((pattern) => pattern.startsWith('!'));
+    return new Exclusions(checkout, tip, [excluded, settings.reviews.paths, working.settings.reviews.paths], signal);
   }
 
   private constructor(checkout: Checkout, tip: string, today: readonly (readonly string[])[], signal: AbortSignal) {

@@ -55,7 +55,7 @@ const NAME_FIXES = 'Name the commits that fixed bugs: `mindmesh backtest COMMIT.
  */
 export function selectCommits(
   { cwd, fixes, culprits, others }: Pick<BacktestRequest, 'cwd' | 'fixes' | 'culprits' | 'others'>,
-  { env, signal, onProgress }: Omit<ReviewOptions, 'config'>,
+  { config, env, signal, onProgress }: ReviewOptions,
 ): Promise<Selection> {
   return withTemporaryDirectory(tmpdir(), async (dir) => {
     const checkout = await Checkout.open({ cwd, env, dir, signal }).catch((error: unknown) => {
@@ -69,7 +69,7 @@ export function selectCommits(
     const history = await searchHistory(checkout, { culprits, others, fixes, signal, onProgress: onExamined });
     if (history.outcome !== 'found' || history.tip === undefined) throw explainNoBugs(history, isNamed);
     const { repository } = await findOrigin(checkout);
-    const exclusions = await Exclusions.load(checkout, history.tip, signal);
+    const exclusions = await Exclusions.load(checkout, history.tip, config.reviews.paths ?? [], signal);
     const drawn = isNamed ? history : extendSample(history, culprits * CANDIDATES_PER_COMMIT);
     const commits: SelectedCommit[] = [];
     for (const { fixes: chosen, ...change } of [

@@ -124,6 +124,7 @@ async function reviewIn(
     ? await (await import('./proof/prover.ts')).openProver(target, { ...targetParts, signal })
     : undefined;
   const { pull, forge, destination } = target;
+  forge.reviewDefaults = () => [{ source: 'the configuration', values: config.reviews }];
   const { repository, number, base, head } = pull;
   const commits = { base: base.sha, head: head.sha };
   const changed = target.isUnknown

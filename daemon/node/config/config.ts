@@ -24,6 +24,7 @@ import { nodeSection } from './sections/node.ts';
 import { discordSection, gitSection, noticesSection, slackSection } from './sections/notices.ts';
 import { orgSection } from './sections/org.ts';
 import { overlaySection } from './sections/overlay.ts';
+import { reviewsSection } from './sections/reviews.ts';
 import { routesSection, routingSection } from './sections/routes.ts';
 import { runsSection } from './sections/runs.ts';
 import { sandboxSection } from './sections/sandbox.ts';
@@ -40,6 +41,7 @@ export const SECTIONS: readonly Section[] = [
   ingestSection,
   routesSection,
   routingSection,
+  reviewsSection,
   alertsSection,
   generalsSection,
   definitionsSection,
@@ -72,6 +74,7 @@ export const SettingsSchema = z.strictObject({
   ingest: ingestSection.schema,
   routes: routesSection.schema,
   routing: routingSection.schema,
+  reviews: reviewsSection.schema,
   alerts: alertsSection.schema,
   generals: generalsSection.schema,
   definitions: definitionsSection.schema,

@@ -15,6 +15,8 @@ const ABILITIES = {
   proofs: (card) => hasFeature(card, 'proofs'),
   /** compat: 0.2.0 would change rule files for a proposal, and may require no approval (T13). */
   proposals: (card) => hasFeature(card, 'automations'),
+  /** compat: 0.4.0 ignores the defaults for all repositories. */
+  defaults: (card) => hasFeature(card, 'reviewDefaults'),
   issues: (card) => card.writesIssues,
 } as const satisfies Record<string, (card: NodeCard) => boolean | undefined>;
 export type Ability = keyof typeof ABILITIES;

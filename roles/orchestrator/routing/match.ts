@@ -2,6 +2,7 @@ import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { findGeneralKind, GENERALS, hasTrait } from '../../../protocols/generals.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { listExclusions } from '../../../protocols/repositories/review-defaults.ts';
 import { meetsNeed } from '../../../protocols/work/capabilities.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { findNeededAbility, type TaskNeeds } from './needs.ts';
@@ -33,7 +34,8 @@ export function matchNodes(
   const known = needs?.isOnPull ? listOfferingsForPull(general, needs, isPlaced, view) : view.offerings(general);
   const host = parseForgeHost(subject);
   // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
-  const all = host && view.isForgeHost(host) ? known.filter((each) => meetsNeed(each, 'forge', host)) : known;
+  const onHost = host && view.isForgeHost(host) ? known.filter((each) => meetsNeed(each, 'forge', host)) : known;
+  const all = needs?.lacksRepository ? onHost : omitOlderNodes(onHost, needs, view);
   const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, view.org));
   const ability = findNeededAbility(id, general, isQuestion, needs);
   if (ability === 'proposals') {
@@ -44,6 +46,22 @@ export function matchNodes(
   const able = mark(all.filter(({ abilities }) => ability === undefined || abilities.includes(ability)));
   // Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can.
   return ability === 'asking' ? preferTools(able, view.org) : able;
+}
+
+/**
+ * A node that ignores the defaults for all repositories gets no task in a repository if they exclude files. Other
+ * defaults only keep it from reviews that a newer node can do.
+ */
+function omitOlderNodes(
+  offerings: readonly Offering[],
+  needs: TaskNeeds | undefined,
+  view: ClusterView,
+): readonly Offering[] {
+  const newer = offerings.filter(({ abilities }) => abilities.includes('defaults'));
+  if (newer.length === offerings.length) return offerings;
+  const defaults = view.reviewDefaults;
+  const prefersNewer = defaults.length > 0 && needs?.isOnPull && newer.some((each) => isLive(each, view.org));
+  return prefersNewer || listExclusions(defaults).length > 0 ? newer : offerings;
 }
 
 /**

@@ -33,6 +33,8 @@ export interface TaskNeeds {
   /** Clusters that an alert or a person names. Each does the work with the best node that it has. */
   readonly namedClusters: readonly string[];
   readonly isAlert: boolean;
+  /** No default for repositories applies to the task. */
+  readonly lacksRepository?: boolean;
   /** The event is about an open pull request. */
   readonly isOnPull: boolean;
   readonly isProof: boolean;
@@ -68,6 +70,7 @@ export function deriveNeeds(event: MeshEvent, general: string, context: NeedsCon
     forge: parseForge(event.repository),
     namedClusters,
     isAlert,
+    lacksRepository: isAlert || event.repository === '',
     isOnPull: isOnOpenPull(event),
     isProof,
     proposal: develops && !isProof && isAboutProposal(event, tables) ? deriveProposalNeeds(event, tables) : undefined,

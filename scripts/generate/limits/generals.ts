@@ -28,6 +28,7 @@ import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { BORDER_LIMITS } from '../../../protocols/orgs/border.ts';
 import { CREDENTIAL_TIMES } from '../../../protocols/orgs/credential.ts';
 import { SHARED_DIFF_LIMITS } from '../../../protocols/orgs/shared-diff.ts';
+import { MAX_DEFAULTS_BYTES } from '../../../protocols/repositories/review-defaults.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '../../../protocols/work/campaign.ts';
 import { MAX_STARTS_PER_HOUR } from '../../../protocols/work/triggers.ts';
 import { DEADLINE_MS as GITEA_DEADLINE_MS } from '../../../roles/aggregator/gitea/completer.ts';
@@ -40,6 +41,7 @@ const REJECTED = 'The whole directory is rejected.';
 export const GENERAL_LIMITS: Limits = {
   'Markdown generals': [
     ['`NAME.md` or `routes.yaml`', size(DEFINITION_LIMITS.fileBytes), REJECTED],
+    ['`reviews` in `routes.yaml` or the configuration', size(MAX_DEFAULTS_BYTES), 'The file is rejected.'],
     ['Directory', filesAndSize(DEFINITION_LIMITS.files, DEFINITION_LIMITS.setBytes), REJECTED],
     ['`budget`', `${BUDGET.turns} turns, ${count(BUDGET.tokens, 'tokens')}, ${count(BUDGET.seconds, 's')}`, REJECTED],
     ['Frequency of a schedule', count(MAX_SCHEDULED_TIMES_PER_HOUR, 'times an hour'), REJECTED],

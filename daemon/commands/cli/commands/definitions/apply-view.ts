@@ -18,7 +18,13 @@ export interface ApplyReport extends Omit<Plan, 'current'> {
 }
 
 const MARKS = { added: '+', changed: '~', removed: '-' } as const;
-const NOUNS = { general: 'general', instructions: 'instructions for', route: 'route', pause: 'pause of' } as const;
+const NOUNS = {
+  general: 'general',
+  instructions: 'instructions for',
+  route: 'route',
+  pause: 'pause of',
+  default: 'default',
+} as const;
 
 /** The changes are printed before the set is written, so this has only the end of the report. */
 export const resultRendering: Rendering<ApplyReport> = {

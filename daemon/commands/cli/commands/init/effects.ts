@@ -38,6 +38,7 @@ export async function chooseEffects(
       ? replanRoutes(settings, current, switches)
       : {
           'routing.reviewers': settings.routing.reviewers ?? 'one',
+          'reviews.drafts': settings.reviews.drafts ?? false,
           'issues.rereadOn': 'mentions',
           ...planRoutes(switches),
         };

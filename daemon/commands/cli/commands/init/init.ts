@@ -124,7 +124,8 @@ function describeIssues({ command }: NodeFiles, settings: Settings): string[] {
   const wanted = [...new Set([...enabled, ...ISSUE_EFFECTS])];
   if (!off.includes('issue-opened') || wanted.length === enabled.length) return [];
   const isOnlyReviewing = off.includes('issue-sorted') && off.includes('pr-merged');
-  const state = isOnlyReviewing ? 'only reviews pull requests' : 'does not answer issues';
+  const drafts = settings.reviews.drafts === false ? ' that are not drafts' : '';
+  const state = isOnlyReviewing ? `only reviews pull requests${drafts}` : 'does not answer issues';
   return [
     `This install ${state}. To have issues answered and built, run \`${command} --effects ${wanted.join(',')}\`.`,
   ];

@@ -1,0 +1,50 @@
+import { isDeepStrictEqual } from 'node:util';
+import { formatSetStamp } from '../../protocols/definitions/set-stamp.ts';
+import { errorMessage } from '../../protocols/errors.ts';
+import type { NodeCard } from '../../protocols/presence.ts';
+import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
+import { collectReviewDefaults } from '../../roles/membership/review-defaults.ts';
+import { isForgotten } from '../../roles/replica/queries/nodes/capable-nodes.ts';
+import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { announceCard } from './announce-card.ts';
+import type { Config } from './config/config.ts';
+import type { Core } from './core.ts';
+import type { LifecycleStep } from './lifecycle.ts';
+
+/** Announces the defaults for all repositories on an orchestrator, and lets the node's forge answer with them. */
+export function createReviewDefaultsStep(config: Config, core: Core): LifecycleStep {
+  const { card, definitions, replica, roster, revoked, runtime } = core;
+  const announce = async () => {
+    const { stamp, definitions: applied } = definitions.current() ?? {};
+    const layers: ReviewLayer[] = [
+      { source: `the configuration of the node ${card.name}`, values: config.reviews },
+      ...(stamp === undefined
+        ? []
+        : [{ source: `definitions ${formatSetStamp(stamp)}`, version: stamp.version, values: applied?.reviews ?? {} }]),
+    ].filter(({ values }) => card.roles.includes('orchestrator') && Object.keys(values).length > 0);
+    if (isDeepStrictEqual(layers, card.reviewDefaults ?? [])) return;
+    card.reviewDefaults = layers;
+    await announceCard(core);
+  };
+  const counts = ({ peer }: NodeCard) =>
+    !revoked.has(peer) &&
+    !isForgotten(peer, replica.tables) &&
+    (replica.writers.requirement === undefined || replica.writers.findLastRights(peer)?.roles.includes('orchestrator'));
+  let unsubscribe: (() => void) | undefined;
+  return {
+    name: 'review defaults',
+    start: async () => {
+      await announce();
+      const stored = (await rangeRows(replica.tables, 'cards')).flatMap(([, row]) =>
+        row.card.reviewDefaults ? row.card : [],
+      );
+      core.late.reviewDefaults = () => collectReviewDefaults(card.org, roster.members(), stored.filter(counts));
+      unsubscribe = definitions.onChange(() => {
+        announce().catch((error: unknown) =>
+          runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the defaults for reviews'),
+        );
+      });
+    },
+    stop: () => unsubscribe?.(),
+  };
+}
