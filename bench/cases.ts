@@ -7,6 +7,7 @@ import { runFanOut } from './fan-out/fan-out.ts';
 import { runFilters } from './filters/filters.ts';
 import { runSearch } from './filters/search.ts';
 import { runFootprint } from './footprint.ts';
+import { runFortnight } from './fortnight/fortnight.ts';
 import { runIngest } from './ingest/ingest.ts';
 import { reportOf } from './ingest/report.ts';
 import { runLatency } from './latency/latency.ts';
@@ -50,6 +51,10 @@ export const CASES = {
     about:
       'real pull requests: calls, cost, what the code reviewer gets to see, and the start of `mindmesh review`, beside PR-Agent',
     run: (options) => runReviews(options),
+  },
+  fortnight: {
+    about: 'two generated weeks of a project through a plain `mindmesh init`: model calls, tokens, posts and edits',
+    run: (options) => runFortnight(options),
   },
   runs: {
     about: 'coding agents in Jobs of a cluster, all at one time: from the event to the Job, and to what is kept of it',

@@ -48,12 +48,12 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
-  --against RELEASE           agents, dispatch, fan-out, footprint, ingest, latency: also runs this release
+  --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, ingest, latency: also runs this release
                               (${COMPARABLE.join(', ')})
   --profile DIR               agents, backlog, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --nodes N                   fan-out, default 30
-  --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 7200), dashboard (default 10000), filters (default 1000, and ten times as many), backlog (default 2000, and ten times as many), logs (lines, default 500000)
+  --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 7200), dashboard (default 10000), filters (default 1000, and ten times as many), backlog (default 2000, and ten times as many), logs (lines, default 500000), fortnight (the first acts, default all)
   --repo PATH --at COMMIT --commits N     retrieval: a repository (default: this one), so many commits back (default 400) from one (default HEAD)
   --embeddings-url URL --model NAME     retrieval: also searches by meaning, with this server
   --keep-seconds S --minutes M     soak: how long settled events are kept, default 600; over how long the events are

@@ -1,6 +1,7 @@
 import type { Reports } from '../cases.ts';
 import type { Machine } from '../machine.ts';
 import type { Section } from './markdown.ts';
+import { fortnightSection } from './render-fortnight.ts';
 import {
   agentsSection,
   backlogSection,
@@ -55,6 +56,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('latency', 'Latency to the orchestrator', kept.latency, inDetails(latencySection)),
     section('agents', 'Reviews', kept.agents, agentsSection),
     section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),
+    section('fortnight', 'Two weeks of a project', kept.fortnight, fortnightSection),
     section('runs', 'Runs of coding agents', kept.runs, runsSection),
     section('catch-up', 'Catch-up', kept['catch-up'], catchUpSection),
     section('fan-out', 'Fan-out', kept['fan-out'], inDetails(fanOutSection)),

@@ -26,9 +26,14 @@ export function findGeneral(prompt: string): string | undefined {
   return /^You are ([\w-]+), the .+ agent of /m.exec(prompt.replaceAll(ANY_FENCE, ''))?.[1];
 }
 
-export function findFirstAddedLine(prompt: string): { readonly where: string; readonly line: number } | undefined {
-  const files = [...shownFiles([prompt])];
-  return files.flatMap(([where, { added }]) => [...added.keys()].slice(0, 1).map((line) => ({ where, line })))[0];
+/** Returns the first added line of the diff that contains the text. */
+export function findAddedLine(
+  prompt: string,
+  text = '',
+): { readonly where: string; readonly line: number } | undefined {
+  for (const [where, { added }] of shownFiles([prompt]))
+    for (const [line, shown] of added) if (shown.includes(text)) return { where, line };
+  return undefined;
 }
 
 /** Looks for each changed line of source in the prompts: in its own file, and an added one under its own number. */

@@ -1,4 +1,4 @@
-import { CODE_REVIEWER, findFirstAddedLine, findGeneral } from './coverage.ts';
+import { CODE_REVIEWER, findAddedLine, findGeneral } from './coverage.ts';
 import { joinMessages, type ModelRequest } from './model-request.ts';
 
 interface JsonSchema {
@@ -13,14 +13,19 @@ export const DEFECT = { title: 'An empty value is not handled', detail: 'It fail
 
 /** Answers a general in the form that it asks for. With `findsDefect`, the code reviewer gets one finding. */
 export function answerGeneral(request: ModelRequest, findsDefect: boolean): string {
-  const schema = (request.schema ?? {}) as JsonSchema;
   const prompt = joinMessages(request.messages);
-  const finding = schema.properties?.findings?.items;
-  const place = findsDefect && findGeneral(prompt) === CODE_REVIEWER ? findFirstAddedLine(prompt) : undefined;
-  const answer = Object(buildLeastValue(schema));
-  if (finding === undefined || place === undefined) return JSON.stringify(answer);
-  const found = { ...Object(buildLeastValue(finding)), ...DEFECT, severity: 'high', ...place };
-  return JSON.stringify({ ...answer, findings: [found] });
+  const place = findsDefect && findGeneral(prompt) === CODE_REVIEWER ? findAddedLine(prompt) : undefined;
+  return buildAnswer(request, place === undefined ? [] : [{ ...DEFECT, severity: 'high', ...place }]);
+}
+
+/** Returns the smallest answer of the requested form, with these findings and other fields if the form has them. */
+export function buildAnswer(request: ModelRequest, findings: readonly object[], fields: object = {}): string {
+  const schema = (request.schema ?? {}) as JsonSchema;
+  const { properties = {} } = schema;
+  const least = Object(buildLeastValue(properties.findings?.items ?? {}));
+  const given = { ...fields, findings: findings.map((finding) => ({ ...least, ...finding })) };
+  const known = Object.entries(given).filter(([name]) => name in properties);
+  return JSON.stringify({ ...Object(buildLeastValue(schema)), ...Object.fromEntries(known) });
 }
 
 /** Leaves out whatever may be left out. */

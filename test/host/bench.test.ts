@@ -10,6 +10,8 @@ const SHORT = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.2', '--connec
 
 /** Simulates a user whose PATH lacks Debian's folder for servers. */
 process.env.PATH = `${process.env.PATH}:/usr/sbin`;
+// The first acts of the fortnight depend on the seed.
+process.env.SEED = '1';
 
 /** Runs a case at minimum size and returns the object that it prints last. */
 async function measure(...args: readonly string[]) {
@@ -99,6 +101,14 @@ test('bench / soak / every review is posted once, and the samples and heaps are 
   assert.deepEqual(Object.keys(report.verdict), ['heap', 'rss', 'disk']);
   assert.equal(report.threadMicros['aggregator main'] > 0, process.platform === 'linux');
   assert.equal(typeof report.levelled, 'boolean');
+});
+
+test('bench / fortnight / both installs post the planted flaws, and their calls and posts are counted', async () => {
+  const { plain, once } = await measure('fortnight', '--events', '5');
+  for (const { calls, inputTokens, inputCostUsd, posts, flaws } of [plain, once]) {
+    assert.deepEqual(Object.values(flaws), [true, true]);
+    assert.ok(calls >= 4 && inputTokens > 0 && inputCostUsd > 0 && posts >= 2);
+  }
 });
 
 test('bench / filters / each filter finds the same in both stores, and has its ratio', async () => {
