@@ -1,12 +1,10 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadRepositoryContext } from '../../agents/develop/developer/context.ts';
 import type { Change } from '../../agents/develop/developer/form.ts';
-import { buildBranchName, formatCommitMessage } from '../../agents/develop/developer/names.ts';
 import { tryChanges } from '../../agents/develop/developer/workbench.ts';
 import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
@@ -37,11 +35,11 @@ const change = (files: Change['files'], tests: Change['tests'] = []): Change => 
 const limits = { timeoutMs: 60_000, keepBytes: 8_192 };
 const never = new AbortController().signal;
 
-test('host / developer / the first patch fails the real tests of the repository, the second one fixes it, and only that is pushed', async () => {
+test('host / developer / the first patch fails the real tests of the repository, the second one fixes it, and no leftover stays', async () => {
   needTool('git');
   needTool('bwrap');
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-developer-'));
-  const bare = makeBareRepository(dir, 'acme/app', FILES);
+  makeBareRepository(dir, 'acme/app', FILES);
   const server = await startGitServer(dir);
   try {
     const parts = { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined };
@@ -83,17 +81,8 @@ test('host / developer / the first patch fails the real tests of the repository,
     const ends = 'runs' in passed ? passed.runs.map(({ report }) => report.end) : [];
     assert.deepEqual(ends, ['passed'], JSON.stringify(passed));
 
-    const commit = {
-      branch: buildBranchName({ kind: 'feature', number: 7, title: 'The mean' }),
-      message: formatCommitMessage(mended.commitMessage, 7),
-      author: { name: 'mesh', email: 'mesh@example.org' },
-      at: 1_790_000_000_000,
-    };
-    const { sha } = await (await open()).push(commit, never);
-    const git = (...args: string[]) => execFileSync('git', ['-C', bare, ...args], { encoding: 'utf8' });
-    assert.equal(git('rev-parse', 'feature/7-the-mean').trim(), sha);
-    assert.deepEqual(git('diff', '--name-only', 'main', sha).trim().split('\n'), ['mean.js', 'mean.test.js']);
-    assert.equal(git('log', '-1', '--format=%B', sha).trim(), 'Add the mean\n\nRefs #7');
+    const diff = await (await open()).diff();
+    assert.deepEqual(diff.match(/(?<=^\+\+\+ b\/).+/gm), ['mean.js', 'mean.test.js']);
   } finally {
     await server.close();
     await rm(dir, { recursive: true });

@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { CheckoutOrigin } from '../../daemon/adapters/git/origin/checkout-origin.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/adapters/git/workspace-bounds.ts';
 import type { WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
+import { BareRepository } from '../support/github-lab/bare-repository.ts';
 import { type BuildWorld, type Files, never, withBuilds } from './build-world.ts';
 import { withEnv } from './package-sources.ts';
 
@@ -25,12 +26,10 @@ const PROJECT = '[build-system]\nrequires = []\nbuild-backend = "back_end"\nback
 const APP = { 'pyproject.toml': PROJECT, 'back_end.py': BACK_END, 'code.txt': 'main\n' };
 
 /** Pushes a branch on top of main, and returns what a proof opens for it. */
-async function propose({ open }: BuildWorld, branch: string, files: Files) {
-  const workspace = await open();
-  for (const [path, text] of Object.entries(files)) await workspace.write(path, text);
-  const author = { name: 'a', email: 'a@example.org' };
-  const { sha } = await workspace.push({ branch, message: branch, author, at: 1_700_000_000_000 }, never);
-  return { base: branch, baseSha: sha, target: { ref: 'main', sha: workspace.baseSha } };
+async function propose({ dir }: BuildWorld, branch: string, files: Files) {
+  const bare = new BareRepository(dir, 'acme/app');
+  const baseSha = await bare.commit({ branch, files, message: branch, person: { name: 'a', email: 'a@example.org' } });
+  return { base: branch, baseSha, target: { ref: 'main', sha: await bare.text(['rev-parse', 'main']) } };
 }
 
 /** Returns what the installation and the command saw, and the languages that had to be installed. */

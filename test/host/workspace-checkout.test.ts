@@ -101,10 +101,6 @@ test('host / checkout / tests have its LFS content, which is verified and never 
     unreadable: ['copy.dat', 'rates.dat'],
   });
   assert.equal(await workspace.diff(), '');
-
-  await workspace.write('rates.dat', 'rates\n');
-  const commit = { branch: 'fix', message: 'Fix', author: { name: 'a', email: 'a@example.org' }, at: 0 };
-  await assert.rejects(workspace.push(commit, never), /rates\.dat: it is stored in Git LFS/);
 });
 
 test('host / checkout / git shows one commit with the files of the sandbox and the version, and nothing else', async (t) => {

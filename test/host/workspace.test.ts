@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { lstat, mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,12 +11,6 @@ import { needTool } from './need.ts';
 
 const PASSWORD = 'token-that-nobody-may-see';
 const FILES = { 'src/a.ts': 'export const a = 1;\n', 'README.md': '# A\n', '.gitignore': 'ignored/\n' };
-const COMMIT = {
-  branch: 'feature/7-more',
-  message: 'More',
-  author: { name: 'mesh', email: 'mesh@example.org' },
-  at: 1_790_000_000_000,
-};
 const OF = { key: 'mm-1', repository: 'acme/app', base: 'main' };
 const never = new AbortController().signal;
 const fails = (code: Parameters<typeof hasCode>[1]) => (error: unknown) => hasCode(error, code);
@@ -25,7 +18,6 @@ const fails = (code: Parameters<typeof hasCode>[1]) => (error: unknown) => hasCo
 async function withForge(
   body: (forge: {
     dir: string;
-    bare: string;
     url: string;
     credentials: (string | undefined)[];
     open: (key?: string) => ReturnType<GitWorkspaces['open']>;
@@ -34,7 +26,7 @@ async function withForge(
 ): Promise<void> {
   needTool('git');
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-workspace-'));
-  const bare = makeBareRepository(dir, OF.repository, FILES, { 'link.txt': '/etc/passwd', 'src/out': '/etc' });
+  makeBareRepository(dir, OF.repository, FILES, { 'link.txt': '/etc/passwd', 'src/out': '/etc' });
   const { url, credentials, close } = await startGitServer(dir, PASSWORD);
   try {
     const options = { dir: join(dir, 'workspaces'), siteUrlOf: () => url, bounds };
@@ -42,15 +34,12 @@ async function withForge(
       sandbox: new BubblewrapSandbox({ hidden: [] }),
       credentials: async () => ({ username: 'x-access-token', password }),
     });
-    await body({ dir, bare, url, credentials, open: (key = OF.key) => workspaces.open({ ...OF, key }, never) });
+    await body({ dir, url, credentials, open: (key = OF.key) => workspaces.open({ ...OF, key }, never) });
   } finally {
     await close();
     await rm(dir, { recursive: true });
   }
 }
-
-const tipOf = (bare: string, branch: string) =>
-  execFileSync('git', ['-C', bare, 'rev-parse', '--verify', '--quiet', branch], { encoding: 'utf8' }).trim();
 
 describe('a workspace', () => {
   test('host / workspace / a new one removes those that nobody has opened for a day, but not the cache', async () => {
@@ -68,8 +57,8 @@ describe('a workspace', () => {
     });
   });
 
-  test('host / workspace / a change is committed and pushed; the same content gives the same sha, and a repeat changes nothing', async () => {
-    await withForge(async ({ bare, open }) => {
+  test('host / workspace / a change shows in the files and in the diff, also after a restart', async () => {
+    await withForge(async ({ open }) => {
       const workspace = await open();
       assert.deepEqual(await workspace.files(), ['.gitignore', 'README.md', 'link.txt', 'src/a.ts', 'src/out']);
       assert.equal(await workspace.read('src/a.ts'), FILES['src/a.ts']);
@@ -85,43 +74,16 @@ describe('a workspace', () => {
         'test/new/a.test.ts',
       ]);
       assert.match(await workspace.diff(), /^-export const a = 1;\n\+export const a = 2;$/m);
-      const { sha } = await workspace.push(COMMIT, never);
-      assert.equal(tipOf(bare, COMMIT.branch), sha);
-      assert.equal((await workspace.push(COMMIT, never)).sha, sha);
-      // Another process continues after a kill, and another node starts again. All of them produce the same commit.
-      assert.equal((await (await open()).push(COMMIT, never)).sha, sha);
-      const elsewhere = await open('mm-2');
-      await elsewhere.write('src/a.ts', 'export const a = 2;\n');
-      await elsewhere.write('test/new/a.test.ts', 'test();\n');
-      await elsewhere.remove('README.md');
-      assert.equal((await elsewhere.push(COMMIT, never)).sha, sha);
-      const stat = execFileSync('git', ['-C', bare, 'show', '--stat', '--format=%an %at', sha], { encoding: 'utf8' });
-      assert.match(stat, /^mesh 1790000000\n/);
-      assert.match(stat, /3 files changed/, 'links and what is ignored are as they were');
+      const diff = await (await open()).diff();
+      assert.equal(diff.match(/^diff --git/gm)?.length, 3, 'links and what is ignored are as they were');
       await workspace.close();
-    });
-  });
-
-  test('host / workspace / a branch that someone else moved is a conflict, and remains unchanged', async () => {
-    await withForge(async ({ bare, open }) => {
-      const [first, second] = [await open('mm-1'), await open('mm-2')];
-      await first.write('a', '1\n');
-      await second.write('a', '2\n');
-      const { sha } = await first.push(COMMIT, never);
-      await assert.rejects(second.push(COMMIT, never), fails('git-conflict'));
-      await assert.rejects(second.push({ ...COMMIT, expected: first.baseSha }, never), fails('git-conflict'));
-      assert.equal(tipOf(bare, COMMIT.branch), sha);
-      const moved = await second.push({ ...COMMIT, expected: sha }, never);
-      assert.equal(tipOf(bare, COMMIT.branch), moved.sha);
     });
   });
 
   test('host / workspace / the credential is only in requests, never on the disk or in an error', async () => {
     await withForge(async ({ dir, credentials, open }) => {
-      const workspace = await open();
-      await workspace.write('a', '1\n');
-      await workspace.push(COMMIT, never);
-      assert.ok(credentials.length > 3 && credentials.every((each) => each?.startsWith('Basic ')));
+      await open();
+      assert.ok(credentials.length > 0 && credentials.every((each) => each?.startsWith('Basic ')));
       const secrets = [PASSWORD, Buffer.from(`x-access-token:${PASSWORD}`).toString('base64')];
       const entries = await readdir(join(dir, 'workspaces'), { recursive: true, withFileTypes: true });
       for (const entry of entries.filter((each) => each.isFile())) {
@@ -184,24 +146,7 @@ describe('a workspace', () => {
   });
 
   test('host / workspace / names that git would interpret are refused', async () => {
-    await withForge(async ({ open, dir, url }) => {
-      const workspace = await open();
-      await workspace.write('a', '1\n');
-      for (const branch of [
-        '--delete',
-        '-f',
-        'a..b',
-        'a:refs/heads/main',
-        '+main',
-        'a b',
-        'x.lock',
-        'a@{1}',
-        '',
-        'refs/../x',
-        '$(id)',
-      ]) {
-        await assert.rejects(workspace.push({ ...COMMIT, branch }, never), fails('git-failed'), branch);
-      }
+    await withForge(async ({ dir, url }) => {
       const parts = { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials: async () => undefined };
       const workspaces = new GitWorkspaces({ dir: join(dir, 'w'), siteUrlOf: () => url }, parts);
       for (const repository of ['--upload-pack=id/x', 'a/b/c', '../x', 'a/..', 'a']) {
@@ -216,11 +161,12 @@ describe('a workspace', () => {
       await open();
       const [name = ''] = await readdir(join(dir, 'workspaces'));
       const [git, proof] = [join(dir, 'workspaces', name, 'git'), join(dir, 'proof')];
-      await writeFile(join(git, 'hooks', 'pre-push'), `#!/bin/sh\ntouch ${proof}\n`, { mode: 0o755 });
+      await writeFile(join(git, 'hooks', 'post-index-change'), `#!/bin/sh\ntouch ${proof}\n`, { mode: 0o755 });
       await writeFile(join(git, 'hooks', 'reference-transaction'), `#!/bin/sh\ntouch ${proof}\n`, { mode: 0o755 });
       const workspace = await open();
       await workspace.write('a', '1\n');
-      await workspace.push(COMMIT, never);
+      await workspace.diff();
+      await workspace.reset();
       await assert.rejects(lstat(proof));
     });
   });

@@ -81,12 +81,6 @@ export interface Workspace {
   listChanges(originals: ReadonlyMap<string, string | null>): Promise<Listing<ChangedFile>>;
   /** Returns a unified diff against the base commit. */
   diff(): Promise<string>;
-  /**
-   * Commits everything and pushes it to `branch`, if that is at `expected` (absent: if it does not exist). The same
-   * content always has the same sha, and a branch that is already at this commit is unchanged.
-   * @throws MeshError `git-conflict` if the branch is elsewhere, `git-failed`
-   */
-  push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }>;
   /** Removes the workspace. */
   close(): Promise<void>;
 }
@@ -151,16 +145,6 @@ export interface SandboxResult {
   readonly notes?: readonly string[];
   /** Why the command could not be run, such as an image that cannot be pulled. Says nothing about the code. */
   readonly unavailable?: string;
-}
-
-export interface CommitSpec {
-  readonly branch: string;
-  /** Sha at which the remote branch must be. */
-  readonly expected?: string;
-  readonly message: string;
-  readonly author: { readonly name: string; readonly email: string };
-  /** Wall-clock milliseconds; fixed, so that a retry creates the same commit. */
-  readonly at: number;
 }
 
 /** Starts the note that names the image of a command. Every result in a Job has it, so it is no sign of a problem. */

@@ -7,7 +7,7 @@ import { errorMessage } from '../../../../protocols/errors.ts';
 import { formatSize } from '../../../../protocols/settings/size.ts';
 import type { Git } from '../git.ts';
 import { readBlobs } from '../reader/blobs.ts';
-import { listCommitFiles, type TreeFile } from '../shallow-clone.ts';
+import type { TreeFile } from '../shallow-clone.ts';
 import type { LfsObject, OpenLfsObject, Origin } from './origin.ts';
 
 export interface LfsFile extends LfsObject, Pick<TreeFile, 'path' | 'executable'> {}
@@ -51,21 +51,6 @@ export async function findLfsFiles(git: Git, files: readonly TreeFile[], signal:
     const [, oid, size] = POINTER.exec(String(blobs.get(path))) ?? [];
     return oid === undefined ? [] : [{ path, executable, oid, size: Number(size) }];
   });
-}
-
-/** Returns the path of an LFS pointer of `base` that has other content than a pointer in `tree`. */
-export async function findReplacedPointer(
-  git: Git,
-  { base, tree }: { readonly base: string; readonly tree: string },
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const modified = await git.run(['diff-tree', '-r', '-z', '--name-only', '--diff-filter=M', base, tree], { signal });
-  const paths = [...(await selectLfsPaths(git, modified.split('\0')))];
-  if (paths.length === 0) return undefined;
-  const listPointers = async (sha: string) =>
-    (await findLfsFiles(git, await listCommitFiles(sha, git, paths), signal)).map(({ path }) => path);
-  const remaining = new Set(await listPointers(tree));
-  return (await listPointers(base)).find((path) => !remaining.has(path));
 }
 
 /** Keeps the verified LFS objects of one workspace. Calls must not overlap. */

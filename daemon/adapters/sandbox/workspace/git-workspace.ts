@@ -1,12 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { hasCode } from '../../../../protocols/errors.ts';
 import type { GrepQuery, GrepResult } from '../../../../roles/ports/code/git-reader.ts';
 import type {
   AddedPackages,
   BaseFile,
-  CommitSpec,
   SandboxCommand,
   SandboxResult,
   Workspace,
@@ -14,10 +13,9 @@ import type {
 import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
 import { computeChanges } from '../../git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
-import type { Git, GitCredential } from '../../git/git.ts';
-import { findReplacedPointer, selectLfsPaths } from '../../git/origin/lfs.ts';
+import type { Git } from '../../git/git.ts';
+import { selectLfsPaths } from '../../git/origin/lfs.ts';
 import { grepCommit } from '../../git/reader/grep.ts';
-import { toBranchRef, validateSha } from '../../git/refs.ts';
 import { listCommitFiles } from '../../git/shallow-clone.ts';
 import { Snapshots } from '../../git/snapshots.ts';
 import type { WorkspaceBounds } from '../../git/workspace-bounds.ts';
@@ -29,7 +27,6 @@ import { WorkspaceStates, type WorkspaceStatesParts } from './workspace-states.t
 
 export interface GitWorkspaceOptions {
   readonly dir: string;
-  readonly url: string;
   readonly repository: string;
   readonly baseSha: string;
   readonly bounds: WorkspaceBounds;
@@ -41,7 +38,6 @@ export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots
   readonly git: Git;
   readonly installer: Installer;
   readonly sandbox: Sandbox;
-  credential(signal: AbortSignal): Promise<GitCredential | undefined>;
 }
 
 const SANDBOX_ATTEMPTS = 3;
@@ -184,79 +180,9 @@ export class GitWorkspace implements Workspace {
     return this.#parts.git.run(['diff', '--cached', '--no-ext-diff', '--no-textconv', '--no-color', this.baseSha]);
   }
 
-  async push(commit: CommitSpec, signal: AbortSignal): Promise<{ readonly sha: string }> {
-    const ref = toBranchRef(commit.branch);
-    const expected = commit.expected === undefined ? '' : validateSha(commit.expected);
-    const sha = await this.#commit(commit, signal);
-    if ((await this.#readRemoteTip(ref, signal)) === sha) return { sha };
-    const credential = await this.#parts.credential(signal);
-    const lease = [
-      `--force-with-lease=${ref}:${expected}`,
-      '--no-recurse-submodules',
-      this.#options.url,
-      `${sha}:${ref}`,
-    ];
-    const { code, problem } = await this.#parts.git.attempt(['push', '--quiet', ...lease], { credential, signal });
-    if (code === 0) return { sha };
-    // Either the push was refused or its response was lost: the tip of the branch tells which.
-    const tip = await this.#readRemoteTip(ref, signal);
-    if (tip === sha) return { sha };
-    if ((tip ?? '') === expected)
-      throw new MeshError(
-        'git-failed',
-        { what: 'push', problem },
-        {
-          fix: 'Check that this node’s token has write access to the repository, and that no branch protection rule or hook rejects the push.',
-        },
-      );
-    throw new MeshError('git-conflict', { branch: commit.branch, expected: expected || 'nothing' });
-  }
-
   async close(): Promise<void> {
     await this.#parts.sandbox.close();
     await rm(this.#options.dir, { recursive: true, force: true });
-  }
-
-  /** Creates a commit whose sha depends only on its content, not on when, where or by whom it is created. */
-  async #commit({ message, author, at }: CommitSpec, signal: AbortSignal): Promise<string> {
-    const { git } = this.#parts;
-    await git.run(['add', '--all'], { signal });
-    const tree = (await git.run(['write-tree'], { signal })).trim();
-    if (tree === (await git.run(['rev-parse', `${this.baseSha}^{tree}`], { signal })).trim()) {
-      throw new MeshError(
-        'git-failed',
-        { what: 'commit', problem: 'there are no changes to commit' },
-        { fix: 'Check whether the branch already contains the change.' },
-      );
-    }
-    const path = await findReplacedPointer(git, { base: this.baseSha, tree }, signal);
-    if (path !== undefined)
-      throw new MeshError(
-        'edit-refused',
-        { path, problem: 'it is stored in Git LFS' },
-        { fix: 'Change this file manually.' },
-      );
-    const date = `${Math.floor(at / 1_000)} +0000`;
-    const env = {
-      GIT_AUTHOR_NAME: author.name,
-      GIT_AUTHOR_EMAIL: author.email,
-      GIT_AUTHOR_DATE: date,
-      GIT_COMMITTER_NAME: author.name,
-      GIT_COMMITTER_EMAIL: author.email,
-      GIT_COMMITTER_DATE: date,
-    };
-    return (
-      await git.run(['commit-tree', tree, '-p', this.baseSha], { env, input: `${message.trim()}\n`, signal })
-    ).trim();
-  }
-
-  async #readRemoteTip(ref: string, signal: AbortSignal): Promise<string | undefined> {
-    const credential = await this.#parts.credential(signal);
-    const listed = await this.#parts.git.run(['ls-remote', '--refs', this.#options.url, ref], { credential, signal });
-    return listed
-      .split('\n')
-      .find((line) => line.endsWith(`\t${ref}`))
-      ?.split('\t')[0];
   }
 
   async #listNames(...args: readonly [string, ...string[]]): Promise<string[]> {

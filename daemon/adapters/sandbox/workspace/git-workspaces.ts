@@ -79,7 +79,6 @@ export class GitWorkspaces implements Workspaces {
     const isSame = state?.repository === spec.repository && state.base === spec.base;
     const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
-    const credential = (callSignal: AbortSignal) => this.#credential(spec.repository, url, callSignal);
     const { packages: kinds = 'none', registries = [] } = this.#options;
     const { target, exclusions, image, services = [], focus } = spec;
     const findSharedCommit = async (callSignal: AbortSignal) =>
@@ -118,8 +117,8 @@ export class GitWorkspaces implements Workspaces {
     });
     const unsupported = this.#parts.sandbox.hasImages ? {} : { image, services };
     return new GitWorkspace(
-      { dir, url, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds, unsupported },
-      { git, installer, sandbox, supplements, credential, isExcluded, findSharedCommit },
+      { dir, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds, unsupported },
+      { git, installer, sandbox, supplements, isExcluded, findSharedCommit },
     );
   }
 
