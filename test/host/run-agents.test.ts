@@ -127,22 +127,15 @@ describe('published coding agents', { timeout }, () => {
     assert.equal(LastPrSchema.parse(JSON.parse(first.left)).title, 'Task 1: Totals');
     assert.equal(read('show', `${BRANCH}:total.js`), 'console.log(1 + 1)');
     assert.equal(read('show', `${BRANCH}:prices.txt`), '1 1', 'the file server of the image wrote it');
-    const output = new AgentOutput();
-    output.push(first.output);
-    const { session, toolCalls, promptTokens, lastMessage } = output.progress;
-    assert.deepEqual(
-      { toolCalls, promptTokens, lastMessage },
-      { toolCalls: 4, promptTokens: 100, lastMessage: 'It adds up.' },
-    );
+    const { progress, lastMessage } = readOutput(first.output);
+    assert.deepEqual([progress.toolCalls, progress.promptTokens, lastMessage], [4, 100, 'It adds up.']);
 
     const more = { ...spec, continueSession: true, contextVersion: 2, promptModification: 'Add taxes.' };
     script(/Add taxes/, [['Bash', { command: 'echo "console.log(2)" >> total.js' }]], 'Taxes too.');
     const next = await run(more, { run: runNamed('later') }, workspace);
     assert.equal(next.code, 0, next.output);
     assert.equal(read('show', `${BRANCH}:total.js`), 'console.log(1 + 1)\nconsole.log(2)');
-    const resumed = new AgentOutput();
-    resumed.push(next.output);
-    assert.equal(resumed.progress.session, session);
+    assert.equal(readOutput(next.output).progress.session, progress.session);
     assert.match(JSON.stringify(model.getLastRequest()?.body), /It adds up\./);
   });
 
@@ -168,8 +161,17 @@ describe('published coding agents', { timeout }, () => {
     assert.equal(code, 0, output);
     assert.equal(LastPrSchema.parse(JSON.parse(left)).body, 'Sums are there.');
     assert.equal(read('show', `${BRANCH}:sum.js`), '1;');
-    const said = new AgentOutput();
-    said.push(output);
-    assert.deepEqual([said.progress.tool, said.progress.lastMessage], ['write', 'Sums are there.']);
+    const { lastTool, lastMessage } = readOutput(output);
+    assert.deepEqual([lastTool, lastMessage], ['write', 'Sums are there.']);
   });
 });
+
+function readOutput(text: string) {
+  const output = new AgentOutput();
+  const actions = text.split('\n').flatMap((line) => output.push(line));
+  return {
+    progress: output.progress,
+    lastTool: actions.findLast((action) => action.kind === 'call')?.tool,
+    lastMessage: actions.findLast((action) => action.kind === 'message')?.text,
+  };
+}

@@ -1,28 +1,19 @@
 import * as z from 'zod';
 import { parseJson } from '../../../lib/json.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { type AgentAction, readActions } from './agent-actions.ts';
 
 /** Progress of an agent, read from its output so far. */
 export interface AgentProgress {
   /** Id of the conversation, which lets a later run continue it. */
   readonly session?: string;
-  readonly model?: string;
-  /** Newest step that the run's script reported, such as preparing the branch or starting the agent. */
-  readonly step?: string;
-  /** Newest message of the agent. */
-  readonly lastMessage?: string;
-  readonly tool?: string;
   readonly toolCalls: number;
   readonly promptTokens: number;
   readonly completionTokens: number;
   readonly costUsd: number;
-  /** Reason for a failure, as people read it. */
-  readonly problem?: string;
 }
 
 type TokenUsage = Pick<AgentProgress, 'promptTokens' | 'completionTokens' | 'costUsd'>;
-type ProgressUpdate = Partial<AgentProgress> & {
+type ProgressUpdate = Pick<AgentProgress, 'session'> & {
   readonly actions?: readonly AgentAction[];
   /** Usage of one message, which is repeated with each part of it. */
   readonly spent?: TokenUsage & { readonly message?: string };
@@ -31,12 +22,9 @@ type ProgressUpdate = Partial<AgentProgress> & {
 };
 
 const ZERO_USAGE: TokenUsage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
-/** Longer lines are not an agent's. */
-const MAX_LINE_CHARS = 4 * 2 ** 20;
 
 /** Parses the output of a run's job. Never throws: the output is untrusted, because a model controls it. */
 export class AgentOutput {
-  #partialLine = '';
   #progress: AgentProgress = { toolCalls: 0, ...ZERO_USAGE };
   /** Usage of all messages before the newest. */
   #priorUsage = ZERO_USAGE;
@@ -46,25 +34,13 @@ export class AgentOutput {
     return this.#progress;
   }
 
-  /**
-   * @param part next piece of the output, which may end anywhere
-   * @returns what the agent did in the lines that are now complete
-   */
-  push(part: string): AgentAction[] {
-    const lines = (this.#partialLine + part).split('\n');
-    this.#partialLine = (lines.pop() ?? '').slice(-MAX_LINE_CHARS);
-    return lines.flatMap((line) => this.#apply(readLine(line)));
-  }
-
-  #apply({ spent, total, actions = [], ...update }: ProgressUpdate): readonly AgentAction[] {
+  /** Reads the next line of the output, and returns what the agent did in it. */
+  push(line: string): readonly AgentAction[] {
+    const { spent, total, actions = [], ...update } = readLine(line);
     const calls = actions.filter((action) => action.kind === 'call');
     this.#progress = {
       ...this.#progress,
       ...update,
-      ...omitUndefined({
-        lastMessage: actions.findLast((each) => each.kind === 'message')?.text,
-        tool: calls.at(-1)?.tool,
-      }),
       toolCalls: this.#progress.toolCalls + calls.length,
       ...this.#sum(spent, total),
     };
@@ -91,14 +67,7 @@ export function findFailureReason(output: string): string | undefined {
   return [...output.matchAll(/^run: failed: (.+)$/gm)].at(-1)?.[1];
 }
 
-const SCRIPT_PREFIX = 'run: ';
-const FAILED_PREFIX = 'failed: ';
-
 function readLine(line: string): ProgressUpdate {
-  if (line.startsWith(SCRIPT_PREFIX)) {
-    const step = line.slice(SCRIPT_PREFIX.length).trim();
-    return step.startsWith(FAILED_PREFIX) ? { step, problem: step.slice(FAILED_PREFIX.length) } : { step };
-  }
   if (!line.startsWith('{')) return {};
   const event = parseJson(line);
   return { ...AgentLineSchema.safeParse(event).data, actions: readActions(event) };
@@ -132,7 +101,7 @@ const piUsage = z
 const AgentLineSchema = z.union([
   z
     .object({ type: z.literal('system'), subtype: z.literal('init'), session_id: text, model: text })
-    .transform(({ session_id: session, model }): ProgressUpdate => ({ session, model })),
+    .transform(({ session_id: session }): ProgressUpdate => ({ session })),
   z
     .object({
       type: z.literal('assistant'),
@@ -150,7 +119,7 @@ const AgentLineSchema = z.union([
       type: z.literal('message_end'),
       message: z.object({ role: z.literal('assistant'), model: text, usage: piUsage }),
     })
-    .transform(({ message: { model, usage: spent } }): ProgressUpdate => ({ model, spent })),
+    .transform(({ message: { usage: spent } }): ProgressUpdate => ({ spent })),
   z
     .object({ type: z.literal('thread.started'), thread_id: text })
     .transform(({ thread_id: session }): ProgressUpdate => ({ session })),

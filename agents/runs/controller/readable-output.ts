@@ -18,7 +18,7 @@ export async function* formatAgentOutput(lines: AsyncIterable<string>, redact: R
   const output = new AgentOutput();
   const format = createActionFormatter(redact);
   for await (const line of lines) {
-    const actions = output.push(`${line}\n`);
+    const actions = output.push(line);
     if (output.progress.session === undefined || !line.startsWith('{')) yield line;
     else yield* actions.flatMap(format);
   }
