@@ -90,8 +90,6 @@ interface PeerLink {
   readonly address?: string;
   /** Round trip of that connection, measured at least every 5 min. */
   readonly rttMs?: number;
-  /** Monotonic milliseconds of the last change of `connected`. */
-  readonly since: number;
   /** The reason why the last dial failed. */
   readonly problem?: string;
   /** Since when work cannot be delivered to this peer, in monotonic milliseconds. */
@@ -155,7 +153,6 @@ class Libp2pNode implements MeshNode {
   readonly #ownAddresses: OwnAddresses;
   readonly #idle: IdlePeers;
   readonly #keepalive: Keepalive;
-  readonly #changedAt = new Map<PeerId, number>();
   #libp2p: Libp2p<MeshServices> | undefined;
   #startedAt: number | undefined;
   #floods = false;
@@ -244,7 +241,6 @@ class Libp2pNode implements MeshNode {
     const isRefused = (peer: PeerId) => admission.dialBlockRemainingMs(peer) > 0;
     const sources = [...(options.join ?? []).map(createDnsSource), ...(parts.sources ?? [])];
     this.#finder = new PeerFinder(sources, { connections, queue, runtime, isOwn, isRefused, isOfConnectedPeer, call });
-    this.onPeer((peer) => this.#changedAt.set(peer, runtime.monotonic()));
   }
 
   readonly open: Mesh['open'] = (protocol, peer, handler) => this.#streams.open(protocol, peer, handler);
@@ -329,7 +325,6 @@ class Libp2pNode implements MeshNode {
       return {
         peer,
         connected: this.#connections.isAdmitted(peer),
-        since: this.#changedAt.get(peer) ?? this.#startedAt ?? 0,
         address,
         rttMs: connection?.rtt,
         problem,
