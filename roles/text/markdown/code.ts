@@ -11,8 +11,6 @@ export interface CodeBlock {
   readonly language: string;
   /** Its lines, each with its line break, without the indentation of lists and quotes around it. */
   readonly code: string;
-  /** False if the closing fence is missing. */
-  readonly isComplete: boolean;
 }
 
 /** Offsets of a code span, with its backticks. */
@@ -44,8 +42,7 @@ export function findCodeBlocks(lines: readonly string[]): CodeBlock[] {
 
 function toBlock({ map, markup, info, content }: Token): CodeBlock {
   const [from, to] = map ?? [0, 0];
-  const isComplete = markup === '' || to - from > content.split('\n').length;
-  return { from, to, fence: markup, language: info.trim().split(/\s/)[0] ?? '', code: content, isComplete };
+  return { from, to, fence: markup, language: info.trim().split(/\s/)[0] ?? '', code: content };
 }
 
 /** Whether GitHub offers to commit the block. */
