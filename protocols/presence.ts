@@ -95,6 +95,8 @@ const FEATURE_LEVELS = {
   endpoints: 17,
   /** Applies the defaults for all repositories. compat: 0.4.0 ignores them, and cannot parse a set that has some. */
   reviewDefaults: 18,
+  /** Knows `reviews.once`. compat: 0.4.0 would keep the check of a skipped push pending. */
+  reviewOnce: 19,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
 

@@ -133,6 +133,7 @@ export function formatReviewReason({
     case 'excluded':
       if (cause === UNTRUSTED) return 'the reviewer is configured to skip authors with this trust level';
       if (cause === REPOSITORY_PAUSED) return 'mindmesh is paused';
+      if (cause === 'reviews.once') return `${cause} skips pushes after a review`;
       return cause === 'closed'
         ? 'the pull request was closed'
         : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;

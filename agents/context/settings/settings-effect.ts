@@ -17,7 +17,8 @@ export function describeSettingsEffect({ reviews }: RepositorySettings, defaultB
     ...describeList('labels', reviews.labels),
     ...describeList('authors', reviews.authors),
     ...describeList('files', reviews.paths),
-    ...(reviews.drafts ? [] : ['skips drafts']),
+    ...(reviews.drafts && !reviews.once ? [] : ['skips drafts']),
+    ...(reviews.once ? ['skips later pushes unless a serious finding is open'] : []),
   ].join('; ');
 }
 

@@ -78,7 +78,7 @@ export function findReviewExclusion(reviews: ReviewSettings, pull: ReviewedPull)
   if (!isSelected(reviews.labels, labels, matchesLabel)) {
     return exclude('labels', labels.length === 0 ? 'it has no label' : `its labels are ${labels.join(', ')}`);
   }
-  if (!reviews.drafts && pull.draft) return exclude('drafts', 'it is a draft');
+  if ((!reviews.drafts || reviews.once) && pull.draft) return exclude('drafts', 'it is a draft');
   if (reviews.pauseAfterCommits > 0 && commits > reviews.pauseAfterCommits) {
     return exclude('pauseAfterCommits', `it has ${commits} commits`);
   }

@@ -20,6 +20,7 @@ import {
   type ReviewedPull,
   type ReviewSettings,
 } from '../../repository/diff/review-scope.ts';
+import { findOnceExclusion } from '../merge-check/last-read.ts';
 import { pullCommitKey } from '../tables/pulls.ts';
 
 /** Applies the repository's settings first, so that an excluded change costs no model call. */
@@ -63,6 +64,7 @@ async function findCurrentExclusion(reviews: ReviewSettings, step: StepContext):
     pushers: issueRef && (await loadPushers(reviews, { ...issueRef, ...described }, source)),
   };
   const exclusion = findReviewExclusion(reviews, pull);
+  if (exclusion === undefined && reviews.once) return findOnceExclusion(step);
   const mayHaveEnded = exclusion?.setting === 'reviews.drafts' || exclusion?.setting === 'reviews.labels';
   if (!mayHaveEnded || issueRef === undefined) return exclusion;
   const current = await unlessRefused(forge?.pullRequest(issueRef, signal), signal);

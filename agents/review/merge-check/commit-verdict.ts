@@ -16,6 +16,7 @@ import { loadMissedReviewers, selectApplicable } from '../queries/missed-reviewe
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 import { getSubjectNumber, getSubjectRepository, pullCommitKey } from '../tables/pulls.ts';
 import { findBrokenSettings } from './broken-settings.ts';
+import { loadLastReview } from './last-read.ts';
 import { loadOpenFindings } from './open-findings.ts';
 import { describePause, isInProgress, judgeReview, pickWorst, type ReviewEvidence, type Verdict } from './verdict.ts';
 
@@ -138,9 +139,11 @@ async function gatherEvidence(
     return checkExclusions(review, { settings, pull: { ...pull, base, pushers }, routes });
   };
   const missed = await loadMissedReviewers(review, context.sets, parts);
+  const isOnce = review.generals.some(({ cause }) => cause === 'reviews.once');
   return {
     ...review,
     findings,
+    earlier: isOnce ? await loadLastReview(subject, review.state, parts) : undefined,
     exclusions: reliesOnExclusions(review) ? await loadExclusions() : undefined,
     missed: missed && selectApplicable(missed, await loadFiles()),
     brokenSettings: await findBrokenSettings({ ...at, head, forge, signal, loadSettings, loadFiles }),

@@ -69,7 +69,7 @@ export const UNCHECKED_MS = MIN_CHECK_TIMEOUT_MS + MINUTE_MS;
 export async function loadOpenFindings(
   review: HeadReview,
   event: MeshEvent,
-  parts: PublishReviewParts,
+  parts: Omit<PublishReviewParts, 'service'> & Partial<Pick<PublishReviewParts, 'service'>>,
   signal: AbortSignal,
 ): Promise<HeadFindings> {
   const { subject, head } = review.state;
@@ -91,7 +91,7 @@ export async function loadOpenFindings(
   const histories = review.events.flatMap(({ history }) => (history && !history.settled ? [history] : []));
   const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
   const caveats = formatCaveats(selectReviewsForHead(head, recorded.reviews), redact);
-  const isShownElsewhere = service.serves('comment') || service.serves('review');
+  const isShownElsewhere = service === undefined || service.serves('comment') || service.serves('review');
   const trusted = recorded.reviews.filter(({ note }) => note.onLines);
   const advice = isShownElsewhere ? [] : selectAdvice(trusted, found.filter(isOpenRemark));
   if (found.length === 0 && !advice.some(({ needsNotice }) => needsNotice))
@@ -137,7 +137,7 @@ export async function loadOpenFindings(
   const located = await withForgeState(found, recorded, { ...parts, pull, threads: published.threads, signal });
   const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
   const facts = { ...buildSummaryFacts(pull, plan(located), recorded, redact), override };
-  return { ...findings, summary: formatReviewSummary(facts) };
+  return { ...findings, summary: formatReviewSummary({ ...facts, isUnreviewed: facts.reviews?.length === 0 }) };
 }
 
 const ONLY_CHECKS = { comment: false, review: false, check: true, verdicts: false } as const;

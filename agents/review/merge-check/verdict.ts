@@ -33,6 +33,8 @@ export interface ReviewEvidence extends Pick<HeadReview, 'state' | 'queued'>, In
   /** Absent if the state relies on no setting, label or route. */
   readonly exclusions?: ExclusionStatus;
   readonly missed?: MissedReviewers;
+  /** The last review of another commit, if `reviews.once` has skipped this one. */
+  readonly earlier?: HeadReview;
   /** The settings file, if the change adds a mistake to it. */
   readonly brokenSettings?: string;
 }
@@ -155,7 +157,7 @@ function advisePending({ by, cause }: ReviewEvidence['state']): string {
 }
 
 /** Returns the reason to pass, or what is missing for one. */
-function findReason({ state, generals, exclusions, missed }: ReviewEvidence, findings: OpenFindings): Ruling {
+function findReason({ state, generals, exclusions, missed, earlier }: ReviewEvidence, findings: OpenFindings): Ruling {
   const setting = exclusions?.is === 'holds' ? exclusions.setting : undefined;
   if (isExcludingSetting(setting)) return exclude(formatReviewReason({ reason: 'excluded', cause: setting }));
   if (missed !== undefined)
@@ -167,6 +169,10 @@ function findReason({ state, generals, exclusions, missed }: ReviewEvidence, fin
   // A passed check would allow a merge before the mesh learns that the draft is ready.
   if (setting === 'reviews.drafts') return pend('starts when the draft is marked as ready');
   if (setting === 'reviews.pauseAfterCommits') return pend(`paused by ${setting}`, ADVICE.request);
+  if (setting === 'reviews.once')
+    return earlier !== undefined && judgeReview({ ...earlier, findings }).because === 'read'
+      ? { ...exclude(`the last commit read is ${earlier.state.head.slice(0, 7)} (${setting})`), advice: ADVICE.request }
+      : pend(formatReviewReason({ reason: 'lost' }), ADVICE.request);
   const unfinished = generals.find(({ state, cause }) => state !== 'reviewed' && cause !== UNTRUSTED);
   if (unfinished !== undefined || generals.length === 0)
     return pend(formatReviewReason(unfinished ?? state), ADVICE.request);

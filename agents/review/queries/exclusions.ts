@@ -89,8 +89,9 @@ function mayHaveOmittedFiles({ state, end, read, passed }: GeneralProgress): boo
   return hasSeenFiles && end?.paths !== undefined && end.otherFiles?.excluded !== 0;
 }
 
-/** For the two settings that depend on the commits, which are not read again. */
-function isStillSkipped({ cause, end }: GeneralProgress, { pauseAfterCommits, paths }: ReviewSettings): boolean {
+/** For the settings that depend on the commits, which are not read again. */
+function isStillSkipped({ cause, end }: GeneralProgress, { once, pauseAfterCommits, paths }: ReviewSettings): boolean {
+  if (cause === 'reviews.once') return once;
   if (cause === 'reviews.pauseAfterCommits') return pauseAfterCommits > 0;
   const digest = digestPaths(paths);
   // compat: 0.2.0 does not record the patterns of a skip.

@@ -182,7 +182,7 @@ export function isTaskOf(taskGeneral: string, general: string): boolean {
   return taskGeneral === general || taskGeneral.startsWith(`${general}-at-`);
 }
 
-function listEnds(eventId: EventId, tables: Tables): TaskEnd[] {
+export function listEnds(eventId: EventId, tables: Tables): TaskEnd[] {
   return Object.entries<ReviewEnd>(getRow(tables, 'review_ends', eventId)?.ends ?? {}).map(([key, end]) => {
     const slot = key as SlotId;
     return { ...end, eventId, slot, general: generalOfSlot(slot) };

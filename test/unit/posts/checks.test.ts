@@ -69,6 +69,7 @@ test('posts / checks', () => {
     'Earlier findings cannot be read': check(READ, { findings: { remarks: [], isUnreadable: true } }),
     'A team’s own reviewer did not run': [ADVICE.unoffered(['billing']), ADVICE.missed(STAMP)],
     'Valid settings': settings('reviews:\n  drafts: true\n'),
+    'Settings that review once': settings('reviews:\n  once: true\n'),
     'Invalid settings': settings('reviews:\n  draft: true\n'),
     'A reviewer’s own check: no findings': ownCheck(answered('Fine.')),
     'A reviewer’s own check: a finding': ownCheck(answered('The login is unsafe.', { findings: [FAULT] })),
