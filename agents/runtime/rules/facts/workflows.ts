@@ -100,29 +100,23 @@ function findScriptInjections(workflow: ActionsWorkflow, added: readonly NewLine
   });
 }
 
-/** Scopes with which a token can modify code, workflows or packages. */
-const SENSITIVE_SCOPES = ['contents', 'actions', 'packages'];
-
+/** A single scope is not reported: many workflows need one, and a rule cannot tell which. */
 function findWritePermissions(workflow: ActionsWorkflow, added: readonly NewLine[]): LineFinding[] {
   const paths: Path[] = [['permissions'], ...Object.keys(workflow.jobs).map((name) => ['jobs', name, 'permissions'])];
   return paths.flatMap((path) => {
     const [, name] = path;
     const scopes = name === undefined ? workflow.permissions : workflow.jobs[String(name)]?.permissions;
-    const isAll = scopes === 'write-all';
-    const written = typeof scopes === 'object' ? SENSITIVE_SCOPES.filter((scope) => scopes[scope] === 'write') : [];
-    const requested = isAll
-      ? [{ what: 'everything', line: workflow.lineOf(path) }]
-      : written.map((scope) => ({ what: scope, line: workflow.lineOf([...path, scope]) }));
-    const granted = requested.filter(({ line }) => added.some((each) => each.line === line));
-    const [first] = granted;
-    if (first === undefined) return [];
+    const line = workflow.lineOf(path);
+    if (scopes !== 'write-all' || !added.some((each) => each.line === line)) return [];
+    const detail =
+      'Every action in the workflow can use this token. Grant the permission only to the job that needs it.';
     return [
       {
-        severity: isAll ? 'medium' : 'low',
-        title: `Workflow token has write access to ${granted.map(({ what }) => what).join(' and ')}`,
-        detail: 'Every action in the workflow can use this token. Grant the permission only to the job that needs it.',
+        severity: 'medium',
+        title: 'Workflow token has write access to everything',
+        detail,
         where: workflow.path,
-        line: first.line,
+        line,
       },
     ];
   });

@@ -158,9 +158,9 @@ const CASES: readonly Case[] = [
     facts: [],
   },
   {
-    id: 'write access',
+    id: 'write access to single scopes',
     files: [workflow('push', ['- run: make'], ['permissions:', '  contents: write', '  issues: write'])],
-    facts: ['3 Workflow token has write access to contents'],
+    facts: [],
   },
   {
     id: 'write access to everything',
@@ -341,7 +341,6 @@ test('general / facts / of a secret its line tells nothing', () => {
 const RELEASED_TITLES = [
   'A merge conflict is not resolved',
   'A migration comes without a test',
-  'A workflow gets a token that may write contents',
   'A workflow gets a token that may write everything',
   'Certificates are not checked here',
   'Code that anybody can propose is checked out where the secrets of the repository are',
