@@ -310,3 +310,15 @@ for (const { name, failure, weather, retries = 0, backMs } of OUTAGES) {
     assert.match(await askWhy(desk, number), /merged by override.*complete/);
   });
 }
+
+test('evidence / the review that a person’s review starts on an old pull request gets a check', async () => {
+  const { mesh, github, check } = await openReviewDesk();
+  mesh.weather = LOST;
+  const numbers = [CLEAN, FLAWED].map((files, i) => github.openPull('ada', { branch: `old-${i}`, files }));
+  mesh.weather = undefined;
+  const review = { id: 1, state: 'approved', body: 'Fine.', user: { login: 'bob' }, html_url: '' };
+  for (const number of numbers)
+    github.tellOf('pull_request_review submitted', number, 'bob', { review: { ...review, id: number } });
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(numbers.map(check), ['success', 'failure']);
+});

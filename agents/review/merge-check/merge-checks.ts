@@ -93,7 +93,7 @@ export class MergeChecks {
   readonly #queued = new BoundedMap<string, QueuedCommit>(MAX_REMEMBERED_PULLS);
   readonly #problems = new Map<string, { readonly text: string; readonly fix: string; readonly until: number }>();
   readonly #debouncer: RecordDebouncer;
-  /** Subject → repository name, for pull requests that are known only from a review command. */
+  /** Subject → repository name, for pull requests that are known only from a review command or a person's review. */
   readonly #undescribed = new BoundedMap<string, string>(MAX_REMEMBERED_PULLS);
   /** By the repository's name in subjects. */
   readonly #settings = new BoundedMap<string, { readonly read: ParsedRepositorySettings; readonly at: number }>(
@@ -214,10 +214,12 @@ export class MergeChecks {
   #findSubject(record: MeshRecord): string | undefined {
     if (record.type === 'action') return record.conversationId;
     if (isOverrideRecord(record)) return record.subject;
-    if (record.type !== 'event')
-      return 'eventId' in record && record.eventId
-        ? getEventRow(record.eventId, this.#parts.tables)?.subject
-        : undefined;
+    if (record.type !== 'event') {
+      const row = 'eventId' in record && record.eventId ? getEventRow(record.eventId, this.#parts.tables) : undefined;
+      const startsReview = record.type === 'distribution' && Boolean(record.review?.generals.length);
+      if (row !== undefined && startsReview) this.#undescribed.set(row.subject, row.repository);
+      return row?.subject;
+    }
     const { event } = record;
     const queued = this.#trackQueue(event);
     if (parseReviewCommand(event)?.name === 'review') this.#undescribed.set(event.subject, event.repository);
@@ -311,7 +313,7 @@ export class MergeChecks {
     return read;
   }
 
-  /** Asks the forge only if a command is about a pull request, or a head, that the tables do not describe. */
+  /** Asks the forge only if a command or a review is about a pull request, or a head, that the tables do not describe. */
   async #loadPull(subject: string, signal: AbortSignal): Promise<CommitCheckInput['pull'] | undefined> {
     const { tables } = this.#parts;
     const row = getRow(tables, 'pulls', subject);
