@@ -136,7 +136,7 @@ export async function processLentEvent(
 }
 
 /** Secrets cannot be masked in an encrypted record. Only the answer is encrypted, so names of files are dropped. */
-function redactAnalysis({ skipped: _, ...analysis }: Analysis, redact: Redact): Analysis {
+function redactAnalysis({ skipped: _, largest: _largest, ...analysis }: Analysis, redact: Redact): Analysis {
   const { incomplete } = analysis;
   const answer = redactJson(analysis.answer, redact) as Analysis['answer'];
   if (incomplete?.unread === undefined) return { ...analysis, answer };

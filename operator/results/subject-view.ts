@@ -2,6 +2,7 @@ import type { ReviewStateParts } from '../../agents/review/queries/review-state.
 import { truncate } from '../../lib/truncate.ts';
 import type { OfflineHolder } from '../../protocols/api/offline-holder.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../protocols/api/results.ts';
+import { describeLargestFiles } from '../../protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '../../protocols/display/offline-text.ts';
 import { isUnfixed } from '../../protocols/display/results-text.ts';
 import { describeTeamwork } from '../../protocols/display/specialist-text.ts';
@@ -148,7 +149,7 @@ function quoteText(event: MeshEvent, redact: Redact): string | undefined {
 function summarize(general: string, result: Result): string {
   const { summary, findings } = result.answer;
   const questions = hasTrait(general, 'refines-issues') ? findings.map(({ detail }) => `- ${detail}`) : [];
-  const notes = [...describeTeamwork(result), ...(result.caveats ?? [])];
+  const notes = [...describeTeamwork(result), ...describeLargestFiles(result), ...(result.caveats ?? [])];
   return [summary, ...questions, ...notes.map((text) => `- ${text}`)].join('\n');
 }
 

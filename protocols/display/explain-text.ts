@@ -1,6 +1,7 @@
 import type { ExplainView } from '../api/operator.ts';
 import type { AuthorPermission } from '../repositories/permission.ts';
 import { REPOSITORY_PAUSED } from '../work/pause.ts';
+import type { Result } from '../work/result.ts';
 import type { Withheld } from '../work/triggers.ts';
 import { describeSkippedAlert, isSkippedAlert } from './alert-text.ts';
 import { CAMPAIGN_RULE, CAMPAIGN_SKIPS } from './campaign-rules.ts';
@@ -47,4 +48,9 @@ export function formatTrust({
 export function formatAuthorPermission({ login, permission, problem }: AuthorPermission): string {
   if (permission === undefined) return `the permission of ${login} is unknown: ${problem}`;
   return `${login} has ${permission === 'none' ? 'no' : permission} permission`;
+}
+
+export function describeLargestFiles({ largest }: Pick<Result, 'largest'>): string[] {
+  const files = largest?.map(({ path, bytes }) => `${path} (${Math.round(bytes / 1_000)} kB)`).join(', ');
+  return files ? [`files that cost most: ${files}; exclude one with "!PATH" in reviews.paths of .mindmesh.yaml`] : [];
 }

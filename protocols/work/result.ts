@@ -175,6 +175,8 @@ export const ResultSchema = z.object({
   read: z.enum(['model', 'rules', 'nothing']).optional(),
   /** Changed files that a review skipped as generated, vendored or binary. */
   skipped: z.array(z.string()).optional(),
+  /** The files that cost most: the largest diffs that a model read, the largest first. */
+  largest: z.array(z.object({ path: z.string(), bytes: z.int().nonnegative() })).optional(),
   /**
    * Setting of the repository that excludes the change, such as `reviews.drafts`, or `closed` if the pull request was
    * closed. Nothing was reviewed, so a new request is processed again.

@@ -95,6 +95,18 @@ export function isUnseen(file: PagedFile, cursor: Cursor): boolean {
   return cursor[computeCursorKey(file)] === undefined;
 }
 
+/** A smaller diff costs about as much as the instructions of a prompt, and is not worth naming. */
+const MIN_LARGE_BYTES = 10_000;
+
+/** Returns the three shown files that cost most; undefined if none is large. */
+export function listLargestFiles(files: readonly PagedFile[], cursor: Cursor) {
+  const large = files
+    .filter((file) => !isUnseen(file, cursor))
+    .map(({ path, patch = '' }) => ({ path: path.slice(0, 300), bytes: Buffer.byteLength(patch) }))
+    .filter(({ bytes }) => bytes >= MIN_LARGE_BYTES);
+  return large.length === 0 ? undefined : large.sort((a, b) => b.bytes - a.bytes).slice(0, 3);
+}
+
 /** Names the files that no page shows, with the reason. */
 export function listHiddenFiles(files: readonly PagedFile[]): readonly string[] {
   return rankFiles(files.filter((file) => !isReadable(file))).map(

@@ -15,7 +15,7 @@ import { isLabelling } from '../../context/prompts/reply.ts';
 import { classifyTopic } from '../../context/prompts/subject.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { listSkippedFiles } from '../../repository/diff/changed-files.ts';
-import { listUnreadFiles } from '../../repository/diff/pages.ts';
+import { listLargestFiles, listUnreadFiles } from '../../repository/diff/pages.ts';
 import { loadReviewScope, type ReviewScope } from '../../repository/diff/scope.ts';
 import { getSharedScope } from '../../repository/diff/shared-scope.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
@@ -207,6 +207,7 @@ async function concludeReview(
     ...(reviewing && incomplete?.state !== 'not-done' && { read: 'model' }),
     ...(incomplete && { incomplete: { ...incomplete, ...(stop && { problem: stop.reason }) } }),
     ...(skipped.length > 0 && { skipped }),
+    largest: reviewing && listLargestFiles(scope?.files ?? [], batches.cursor),
     ...(caveats.length > 0 && { caveats: [...caveats] }),
   };
   return { transcript, analysis };

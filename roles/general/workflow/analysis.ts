@@ -25,6 +25,7 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   incomplete: true,
   read: true,
   skipped: true,
+  largest: true,
   passed: true,
   joined: true,
   requested: true,

@@ -5,6 +5,7 @@ import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
 import { describeAwaited, describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
 import { describeContextFull } from '../../../../protocols/display/context-text.ts';
 import { describeEffect } from '../../../../protocols/display/effect-text.ts';
+import { describeLargestFiles } from '../../../../protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '../../../../protocols/display/offline-text.ts';
 import { describeTeamwork } from '../../../../protocols/display/specialist-text.ts';
 import { formatUsd } from '../../../../protocols/work/cost.ts';
@@ -176,6 +177,7 @@ function resultLines(result: Result, display: Display): string[] {
       : wrapHanging('', sanitize(`instructions of ${formatSetStamp(result.definitions)}`), width, 2)),
     ...describeTeamwork(result).flatMap((line) => wrapHanging('', sanitize(line), width, 2)),
     ...incompleteLines(result, width),
+    ...describeLargestFiles(result).flatMap((line) => wrapHanging('', sanitize(line), width, 2)),
     ...[...(result.notes ?? []), ...(result.caveats ?? [])].flatMap((note) =>
       wrapHanging(`${display.paint.yellow('note')} `, sanitize(note), width),
     ),

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadSettingsWithProblems } from '../../../../../agents/context/settings/repository-settings.ts';
+import { PLAIN } from '../../../../../daemon/commands/cli/output/paint.ts';
+import { renderTask } from '../../../../../daemon/commands/cli/views/task.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
@@ -9,6 +11,7 @@ import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
 import { bootGeneral, OWNER, offerOf, recordsOn, storyOn, until } from '../../../../fakes/general-node.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
 import { ANSWER, ScriptedModel, type Turn } from '../../../../fakes/scripted-model.ts';
+import { EXPLAIN_MODEL, NOW } from '../../../daemon/commands/cli/fixture-views.ts';
 import { errorPattern } from '../../../error-pattern.ts';
 
 const changed = (path: string): ChangedFile => {
@@ -155,6 +158,28 @@ test('general / settings / excluded files are not shown to the model', async () 
   const told = JSON.stringify(model.requests[1]?.messages);
   assert.match(told, /new in src\/a\.ts/);
   assert.doesNotMatch(told, /dist\/a\.js/);
+});
+
+test('general / settings / explain names the files that cost most, and the setting that excludes them', async () => {
+  const sized = (path: string, lines: number) => ({
+    ...changed(path),
+    patch: `@@ -0,0 +1,${lines} @@\n${'+1234567890123456,\n'.repeat(lines).trimEnd()}`,
+  });
+  const files = [changed('src/a.ts'), sized('src/b.ts', 600), sized('data/a.txt', 1_000), sized('yarn.lock', 2_000)];
+  const explain = async (settings: string) => {
+    const forge = new MemoryForge({ files: { '.mindmesh.yaml': settings }, changed: files });
+    const { result } = await reviewed({ forge, turns: [ANSWER, ANSWER, ANSWER] });
+    const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+    return renderTask({ ...task, result }, {}, { paint: PLAIN, wide: false, width: 200, now: NOW }).replaceAll(
+      /\s+/g,
+      ' ',
+    );
+  };
+  assert.match(
+    await explain(''),
+    /cost most: data\/a\.txt \(19 kB\), src\/b\.ts \(11 kB\); .*"!PATH" in reviews\.paths/,
+  );
+  assert.match(await explain('reviews:\n  paths: "!data/a.txt"'), /cost most: src\/b\.ts \(11 kB\);/);
 });
 
 test('general / settings / a change of excluded files alone is not reviewed', async () => {
