@@ -73,7 +73,7 @@ const ProgressSchema = z.object({
 });
 export type ReviewProgress = z.infer<typeof ProgressSchema>;
 
-const GeneralReviewSchema = ProgressSchema.extend({
+export const GeneralReviewSchema = ProgressSchema.extend({
   general: z.string(),
   /** Its latest task, or the event that waits for it. */
   eventId: EventIdSchema.optional(),

@@ -1,12 +1,11 @@
 import { sharedKey } from '../../../protocols/effects/effects.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest, type EventId } from '../../../protocols/ids.ts';
+import { computeDigest } from '../../../protocols/ids.ts';
 import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
 import { REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
 import { isEventPaused } from '../../../roles/policy/definitions/pause.ts';
 import { isThreadChange } from '../../../roles/policy/forges/forges.ts';
 import type { AppliedSet } from '../../../roles/ports/applied-definitions.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
 import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
@@ -14,6 +13,7 @@ import { formatOverrideCommand, listFindingOverrides } from '../overrides/overri
 import type { PublishReviewParts } from '../publishing/publish-review.ts';
 import { reliesOnExclusions } from '../queries/exclusions.ts';
 import type { CurrentPull } from '../queries/general-review.ts';
+import { loadFirstEvent } from '../queries/history.ts';
 import { loadJudgements } from '../queries/judgements.ts';
 import { loadMissedReviewers } from '../queries/missed-reviewers.ts';
 import { isPartlyKnown, type ReviewStateParts } from '../queries/review-state.ts';
@@ -164,12 +164,4 @@ async function digestContext(
     inputs.push(settings.reviews, lacksExclusions, routes, getRow(tables, 'pulls', subject)?.eventId);
   }
   return computeDigest([JSON.stringify(inputs)], 12);
-}
-
-export async function loadFirstEvent(ids: readonly EventId[], parts: ReviewStateParts): Promise<MeshEvent | undefined> {
-  for (const id of ids) {
-    const { event } = await loadEventHistory(id, parts);
-    if (event !== undefined) return event;
-  }
-  return undefined;
 }

@@ -1,4 +1,5 @@
 import { type EffectKey, type EffectRef, effectKey } from '../../../protocols/effects/effects.ts';
+import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId, type EventId } from '../../../protocols/ids.ts';
 import type { Incomplete } from '../../../protocols/work/result.ts';
 import { parseReviewRetry } from '../../../roles/policy/review.ts';
@@ -156,4 +157,12 @@ export async function loadRecordedEffects(eventId: EventId, { tables }: EventHis
   return rows.flatMap(([, { kind, key, done }]) =>
     done === undefined ? [] : [{ kind, key, at: done.at, ref: done.ref, says: done.says ?? '' }],
   );
+}
+
+export async function loadFirstEvent(ids: readonly EventId[], parts: EventHistoryParts, fits = (_: MeshEvent) => true) {
+  for (const id of ids) {
+    const { event } = await loadEventHistory(id, parts);
+    if (event !== undefined && fits(event)) return event;
+  }
+  return undefined;
 }

@@ -8,8 +8,9 @@ import { matchesRule, toOpening } from '../../../roles/policy/definitions/rule.t
 import { getTrustLevel } from '../../../roles/policy/trust.ts';
 import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
 import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
 import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { loadFirstEvent } from './history.ts';
 import type { HeadReview } from './review-state.ts';
 
 /** Reviewers that the set routes a head to, and that its owner did not ask because it did not follow the set. */
@@ -33,10 +34,8 @@ export async function loadMissedReviewers(
   const set = sets?.findAt(requests[0]?.[1] ?? commit.at);
   if (set === undefined || (commit.definedReview?.definitions?.version ?? 0) >= set.stamp.version) return undefined;
   const current = sets?.findAt(Number.POSITIVE_INFINITY)?.definitions ?? set.definitions;
-  const event = await loadDescription(
-    requests.map(([id]) => id as EventId),
-    parts,
-  );
+  const ids = requests.map(([id]) => id as EventId);
+  const event = await loadFirstEvent(ids, parts, ({ data }) => data.pullRequest !== undefined);
   const names = listReviewers(set.definitions, event)
     .intersection(listReviewers(current, event))
     .difference(new Set(asked));
@@ -54,14 +53,6 @@ export function selectApplicable(missed: MissedReviewers, files?: readonly Chang
     ({ appliesTo }) => !appliesTo || !paths || paths.some((path) => isPathSelected(appliesTo.paths, path)),
   );
   return generals.length === 0 ? undefined : { ...missed, generals };
-}
-
-async function loadDescription(ids: readonly EventId[], parts: EventHistoryParts): Promise<MeshEvent | undefined> {
-  for (const id of ids) {
-    const { event } = await loadEventHistory(id, parts);
-    if (event?.data.pullRequest !== undefined) return event;
-  }
-  return undefined;
 }
 
 /** @param event undefined if it has expired: any route may have matched, until reconciliation describes the head again */

@@ -1,7 +1,7 @@
 import { omitUndefined } from '../../../lib/omit-undefined.ts';
 import { compareText, type PeerId } from '../../../protocols/ids.ts';
 import {
-  type GeneralReview,
+  GeneralReviewSchema,
   REVIEW_CAUSES,
   type ReviewProgress,
   type ReviewState,
@@ -107,27 +107,11 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
     base: pull.base,
     head: pull.head,
     ...combine(generals, known, pull),
-    generals: generals.map(toGeneralReview),
+    // The schema drops the evidence, which is not part of the API.
+    generals: generals.map((each) => GeneralReviewSchema.parse(each)),
   };
   const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
   return { ...known, state, generals, unavailable, queued: listQueuedRequests(events), withdrawn };
-}
-
-function toGeneralReview({
-  defined: _defined,
-  definitions: _definitions,
-  ...progress
-}: GeneralProgress): GeneralReview {
-  const {
-    end: _end,
-    retry: _retry,
-    isAbsent: _absent,
-    read: _read,
-    passed: _passed,
-    emptyPaths: _empty,
-    ...rest
-  } = progress;
-  return rest;
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {
