@@ -48,7 +48,7 @@ export function formatNextSteps(
     redact,
   }: { readonly isStandalone?: boolean; readonly isMerged?: boolean; readonly redact: Redact },
 ): string {
-  const serious = open.filter((each) => isSeriousRemark(each) && !each.isOfChecks);
+  const serious = open.filter(isSeriousRemark);
   const [first] = serious;
   if (first === undefined) return '';
   if (isMerged) return 'Fix each serious finding in a new pull request.';

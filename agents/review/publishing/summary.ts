@@ -162,9 +162,7 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     ...formatCaveats(facts.reviews ?? [], redact),
     `<sub>${commit}${invitation}</sub>`,
     formatDismissedMarker(dismissed.slice(0, Math.max(0, limits.remarks - open.length)), redact),
-    open.length === 0
-      ? ''
-      : formatSummaryMarker([...items, ...folded, ...suggestionItems].flatMap(({ marked }) => marked ?? [])),
+    open.length === 0 ? '' : formatSummaryMarker([...items, ...folded, ...suggestionItems].map(({ marked }) => marked)),
   ]);
 }
 
@@ -192,8 +190,7 @@ export function formatCaveats(reviews: readonly Review[], redact: Redact): strin
 
 interface ListItem {
   readonly text: string;
-  /** Absent for a failed check, which belongs to one commit and is not restored. */
-  readonly marked?: MarkedRemark;
+  readonly marked: MarkedRemark;
 }
 
 function joinItems(items: readonly ListItem[]): string {
@@ -211,13 +208,12 @@ interface ItemLimits extends Pick<SummaryLimits, 'detailChars'> {
 
 /** compat: 0.2.0 parses the visible form of an item, as `legacy.ts` does. */
 function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, hasEvidence }: ItemLimits): ListItem {
-  const { severity, title, posted, isOfChecks, isWish, proof } = remark;
+  const { severity, title, posted, isWish, proof } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
   const id = renderCode(formatFindingId(remark.id), redact);
   // compat: 0.2.0 splits this at commas, and ignores a finder that it does not know.
-  const mark =
-    isOfChecks === true ? '' : ` <sub>${id}, ${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
+  const mark = ` <sub>${id}, ${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
   // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
@@ -229,7 +225,6 @@ function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, h
   const below = isBlock ? `\n${renderIndented(detail, redact)}` : '';
   const start = `- ${isWish ? SUGGESTED_TEST_PREFIX : `**${severity}**`} ${renderInline(title, redact)}`;
   const text = `${start}${inlineDetail}${location}${mark}${below}`;
-  if (isOfChecks === true) return { text };
   const range: MarkedRemark['detail'] = isBlock
     ? [text.length - below.length, text.length]
     : [start.length + ': '.length, start.length + inlineDetail.length];
@@ -266,11 +261,11 @@ export function formatPlainFix({ line, fix, lineNow }: RemarkAtForge, redact: Re
 }
 
 function formatLocation(
-  { path, line, head, isInChange, isOfChecks }: RemarkAtForge,
+  { path, line, head, isInChange }: RemarkAtForge,
   repositoryUrl: string,
   redact: Redact,
 ): string {
-  if (path === undefined || isOfChecks === true) return '';
+  if (path === undefined) return '';
   if (line === undefined || !isInChange)
     return ` (${renderCode(line === undefined ? path : `${path}:${line}`, redact)})`;
   // A parenthesis would end the link's URL.

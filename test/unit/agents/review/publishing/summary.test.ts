@@ -65,13 +65,6 @@ test('review / summary / says that all is settled, and marks answers by rules', 
   assert.match(byRules, /, Security \(fixed rules, without a model\)<\/sub>/);
 });
 
-test('review / summary / a failed check has no line in the change', () => {
-  const failed = { title: '`unit` failed', detail: '2 of 9 tests', path: 'unit', severity: 'medium' } as const;
-  const { line: _, ...remark } = knownRemark({ ...failed, isByRules: true, isOfChecks: true });
-  const open = [remark];
-  assert.match(formatReviewSummary({ ...FACTS, open }), /^- \*\*medium\*\* `unit` failed: 2 of 9 tests$/m);
-});
-
 test('review / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
   const text = formatReviewSummary({ ...FACTS, open });
