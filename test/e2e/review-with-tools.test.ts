@@ -94,7 +94,7 @@ describe('a reviewer with tools, a model and GitHub', () => {
     );
     assert.equal(lab.reviews.reviews.length, 1);
     assert.ok(parseEffectKey(review.body));
-    assert.match(review.body, /^1 inline comment\./);
+    assert.match(review.body, /^New findings in the code: 1 \w+\./);
     const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
     const summary = await waitFor(
       'a summary',

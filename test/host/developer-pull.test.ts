@@ -107,7 +107,7 @@ describe('host / developer / the life of its pull request', () => {
     );
     const short = (await pull.head()).slice(0, 7);
     await pull.until('the summary is of the new commit', async () =>
-      (await pull.comments(/Verdict/)).join().includes(short),
+      (await pull.comments(/^### .*<sub>Commit /s)).join().includes(short),
     );
     assert.deepEqual(await pull.comments(/`lint` failed/), []);
 

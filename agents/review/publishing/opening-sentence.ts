@@ -28,6 +28,8 @@ export function chooseOpeningSentence(facts: OpeningFacts): string {
   if (serious.some(({ isBlocking }) => isBlocking)) return 'Changes are needed before merging.';
   if (serious.length > 0) return 'Check the serious findings before merging.';
   if (facts.gaps.length > 0) return 'The review is incomplete, so defects may have gone unnoticed.';
+  // The heading already says that nothing is open.
+  if (facts.open.length === 0) return '';
   return defects.length > 0 ? 'No serious findings are open.' : 'No defects are open.';
 }
 

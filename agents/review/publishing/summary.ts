@@ -1,5 +1,6 @@
 import { plural } from '../../../lib/plural.ts';
 import { formatDismissed } from '../../../protocols/display/dismissal-text.ts';
+import { countBySeverity, formatSeverityCounts } from '../../../protocols/display/results-text.ts';
 import { formatJoined } from '../../../protocols/display/specialist-text.ts';
 import { isAtLeast } from '../../../protocols/events/event-constants.ts';
 import { formatFindingId } from '../../../protocols/work/finding-id.ts';
@@ -143,9 +144,10 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
   const commit = facts.isUnreviewed
     ? 'These findings are from earlier reviews.'
     : `Commit ${renderCode(head.slice(0, 7), redact)}.`;
+  const verdict = truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS);
   return joinBlocks([
     `### ${formatHeadline(facts)}`,
-    `**Verdict:** ${truncateMarkdown(renderInline(chooseOpeningSentence(facts), redact), MAX_SENTENCE_CHARS)}`,
+    verdict && `**Verdict:** ${verdict}`,
     override === undefined ? '' : formatOverrideNote(override, redact),
     ...(facts.advice ?? []).map((each) => formatAdvice(each, facts)),
     ...gapNotes,
@@ -274,13 +276,13 @@ function formatLocation(
   return ` ([${renderCode(`${path}:${line}`, redact)}](${redact(page)}))`;
 }
 
-/** Formats a remark as an inline comment. compat: 0.2.0 parses this layout, which leaves no place for a marker. */
+/** Formats an inline comment. compat: 0.4.0 parses this layout, and reads the severity from its last line. */
 export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFacts, 'titles' | 'redact'>): string {
   const { severity, title, detail, suggestion } = remark;
   const { redact } = facts;
   const format = (fix: string) =>
     joinBlocks([
-      `**${renderInline(title, redact)}**`,
+      `**${severity.charAt(0).toUpperCase()}${severity.slice(1)}: ${renderInline(title, redact)}**`,
       renderBlocks(detail, redact),
       fix,
       `<sub>${severity} · ${formatFinders(remark, facts)}</sub>`,
@@ -294,5 +296,6 @@ export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFact
 /** Formats the body of a review, which accompanies its line comments. */
 export function formatReviewText({ lines, blocking }: Pick<ReviewPlan, 'lines' | 'blocking'>, redact: Redact): string {
   const others = blocking.map(({ severity, title }) => `- **${severity}** ${renderInline(title, redact)}`);
-  return joinBlocks([lines.length === 0 ? '' : `${plural(lines.length, 'inline comment')}.`, others.join('\n')]);
+  const counts = formatSeverityCounts(countBySeverity(lines));
+  return joinBlocks([counts && `New findings in the code: ${counts}.`, others.join('\n')]);
 }

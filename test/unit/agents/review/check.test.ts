@@ -80,7 +80,7 @@ test('review / check / one problem in other words is one remark, and two on one 
     title === twin.title ? { verdict: 'duplicate', duplicateOf: first?.id } : undefined,
   );
   const { read } = await publish(model, { findings: [FAULT, twin, { ...OTHER, line: undefined }] });
-  assert.match(read(), /^1 inline comment.*^### 2 findings, 1 serious/ms);
+  assert.match(read(), /^New findings in the code: 1 .*^### 2 findings, 1 serious/ms);
 });
 
 test('review / check / only a minor finding is merged into a dismissed one', async () => {

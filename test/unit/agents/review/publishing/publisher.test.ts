@@ -31,7 +31,7 @@ test('review / waits for the last reviewer, then writes one review and one summa
   await says(node, 1, 'code-review', { findings: [{ ...FAULT, title: 'Timing' }, SMALL] }, true);
   await clock.advance(GATHERED);
   const [review = '', ...reviews] = world.texts('review');
-  assert.match(review, /^1 inline comment\.\n\n\*\*Compares with ==\*\*/);
+  assert.match(review, /^New findings in the code: 1 high\.\n\n\*\*High: Compares with ==\*\*/);
   const [summary = '', ...summaries] = world.texts('comment');
   assert.match(summary, /^### 2 findings, 1 serious/);
   assert.deepEqual([reviews, summaries], [[], []]);

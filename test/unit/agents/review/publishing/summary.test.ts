@@ -59,7 +59,7 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
 test('review / summary / says that all is settled, and marks answers by rules', () => {
   assert.match(
     formatReviewSummary({ ...FACTS, settled: [knownRemark({ isSettled: true })] }),
-    /^### All findings are addressed\n\n.*\n\n<sub>/,
+    /^### All findings are addressed\n\n<sub>/,
   );
   const byRules = formatReviewSummary({ ...FACTS, open: [knownRemark({ isByRules: true })] });
   assert.match(byRules, /, Security \(fixed rules, without a model\)<\/sub>/);

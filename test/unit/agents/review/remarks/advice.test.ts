@@ -27,9 +27,9 @@ async function publish(general: string, said: Said): Promise<string> {
   return world.texts('comment').join();
 }
 
-test('review / advice / a hold appears under the verdict, even without findings, and mentions nobody', async () => {
+test('review / advice / a hold appears under the heading, even without findings, and mentions nobody', async () => {
   const summary = await publish('deployment', { ...HOLD, findings: [] });
-  assert.match(summary, /\*\*Verdict:\*\* .*\n\n\*\*Rollout advice:\*\* Hold: the column is missing\. Migrate first/);
+  assert.match(summary, /^### .*\n\n\*\*Rollout advice:\*\* Hold: the column is missing\. Migrate first/);
   assert.doesNotMatch(summary, / @ops/);
 });
 

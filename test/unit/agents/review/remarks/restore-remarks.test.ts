@@ -177,3 +177,12 @@ test('review / restored / the marker has no secret, and survives the masking of 
   const [remark] = restore(maskSecrets(summary));
   assert.deepEqual([remark?.title, remark?.path], ['Leaks [a GitHub token] as password:', '[a GitHub token]/a.ts']);
 });
+
+test('review / restored / an inline comment has the same title with and without its severity in front', () => {
+  const thread = { id: 'T1', remark: 'aaaaaa', path: 'a.ts', head: FIRST, isResolved: false, isAnswered: false };
+  for (const heading of ['Low: stock is ignored', 'High: Low: stock is ignored']) {
+    const threads = [{ ...thread, text: `**${heading}**\n\nWhy.\n\n<sub>high · Security</sub>` }];
+    const [remark] = collectAllRemarks([], { threads }, OPTIONS);
+    assert.deepEqual([remark?.severity, remark?.title], ['high', 'Low: stock is ignored']);
+  }
+});
