@@ -88,8 +88,8 @@ export type ReviewBody = z.input<typeof ReviewBodySchema>;
 /** Markdown to add to the inline comment of a remark, in place of an earlier note. */
 export const RemarkNoteBodySchema = z.object({ remark: RemarkIdSchema, text: z.string().min(1) });
 
-/** A review thread on a pull request, by its node id. */
-export const ThreadBodySchema = z.object({ thread: z.string().min(1) });
+/** A review thread on a pull request, by its node id. `isDismissed`: its finding was not fixed. */
+export const ThreadBodySchema = z.object({ thread: z.string().min(1), isDismissed: z.boolean().optional() });
 
 /** A submitted review that requested changes, by its id. `message`: why they are no longer needed. */
 export const DismissalBodySchema = z.object({ review: z.string().min(1), message: z.string().min(1) });

@@ -6,6 +6,8 @@ const NOTE_END = '<!-- mindmesh:end-note -->';
 
 /** Marks a remark whose thread the forge may show as open. compat: 0.4.0 removes it from Gitea's comments by its text. */
 export const RESOLVED_LINE = '✅ **Resolved.**';
+/** Starts the note of a remark that is closed without a fix. */
+export const DISMISSED_WORD = '**Dismissed**';
 
 /** The last line of a remark, before its marker and Gitea's "Resolved" line. A person's edit may add carriage returns. */
 const FOOTER = /(?<=\n)<sub>[^\n]*<\/sub>(?:\r?\n\r?\n[^\r\n]+){1,2}\s*$/;
@@ -21,8 +23,10 @@ export function withNote(body: string, note: string): string {
   return `${bare.slice(0, at)}${NOTE_START}\n\n${escapeMarkers(note).trim()}\n\n${NOTE_END}\n\n${bare.slice(at)}`;
 }
 
+/** Whether the note says that the remark is fixed or dismissed. */
 export function hasResolvedNote(body: string): boolean {
-  return body.replaceAll('\r', '').includes(`${NOTE_START}\n\n${RESOLVED_LINE}`);
+  const text = body.replaceAll('\r', '');
+  return [RESOLVED_LINE, DISMISSED_WORD].some((start) => text.includes(`${NOTE_START}\n\n${start}`));
 }
 
 export function withoutNote(text: string): string {

@@ -13,7 +13,7 @@ import type { RecordedEffect } from '../queries/history.ts';
 import { selectProof } from '../remarks/proofs.ts';
 import { hasId, isOpenRemark, type Remark } from '../remarks/remarks.ts';
 import { mapRemarkLine, type ReadFile } from '../remarks/repeats.ts';
-import type { RemarkAtForge } from './plan.ts';
+import type { RemarkAtForge, ReviewPlan } from './plan.ts';
 import { type SuggestionSource, validateSuggestion } from './suggestion.ts';
 
 export interface ForgeState {
@@ -98,13 +98,7 @@ async function findCommentLine(
 }
 
 /** Encodes the remarks that a review contains: their ids, with a `+` before those in its text. */
-export function encodeRemarks({
-  lines,
-  blocking,
-}: {
-  readonly lines: readonly Remark[];
-  readonly blocking: readonly Remark[];
-}): string {
+export function encodeRemarks({ lines, blocking }: Pick<ReviewPlan, 'lines' | 'blocking'>): string {
   return [...lines.map(({ id }) => id), ...blocking.map(({ id }) => `+${id}`)].join(' ');
 }
 

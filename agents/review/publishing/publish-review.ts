@@ -1,7 +1,8 @@
+import { ignoreError } from '../../../lib/ignore-error.ts';
 import { sumBy } from '../../../lib/sum.ts';
 import type { CheckBody, ReviewBody } from '../../../protocols/effects/effect-bodies.ts';
 import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
-import { RESOLVED_LINE } from '../../../protocols/effects/remark-note.ts';
+import { DISMISSED_WORD, RESOLVED_LINE } from '../../../protocols/effects/remark-note.ts';
 import { hasCategory, hasCode } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
@@ -14,6 +15,7 @@ import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/rev
 import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
 import type { Redact } from '../../../roles/text/secrets/redact.ts';
 import { formatIncompleteNotice, formatIncompleteTitle } from '../../context/markdown/incomplete.ts';
+import { renderInline } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { SharedReads } from '../../context/task/shared-reads.ts';
@@ -83,7 +85,9 @@ export async function publishReview(
     review: service.serves('review'),
     check: service.serves('check-run'),
   };
-  const isClean = collectRemarks(reviews).length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
+  const collected = collectRemarks(reviews);
+  const hasFindings = collected.some(({ isOfChecks }) => !isOfChecks);
+  const isClean = collected.length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
   const hasAdvice = selectAdvice(reviews, []).some(({ needsNotice }) => needsNotice);
   if (isClean && !hasAdvice && written.length === 0 && isOpening(event)) return undefined;
   const at = { repository: withCurrentName(event, parts.tables).repository, number: getSubjectNumber(subject) };
@@ -96,7 +100,7 @@ export async function publishReview(
   const writtenAt = Math.max(-1, ...written.flatMap(({ key, at }) => (key === summaryKey(subject) ? at : [])));
   const isClosed = !isReviewable(subject, pull, parts.tables);
   // No further review will come, so this is the last chance to show what was found in the merged code.
-  const isLate = isClosed && pull.merged && (hasAdvice || hasFindings(reviews)) && !isUpToDate(subject, unchecked);
+  const isLate = isClosed && pull.merged && (hasAdvice || hasFindings) && !isUpToDate(subject, unchecked);
   const awaitsReview = isUnreviewed && !isLate;
   if ((isClosed && !isLate) || isLocked || (awaitsReview && decided.every(({ at }) => at < writtenAt)))
     return undefined;
@@ -211,10 +215,6 @@ export function buildSummaryFacts(
   };
 }
 
-function hasFindings(reviews: PullRecords['reviews']): boolean {
-  return collectRemarks(reviews).some(({ isOfChecks }) => !isOfChecks);
-}
-
 async function isStillAt(
   { at, head }: Pick<Publication, 'at' | 'head'>,
   { forge }: PublishReviewParts,
@@ -268,7 +268,7 @@ interface NoteSources {
 }
 
 /**
- * Adds to the inline comment of each remark its proof, and that it is resolved if its thread cannot show that.
+ * Adds to the inline comment of each remark its proof, and how it was closed if its thread cannot show that.
  * @returns the remarks whose comments have their notes. The summary shows the proofs of the others.
  */
 async function writeNotes(
@@ -284,9 +284,13 @@ async function writeNotes(
     const thread = threads?.find((each) => hasId(remark, each.remark));
     if (thread === undefined || !parts.service.serves('remark-note')) continue;
     const proof = remark.proof === undefined ? '' : formatProofNote(remark, remark.proof, thread, facts);
-    const isResolved = unresolvable.has(remark) || (thread.hasResolvedNote && !isOpenRemark(remark));
+    // A thread that a person resolved already shows who dismissed the finding.
+    const isUnexplained = unresolvable.has(remark) || (remark.dismissal && thread.resolvedBy === undefined);
+    const isResolved = isUnexplained || (thread.hasResolvedNote && !isOpenRemark(remark));
+    const by = remark.dismissal?.by;
+    const end = by === undefined ? RESOLVED_LINE : `${DISMISSED_WORD} by ${renderInline(by, facts.redact)}.`;
     const reopened = thread.hasResolvedNote ? 'This finding is open again.' : '';
-    const body = { remark: thread.remark, text: isResolved ? joinBlocks([RESOLVED_LINE, proof]) : proof || reopened };
+    const body = { remark: thread.remark, text: isResolved ? joinBlocks([end, proof]) : proof || reopened };
     if (body.text === '') continue;
     const name = `proof-${thread.remark}`;
     const key = sharedKey(subject, name);
@@ -305,7 +309,8 @@ async function resolveThreads({ subject, at, plan, perform }: Publication): Prom
   for (const remark of plan.resolved) {
     const { id, thread = '' } = remark;
     const key = sharedKey(subject, `resolved ${id}`);
-    const resolving = perform({ name: `resolved-${id}`, kind: 'resolved-thread', target: at, body: { thread }, key });
+    const body = { thread, ...(remark.dismissal && { isDismissed: true }) };
+    const resolving = perform({ name: `resolved-${id}`, kind: 'resolved-thread', target: at, body, key });
     if (!(await ignoreForbidden(resolving))) unresolvable.add(remark);
   }
   return unresolvable;
@@ -401,22 +406,11 @@ async function writeSummary(publication: Publication): Promise<void> {
 
 /** Ignores a replaced head: the new one has its own event and its own review. */
 async function ignoreStaleHead(effect: Promise<EffectResult>): Promise<boolean> {
-  try {
-    await effect;
-    return true;
-  } catch (error) {
-    if (hasCategory(error, 'head-gone')) return false;
-    throw error;
-  }
+  return (await ignoreError(effect, (error) => hasCategory(error, 'head-gone'))) !== undefined;
 }
 
 /** Returns false if a permission is missing: GitHub requires write access to the code to resolve threads. */
 async function ignoreForbidden(effect: Promise<EffectResult>): Promise<boolean> {
-  try {
-    await effect;
-    return true;
-  } catch (error) {
-    if (!hasCategory(error, 'forbidden') && !hasCode(error, 'effect-unserved')) throw error;
-    return false;
-  }
+  const isForbidden = (error: unknown) => hasCategory(error, 'forbidden') || hasCode(error, 'effect-unserved');
+  return (await ignoreError(effect, isForbidden)) !== undefined;
 }

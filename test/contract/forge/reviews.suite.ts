@@ -99,6 +99,17 @@ export function reviewsSuite(lab: ForgeLab): void {
     assert.deepEqual(await threads.ours(at, SIGNAL), [{ ...thread, isResolved: true, isResolvedByUs: true }]);
   });
 
+  test('remarks / a dismissed one is closed, and does not say that it is resolved', async () => {
+    const { at, sha } = await open();
+    await effects.review.write(at, MARKER, { sha, text: 'See.', comments: [remarkOn(2)] }, SIGNAL);
+    const [thread] = await threads.ours(at, SIGNAL);
+    await effects['resolved-thread'].create(at, MARKER, { thread: thread?.id, isDismissed: true }, SIGNAL);
+    await effects['remark-note'].create(at, MARKER, { remark: thread?.remark, text: '**Dismissed** by bob.' }, SIGNAL);
+    const closed = { ...thread, isResolved: true, isResolvedByUs: true, hasResolvedNote: true };
+    assert.deepEqual(await threads.ours(at, SIGNAL), [closed]);
+    assert.doesNotMatch((await forge.reviewComments(at, SIGNAL)).items[0]?.body ?? '', /Resolved/);
+  });
+
   test('reviews / a remark on a line that does not exist moves into the text, which can be rewritten', async () => {
     const { at, sha } = await open();
     const { id } = await effects.review.write(at, MARKER, { sha, text: '### First', comments: [remarkOn(99)] }, SIGNAL);

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import type { EffectKey } from '../../../../protocols/effects/effects.ts';
 import { parseEffectKey, parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import { RESOLVED_LINE, withoutNote } from '../../../../protocols/effects/remark-note.ts';
+import { hasResolvedNote, RESOLVED_LINE, withoutNote } from '../../../../protocols/effects/remark-note.ts';
 import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
 import type { ReviewThread, ReviewThreads } from '../../../../roles/ports/forge/review-threads.ts';
 import { isBareRequest } from '../shared/bare-request.ts';
@@ -12,7 +12,7 @@ import { parseField, splitMarker } from './marker-fields.ts';
 import { COMMENT_PATH, isBlocking, listOwnReviews, listOwnReviewTexts, listThreads, type Thread } from './reviews.ts';
 import { toAuthor, UserSchema } from './shapes.ts';
 
-/** Added to a remark whose thread the mesh has resolved. */
+/** Added to a fixed remark whose thread the mesh has resolved. */
 export const RESOLVED_NOTE = `\n\n${RESOLVED_LINE}`;
 
 const ReactionsSchema = z.array(z.object({ user: UserSchema.nullish(), content: z.string() })).nullable();
@@ -72,6 +72,7 @@ function toReviewThread({ root, replies, sha }: Thread, remark: string, self: st
     // Collapsing a thread that is already marked as resolved is not feedback on the remark.
     ...(!isResolvedByUs && isPerson(resolver, self) && { resolvedBy: resolver?.login }),
     ...(isResolvedByUs && { isResolvedByUs }),
+    ...(hasResolvedNote(root.body) && { hasResolvedNote: true }),
     path: root.path,
     ...(root.position > 0 && { line: root.position }),
     head: sha,

@@ -28,7 +28,8 @@ const [ID = ''] = listRemarkIds(reviewOf('security', [FAULT]));
 /** Publishes one finding on its line. */
 async function publish(finding = FAULT) {
   const [clock, world] = [new ManualClock(), new PullWorld()];
-  const options = { clock, world, kinds: ['comment', 'review', 'resolved-thread', 'dismissal'] as const };
+  const kinds = ['comment', 'review', 'resolved-thread', 'remark-note', 'dismissal'] as const;
+  const options = { clock, world, kinds };
   let node = await reviewNode('a', options);
   let events = 1;
   await asks(node, events, ['security']);
@@ -97,6 +98,7 @@ test('dismissals / a resolved thread is named and recorded once, and unresolving
   assert.equal(headline(), '### 1 serious finding');
   await setThread({ ...BY_BOB, resolvedBy: 'eve' });
   assert.deepEqual(await audit(), ['finding_resolved bob', 'finding_reopened', 'finding_resolved eve']);
+  assert.deepEqual(world.notes, []);
 });
 
 test('dismissals / a thread that another person has resolved since it was last read names that person', async () => {
@@ -139,6 +141,7 @@ test('dismissals / an override of a finding is published, lifts the request for 
   assert.equal(headline(), '### No open findings · 1 serious finding dismissed by ada');
   assert.doesNotMatch(summary(), /@bob|<b>/);
   assert.deepEqual([world.resolved.items.length, world.dismissed.items.length], [1, 1]);
+  assert.deepEqual(world.notes, [{ remark: ID, text: '**Dismissed** by ada.' }]);
   assert.deepEqual(parseLegacySummary(summary(), [], { head: FIRST, redact: maskSecrets }), []);
   const before = summary();
   await setThread(BY_US);

@@ -13,7 +13,7 @@ const RESOLVE = `POST ${REPOSITORY_PATH}/pulls/comments/{id}/resolve`;
 /** Marks a remark as resolved in its text, and also resolves its thread on Gitea 1.26 and later (E1). */
 export async function resolveThread(api: RestApi, { target, body, signal }: Creation): Promise<CreationOutcome> {
   const pull = decodeInput('resolved-thread', ThreadTargetSchema, target);
-  const { thread: id } = decodeInput('resolved-thread', ThreadBodySchema, body);
+  const { thread: id, isDismissed } = decodeInput('resolved-thread', ThreadBodySchema, body);
   const root = (await listThreads(api, pull, signal)).items.find((each) => String(each.root.id) === id)?.root;
   if (root === undefined || root.resolver || parseField(root.body, 'resolved'))
     return { outcome: 'exists', ref: { id } };
@@ -21,7 +21,7 @@ export async function resolveThread(api: RestApi, { target, body, signal }: Crea
   const change = {
     ...splitRepository(pull.repository),
     id,
-    body: `${text}${RESOLVED_NOTE}\n\n${withField(marker, 'resolved', 1)}`,
+    body: `${text}${isDismissed ? '' : RESOLVED_NOTE}\n\n${withField(marker, 'resolved', 1)}`,
   };
   await ifFound(api.request(`PATCH ${COMMENT_PATH}`, change, signal));
   await ifVisible(ifSupported(api.request(RESOLVE, { ...splitRepository(pull.repository), id }, signal)));
