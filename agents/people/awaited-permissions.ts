@@ -1,4 +1,5 @@
 import { BoundedMap } from '../../lib/bounded-map.ts';
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { EventId } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
@@ -65,7 +66,7 @@ export class AwaitedPermissions implements Adviser {
     if (getOverrideLookup(event.id, tables) !== undefined || listOverrideRefusals(event.id, tables).length > 0)
       return undefined;
     const now = runtime.monotonic();
-    const deadline = this.#startWait(event.id, now) + OVERRIDE_WAIT_MS;
+    const deadline = getOrCreate(this.#since, event.id, () => now) + OVERRIDE_WAIT_MS;
     return now < deadline ? deadline : undefined;
   }
 
@@ -78,19 +79,12 @@ export class AwaitedPermissions implements Adviser {
       return undefined;
     }
     const now = runtime.monotonic();
-    const deadline = this.#startWait(event.id, now) + this.#chooseTimeout(event);
+    const deadline = getOrCreate(this.#since, event.id, () => now) + this.#chooseTimeout(event);
     return now < deadline ? deadline : undefined;
   }
 
   #chooseTimeout(event: MeshEvent): number {
     const statement = getNewCommentOrReview(event);
     return statement !== undefined && canApprove(event, statement, this.#approvers) ? APPROVER_WAIT_MS : OTHERS_WAIT_MS;
-  }
-
-  #startWait(id: EventId, now: number): number {
-    const since = this.#since.get(id);
-    if (since !== undefined) return since;
-    this.#since.set(id, now);
-    return now;
   }
 }

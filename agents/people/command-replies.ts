@@ -38,6 +38,7 @@ import { type CommandReply, chooseReply, explainLooseCommand, OWN_ACCOUNT_REPLY 
 import { describeOutcome, explainUnstarted, listUsedCommands } from './defined-commands.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 import { describeOverrides } from './override-reply.ts';
+import { REVIEW_ID_OFFSET, restateCommands } from './restated-commands.ts';
 
 export interface CommandRepliesOptions {
   readonly self: PeerId;
@@ -159,6 +160,8 @@ export class CommandReplies {
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
     const { event, receivedAt } = comment;
     const { tables } = this.#parts;
+    // The restated comment gets the reply.
+    if (restateCommands(event, this.#options.approvers ?? {}, tables) !== undefined) return undefined;
     const loose = findLooseCommand(event, this.#options.approvers);
     if (loose !== undefined) return this.#buildHint(loose, comment);
     if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
@@ -243,7 +246,8 @@ function toEffect(
     const since = new Date(Date.parse(time) - MAX_CLOCK_SKEW_MS).toISOString();
     return { ...base, kind: 'comment', target: { repository, number, since }, body: reply.say };
   }
-  if (comment === undefined) return undefined;
+  // The text of a review cannot get a reaction.
+  if (comment === undefined || comment.id >= REVIEW_ID_OFFSET) return undefined;
   const target = { repository, comment: comment.id, on: kind === 'review_commented' ? 'line' : 'thread' };
   return { ...base, kind: 'reaction', target, body: { content: reply.react } };
 }

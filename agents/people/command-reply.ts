@@ -45,8 +45,7 @@ export function chooseReply(comment: CommentCommands): CommandReply | undefined 
 
 /** Says how to write a command that did not run because of its form or its place. */
 export function explainLooseCommand({ name }: LooseCommand, usable: UsableCommands): string {
-  const how =
-    'Post it in a new comment, not in the text of a review: at the start of a line, in lower case and without backticks.';
+  const how = 'Post it in a new comment: at the start of a line, in lower case and without backticks.';
   if (name === undefined) return `The command was not run. ${how} \`/mindmesh help\` lists all commands.`;
   return findObstacle(name, usable) ?? `\`/mindmesh ${name}\` was not run. ${how}`;
 }

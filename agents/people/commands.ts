@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { WIRE_VERSION } from '../../protocols/names.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import type { Adviser, RecordBuilder } from '../../roles/orchestrator/adviser.ts';
 import type { ApproverOptions } from '../../roles/policy/approvers.ts';
@@ -9,10 +10,12 @@ import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts
 import { canActorUse } from '../../roles/replica/queries/permissions.ts';
 import { selectTasksForOrder } from '../../roles/replica/queries/session-orders.ts';
 import { loadOpenSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
+import { getRow } from '../../roles/replica/tables/rows.ts';
 import { Approvals } from '../develop/routing/approvals.ts';
 import { buildForgetRecord, getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
 import { buildOverrideRecords } from './overrides.ts';
+import { restateCommands } from './restated-commands.ts';
 
 /**
  * Executes the commands that members write in comments. The owner of the subject does this before it decides about the
@@ -29,6 +32,10 @@ export class PeopleCommands implements Adviser {
 
   planRecords(event: MeshEvent): RecordBuilder | undefined {
     const { tables } = this.#parts;
+    const restated = restateCommands(event, this.#options, tables);
+    if (restated !== undefined)
+      return async (at) =>
+        getRow(tables, 'ids', restated.id) ? [] : [{ v: WIRE_VERSION, type: 'event', at, event: restated }];
     const commands = listEventCommands(event).filter(({ name }) => canActorUse(name, event, tables, this.#options));
     if (commands.length === 0 && listOverrideCommands(event).length === 0) return undefined;
     return async (at) => {

@@ -10,6 +10,8 @@ import { mentionsMesh } from './question.ts';
 export interface LooseCommand {
   /** Absent if the word names no built-in command. */
   readonly name?: CommandName;
+  /** The comment that runs in its place. Only a request for a review has one, because a wrong guess is harmless. */
+  readonly runsAs?: string;
 }
 
 const COMMAND = /(?:^|[\s*_(])\/mindmesh\s+([a-z]+)(?![a-z0-9-])/i;
@@ -24,7 +26,7 @@ const REVIEW_WORDS: ReadonlySet<string> = new Set(
 
 /**
  * Returns the command that a person plainly meant, but wrote in a form or a place in which commands do not run. It
- * only ever leads to a hint, so a wrong guess approves and overrides nothing.
+ * leads to a hint or a review, so a wrong guess approves and overrides nothing.
  */
 export function findLooseCommand(event: MeshEvent, approvers: ApproverOptions | undefined): LooseCommand | undefined {
   const { comment, review } = event.data;
@@ -32,7 +34,7 @@ export function findLooseCommand(event: MeshEvent, approvers: ApproverOptions | 
   if (statement === undefined || !isWrittenByPerson(event, statement) || isCommandComment(event)) return undefined;
   if (scopeApprovers(approvers, event.repository).isOwn?.(event.actor) === true) return undefined;
   const { body } = statement;
-  if (mentionsMesh(event, approvers)) return isReviewRequest(removeMentions(body)) ? { name: 'review' } : undefined;
+  if (mentionsMesh(event, approvers)) return parseReviewRequest(removeMentions(body));
   // Anybody may comment: most comments are not parsed.
   if (!/\/mindmesh/i.test(body)) return undefined;
   const texts = [...findCommandLines(body), ONLY_CODE.exec(body.trim())?.[1], ...listOwnParagraphs(body).map(dropTalk)];
@@ -51,7 +53,8 @@ function dropTalk(paragraph: string): string {
   return ONLY_CODE.exec(paragraph)?.[1] ?? (isQuestion ? '' : paragraph.replaceAll(CODE_SPAN, '…'));
 }
 
-function isReviewRequest(text: string): boolean {
+function parseReviewRequest(text: string): LooseCommand | undefined {
   const words: readonly string[] = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  return words.includes('review') && words.every((word) => REVIEW_WORDS.has(word));
+  if (!words.includes('review') || !words.every((word) => REVIEW_WORDS.has(word))) return undefined;
+  return { name: 'review', runsAs: words.includes('full') ? '/mindmesh review full' : '/mindmesh review' };
 }

@@ -63,14 +63,12 @@ test('loose commands / each gets one hint, calls no model and overrides nothing'
     ['/Mindmesh Review', 'review'],
     ['- /mindmesh review', 'review'],
     ['**/mindmesh review**', 'review'],
-    [`${MENTION} review`, 'review'],
-    [`${MENTION} could you review this again, please?`, 'review'],
     ['```text\n/mindmesh override it is urgent\n```', 'override'],
     ['Fine by me. /mindmesh override it is urgent', 'override'],
   ] as const)
     assertHint(await comment(body), name, body);
-  assertHint(await review('Is it urgent?\n/mindmesh override it is'), 'override', 'in a review');
-  assert.match((await review('/mindmesh approve')).join(), /^The command was not run\..*`\/mindmesh help`/);
+  assertHint(await review('LGTM /mindmesh override it is urgent'), 'override', 'in a review');
+  assert.match((await comment('`/mindmesh approve`')).join(), /^The command was not run\..*`\/mindmesh help`/);
   assert.deepEqual([check(), model.calls], ['failure', calls]);
 });
 
@@ -86,4 +84,25 @@ test('loose commands / talk about a command gets no hint, and neither does someb
     assert.deepEqual(await comment(body), [], body);
   assert.deepEqual([await comment('LGTM /mindmesh why', OUTSIDER), await review('/mindmesh why', OUTSIDER)], [[], []]);
   assert.deepEqual(await comment(`${MENTION} why does the review say this?`), ['An answer.']);
+});
+
+test('loose commands / a command in the text of a review runs once, for those who may use it', async () => {
+  const { check, comment, review } = await openPull();
+  assert.deepEqual(await review('/mindmesh why'), await comment('/mindmesh why'));
+  assert.deepEqual(await review('/mindmesh ask Is it safe?'), ['An answer.']);
+  assert.deepEqual(await review('/mindmesh ask Is it fast?'), ['An answer.']);
+  assert.deepEqual([await review('/mindmesh override it is urgent', OUTSIDER), check()], [[], 'failure']);
+  assert.equal((await review('Fine by me.\n/mindmesh override it is urgent')).length, 1);
+  assert.equal(check(), 'success');
+});
+
+test('loose commands / a mention that asks for a review is the command', async () => {
+  const { model, comment, review } = await openPull();
+  const replies = await comment('/mindmesh review');
+  for (const body of [`${MENTION} review`, `${MENTION} could you review this again, please?`])
+    assert.deepEqual([await comment(body), await review(body)], [replies, replies], body);
+  const { calls } = model;
+  assert.deepEqual([await comment(`${MENTION} full review`, OUTSIDER), model.calls], [[], calls]);
+  await comment(`${MENTION} full review`);
+  assert.ok(model.calls > calls);
 });

@@ -28,8 +28,9 @@ mindmesh ignores a command:
 
 Leave a blank line after a quote, because the line directly below it is part of the quote.
 
-A command does not run, but gets a hint, if it is capitalised, follows other words, stands alone in backticks,
-or is in the text of a review. So does \`@mesh-bot review\`, with the name of your mesh's account.
+A command does not run, but gets a hint, if it is capitalised, follows other words or stands alone in backticks.
+Commands also run in the text of a review, where they get no reaction. \`@mesh-bot review\`, with the name of your
+mesh's account, means \`/mindmesh review\`.
 
 With \`effects.comments: on\`, an accepted command gets a 👍.
 ${listNames(({ match }) => match !== undefined)} get 👀 instead, because an agent answers later. A review that finds nothing

@@ -59,6 +59,8 @@ test('gitea / commands / a polled command is answered from the head, and its lab
   const comments = [{ path: 'a.js', new_position: 1, body: '/mindmesh explain' }];
   await alice.request(`POST ${API}/pulls/1/reviews`, { event: 'COMMENT', comments });
   await awaitText('pulls/1/reviews', 'In reply to');
+  await alice.request(`POST ${API}/pulls/1/reviews`, { event: 'COMMENT', body: '/mindmesh help' });
+  await awaitText('issues/1/comments', '/mindmesh override');
   const events: EventLine[] = JSON.parse(await node.text('events', '-o', 'json'));
   const label = events.find(({ kind }) => kind === 'pr_labeled') ?? assert.fail('no label');
   assert.match(await node.text('explain', label.eventId), /plan was not started, because the event comes from/);
