@@ -67,14 +67,14 @@ export function listResolvedAlerts({ data }: AlertEvent): readonly Alert[] {
 }
 
 function withSeverity(alert: ListedAlert): Alert {
-  return { ...alert, severity: readSeverity(alert.labels.severity) };
+  return { ...alert, severity: readSeverity(alert.labels) };
 }
 
 /** Someone wanted to be alerted. */
 export const UNKNOWN_SEVERITY: Severity = 'high';
 
-export function readSeverity(label = ''): Severity {
-  return parseSeverity(label) ?? UNKNOWN_SEVERITY;
+export function readSeverity({ priority = '', severity = priority }: Partial<AlertLabels>): Severity {
+  return parseSeverity(severity) ?? UNKNOWN_SEVERITY;
 }
 
 /** Recorded without alerting anyone: Prometheus keeps one alert firing all the time, so that its absence is noticed. */

@@ -15,6 +15,7 @@ const SEVERITY_ALIASES: Readonly<Partial<Record<string, Severity>>> = {
   warning: 'medium',
   warn: 'medium',
   minor: 'medium',
+  ticket: 'medium',
   p3: 'medium',
   low: 'low',
   notice: 'low',

@@ -78,7 +78,7 @@ function formatIdentity(labels: Labels): string {
   const workloads = listWorkloads(labels);
   // The loss of a second member of a StatefulSet, such as a database, is a worse outage.
   const isMember =
-    readSeverity(labels.get('severity')?.[0]) === 'critical' &&
+    readSeverity({ severity: labels.get('severity')?.[0] }) === 'critical' &&
     readOwn(labels, 'pod').some((pod) => /-\d{1,3}$/.test(pod));
   const kept = [...labels].filter(([name]) => workloads.length === 0 || isMember || !REPLICA_LABEL.test(name));
   return JSON.stringify([[...new Set(workloads)], kept.sort(([a], [b]) => compareText(a, b))]);

@@ -38,7 +38,7 @@ export function findChanges(
     .filter((alert) => !isKnown(alert))
     .map((alert) => {
       const labels = Object.fromEntries(listLabels(getObject(alert, 'labels')));
-      return { alert, labels, severity: readSeverity(labels.severity) };
+      return { alert, labels, severity: readSeverity(labels) };
     });
   // A quiet alert may never end, and would keep the thread of the others open.
   const loud = started.filter(({ severity }) => !isQuiet(severity));

@@ -109,7 +109,7 @@ export function findLastChange({ alerts }: AlertGroup): string | undefined {
 /** Returns the worst severity of the firing alerts, or else of all. */
 export function findWorstSeverity({ alerts, firing }: AlertGroup): Severity {
   const severities = (firing.length > 0 ? firing : alerts).map((alert) =>
-    readSeverity(getString(getObject(alert, 'labels'), 'severity')),
+    readSeverity(Object.fromEntries(listLabels(getObject(alert, 'labels')))),
   );
   return SEVERITIES.findLast((severity) => severities.includes(severity)) ?? UNKNOWN_SEVERITY;
 }

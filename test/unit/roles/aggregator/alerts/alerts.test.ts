@@ -267,3 +267,10 @@ test('aggregator / alerts / a thousand alerts of one rule do not push another ou
   const { data } = new AlertGroup('all').fire(...pods, { alertname: 'DataLoss' }).event;
   assert.equal(data.alertChanges?.started[1]?.labels.alertname, 'DataLoss');
 });
+
+test('aggregator / alerts / a ticket is not urgent, and the priority counts if there is no severity', () => {
+  const read = (labels: Record<string, string>) => eventOf(notification([{ labels }])).severity;
+  assert.equal(read({ severity: 'ticket' }), 'medium');
+  assert.equal(read({ severity: '', priority: 'P5' }), 'info');
+  assert.equal(read({ severity: 'critical', priority: 'P5' }), 'critical');
+});
