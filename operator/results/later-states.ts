@@ -37,5 +37,5 @@ export async function loadSubjectLine(
   const newest = events[0]?.line;
   if (line.state !== 'done' || newest?.type !== REPOSITORY_TASK_TYPE) return line;
   const row = await loadCampaignRow(await loadEventHistory(newest.eventId, parts), false, parts);
-  return { ...line, state: formatCampaignState(row) };
+  return { ...line, state: formatCampaignState(row), proposal: row.proposal?.subject };
 }

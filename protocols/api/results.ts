@@ -51,6 +51,8 @@ const SubjectLineSchema = z.object({
   findings: SeverityCountsSchema,
   /** Findings that people dismissed. Absent: none. */
   dismissed: z.array(DismissedFindingSchema).optional(),
+  /** Of an automation's run on a repository: the issue with its proposal. */
+  proposal: z.string().optional(),
 });
 export type SubjectLine = z.infer<typeof SubjectLineSchema>;
 

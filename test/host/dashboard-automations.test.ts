@@ -11,7 +11,14 @@ import { needTool } from './need.ts';
 
 const QUESTION = 'Should the <b>legacy</b> runtime stay supported?';
 /** By the last digits of the version, the model tells the repositories apart. */
-const VERSIONS = { blog: 'v24.1.0', legacy: 'v20.1.0', mail: 'v20.2.0', shop: 'v20.9.0', till: 'v20.3.0' };
+const VERSIONS = {
+  blog: 'v24.1.0',
+  legacy: 'v20.1.0',
+  mail: 'v20.2.0',
+  news: 'v20.4.0',
+  shop: 'v20.9.0',
+  till: 'v20.3.0',
+};
 const developerAsked = Promise.withResolvers<void>();
 const developerMayAnswer = Promise.withResolvers<void>();
 
@@ -55,7 +62,7 @@ test('host / dashboard / automations / the page says how to get one, and then li
     home.write(`generals/${name}.md`, readExample(name));
   await home.type('mindmesh apply generals');
   await view.page.reload();
-  await view.card(/0 6 \* \* MON.*Next run\s*in .*Last run\s*none/).waitFor();
+  await view.card(/At 06:00, only on Monday.*Next run\s*in .*Last run\s*none/).waitFor();
   await view.card('the comment /mindmesh test-plan').waitFor();
   await view.card('CI failed on main').waitFor();
   assert.equal(await view.page.getByRole('button', { name: 'Run', exact: true }).count(), 1);
@@ -67,12 +74,12 @@ test('host / dashboard / automations / Run starts a campaign, and each role sees
   await view.press('Run');
   await view.checkLooks('automations-run');
   await view.confirm('Run');
-  await view.page.getByText('4 waiting for approval, 1 nothing to do').waitFor({ timeout: WAIT_MS });
+  await view.page.getByText('5 waiting for approval, 1 nothing to do').waitFor({ timeout: WAIT_MS });
   await row(/shop.*needs a person/).waitFor();
   await view.checkLooks('automations-pending');
   for (const [role, buttons] of [
     ['viewer', []],
-    ['operator', ['Approve', 'Approve all']],
+    ['operator', ['Approve', 'Decline', 'Approve all']],
   ] as const) {
     const other = await signIn(role);
     await other.show('Automations');
@@ -80,6 +87,22 @@ test('host / dashboard / automations / Run starts a campaign, and each role sees
     assert.deepEqual([...new Set(await other.page.locator('main button').allInnerTexts())], buttons);
     await other.context.close();
   }
+});
+
+test('host / dashboard / automations / proposals come first, are listed once, and can be declined', SLOW, async () => {
+  assert.match(await view.page.locator('main .card').first().innerText(), /waiting for approval/);
+  await view.show('Overview');
+  await view.page
+    .locator('.row', { hasText: 'news#1' })
+    .getByText('waiting for approval')
+    .waitFor({ timeout: WAIT_MS });
+  assert.equal(await view.page.locator('.row', { hasText: 'news' }).count(), 1);
+  await view.checkLooks('overview-proposals');
+  await view.show('Automations');
+  await view.press('Decline', row(/news/));
+  await view.checkLooks('automations-decline');
+  await view.confirm('Decline');
+  await awaitRow(/news.*denied/);
 });
 
 test('host / dashboard / automations / an approval shows the question and links its issue', SLOW, async () => {

@@ -223,6 +223,7 @@ export const LAYER_RULES: LayerRules = {
     cockatiel: ['daemon/adapters/forges/github/'],
     'crc-32': ['daemon/adapters/store/'],
     croner: ['protocols/settings/cron.ts'],
+    cronstrue: ['daemon/web/dashboard/'],
     'eventsource-parser': ['daemon/', 'roles/models/'],
     fastify: ['daemon/web/http/'],
     'fastify-type-provider-zod': ['daemon/web/http/'],

@@ -5,8 +5,10 @@ import {
   formatCampaignTotals,
   listPendingBriefs,
 } from '../../../../../protocols/display/campaign-text.ts';
+import { hasRole } from '../me.ts';
 import { buildHref } from '../router.ts';
 import { ApproveProposals } from './approve-proposals.tsx';
+import { DenyButton } from './deny-button.tsx';
 import { Link } from './link.tsx';
 import { State } from './state.tsx';
 import { renderHiddenHeader, Table } from './table.tsx';
@@ -51,10 +53,13 @@ function renderRow(row: CampaignRow) {
       </td>
       <td>{formatCampaignCost(row)}</td>
       <td>
-        {pending && (
-          <ApproveProposals proposals={[pending]} subject={pending.subject} hash={pending.textHash}>
-            Approve
-          </ApproveProposals>
+        {pending && hasRole('operator') && (
+          <>
+            <ApproveProposals proposals={[pending]} subject={pending.subject} hash={pending.textHash}>
+              Approve
+            </ApproveProposals>{' '}
+            <DenyButton {...pending} label="Decline" />
+          </>
         )}
       </td>
     </tr>

@@ -1,3 +1,4 @@
+import cronstrue from 'cronstrue';
 import type { AutomationLine, LastRun } from '../../../../../protocols/api/automations.ts';
 import { formatCampaignCost } from '../../../../../protocols/display/campaign-text.ts';
 import { runAction } from '../actions.ts';
@@ -31,10 +32,16 @@ export function Automations() {
           </Empty>
         }
       >
-        {(lines) => lines.map((line) => <Automation key={line.general} line={line} />)}
+        {(lines) => lines.toSorted(byNeed).map((line) => <Automation key={line.general} line={line} />)}
       </QueryResult>
     </>
   );
+}
+
+/** Those that have proposals to approve come first. */
+function byNeed(a: AutomationLine, b: AutomationLine): number {
+  const isWaiting = ({ last }: AutomationLine) => last?.campaign?.approvalCode !== undefined;
+  return Number(isWaiting(b)) - Number(isWaiting(a));
 }
 
 function Automation({ line }: { readonly line: AutomationLine }) {
@@ -63,7 +70,7 @@ function Automation({ line }: { readonly line: AutomationLine }) {
 }
 
 function describeTrigger({ schedule, matches, isManual }: AutomationLine): string {
-  if (schedule !== undefined) return `the schedule ${schedule.cron} (${schedule.timeZone})`;
+  if (schedule !== undefined) return `${describeCron(schedule.cron)} (${schedule.timeZone})`;
   const events = matches.map(({ command, ci, type, kind = [], label, branch }) => {
     // Only the match for alerts names types.
     const kinds = type ? 'alert' : ci ? 'CI failed' : [kind].flat().map(formatKind).join(', ');
@@ -71,6 +78,15 @@ function describeTrigger({ schedule, matches, isManual }: AutomationLine): strin
     return `${command ? `the comment /mindmesh ${command}` : kinds}${conditions}`;
   });
   return [...new Set(events)].join('; ') || (isManual ? 'a person runs it' : 'a question');
+}
+
+function describeCron(cron: string): string {
+  try {
+    return cronstrue.toString(cron, { use24HourTimeFormat: true, verbose: true });
+  } catch {
+    // The scheduler knows a few forms that this library does not.
+    return `the schedule ${cron}`;
+  }
 }
 
 function RunSummary({ run }: { readonly run: LastRun }) {

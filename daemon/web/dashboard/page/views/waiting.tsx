@@ -4,6 +4,7 @@ import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { ApprovalText } from '../parts/approval-text.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
+import { DenyButton } from '../parts/deny-button.tsx';
 import { sanitizeText } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { Markdown } from '../parts/markdown.tsx';
@@ -71,19 +72,7 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
         >
           Approve
         </ActionButton>
-        <ActionButton
-          asks="Reason (shown to the author)"
-          isOptional
-          run={(reason) =>
-            runAction(
-              'approve',
-              { subject, hash, verdict: 'denied', ...(reason !== '' && { reason }) },
-              `Denied: ${what}.`,
-            )
-          }
-        >
-          Deny
-        </ActionButton>
+        <DenyButton {...line} label="Deny" />
       </div>
     </section>
   );

@@ -71,7 +71,8 @@ export function FigureCharts({ overview, repository }: FiguresProps) {
           periods={periods}
           title="Alerts investigated"
           href={link({ type: 'alert' })}
-          {...describeWork(alerts)}
+          note={`(${alerts.done} ${describeWork(alerts).note})`}
+          value={(alerts.done + alerts.partial).toLocaleString('en')}
           series={listWorkSeries('alerts')}
         />
       )}

@@ -1,4 +1,4 @@
-import type { Overview as OverviewView } from '../../../../../../protocols/api/results.ts';
+import type { Overview as OverviewView, SubjectLine } from '../../../../../../protocols/api/results.ts';
 import { Choice } from '../../parts/filters.tsx';
 import { sanitizeText } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
@@ -33,7 +33,7 @@ export function Overview() {
   const chosen = hours === undefined ? (['days', days] as const) : (['hours', hours] as const);
   // The address may name a range that is not offered.
   const ranges = RANGES.some(([unit, length]) => range[unit] === length) ? RANGES : [chosen, ...RANGES];
-  const { more: _, ...latest } = useQuery('subjects', { limit: LATEST, repository }, SCANNING);
+  const { more: _, ...latest } = useQuery('subjects', { limit: 2 * LATEST, repository }, SCANNING);
   const connected = useQuery('repositories', {}).answer?.repositories ?? [];
   const repositories = [...new Set([...connected.map(({ name }) => name), repository])].filter(Boolean);
   return (
@@ -64,7 +64,7 @@ export function Overview() {
       <QueryResult asked={latest}>
         {(lines) =>
           lines.length > 0 ? (
-            <SubjectRows lines={lines} />
+            <SubjectRows lines={mergeProposals(lines).slice(0, LATEST)} />
           ) : repository === '' ? (
             <Empty title="No results yet.">
               Connect a repository with <code>mindmesh init</code>, and open a pull request.
@@ -76,6 +76,13 @@ export function Overview() {
       </QueryResult>
     </>
   );
+}
+
+/** A proposal is listed once: as its issue, with the state that the run of its automation has. */
+function mergeProposals(lines: readonly SubjectLine[]): SubjectLine[] {
+  return lines
+    .filter(({ proposal }) => !lines.some(({ subject }) => subject === proposal))
+    .map((line) => ({ ...line, state: (lines.find(({ proposal }) => proposal === line.subject) ?? line).state }));
 }
 
 function Range({ range, repository }: RangeProps) {
