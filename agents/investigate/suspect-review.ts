@@ -33,7 +33,7 @@ export async function loadSuspectReview(
 
 async function hasWholeReview(subject: string, parts: EventHistoryParts): Promise<boolean> {
   const { reviews } = await loadPullRecords(subject, parts);
-  const isReviewed = reviews.some(({ note, incomplete }) => !note.ofChecks && incomplete?.state !== 'not-done');
+  const isReviewed = reviews.some(({ incomplete }) => incomplete?.state !== 'not-done');
   return isReviewed && hasAllRecords(subject, parts);
 }
 

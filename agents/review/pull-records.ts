@@ -6,14 +6,7 @@ import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.
 import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
 import { listFindingOverrides, listOverrides } from './overrides/overrides.ts';
-import { loadDetachedChecks } from './publishing/detached-checks.ts';
-import {
-  extractReviews,
-  loadRecordedEffects,
-  loadReviewHistory,
-  type RecordedEffect,
-  type RecordedReview,
-} from './queries/history.ts';
+import { loadReviewHistory, type RecordedEffect, type RecordedReview } from './queries/history.ts';
 import { loadJudgements, type RecordedJudgement } from './queries/judgements.ts';
 import { loadProofs, type RecordedProof } from './queries/proofs.ts';
 import { loadThreadChanges } from './queries/thread-changes.ts';
@@ -56,25 +49,17 @@ export async function loadPullRecords(
     if (eventId === except) continue;
     const eventReviews = await loadReviewHistory(eventId, parts);
     if (eventReviews.open !== undefined) open.push(eventReviews.open);
-    const found = eventReviews.reviews.filter(({ review }) => (review.note.subject ?? subject) === subject);
-    if (found.length === 0) continue;
-    entries.push(...found);
+    if (eventReviews.reviews.length === 0) continue;
+    entries.push(...eventReviews.reviews);
     written.push(...eventReviews.written);
     reviewed.push(eventId);
   }
   let event: MeshEvent | undefined;
   for (const eventId of reviewed.toReversed()) event ??= (await loadEventHistory(eventId, parts)).event;
-  for (const history of await loadDetachedChecks(subject, parts)) {
-    if (history.eventId === except) continue;
-    entries.push(...extractReviews(history).filter(({ review }) => review.note.subject === subject));
-    event ??= history.event;
-    written.push(...(await loadRecordedEffects(history.eventId, parts)));
-  }
-  const relevant = dropRedundantPasses(entries);
-  const at = Math.max(0, ...relevant.map((each) => each.at));
-  const judged = await loadDecisions(subject, relevant, parts);
+  const at = Math.max(0, ...entries.map((each) => each.at));
+  const judged = await loadDecisions(subject, entries, parts);
   const proofs = await loadProofs(subject, parts.tables);
-  return { reviews: relevant.map(({ review }) => review), event, at, open, written, proofs, ...judged };
+  return { reviews: entries.map(({ review }) => review), event, at, open, written, proofs, ...judged };
 }
 
 async function loadDecisions(subject: string, reviews: readonly RecordedReview[], { tables }: EventHistoryParts) {
@@ -103,18 +88,6 @@ export async function hasAllRecords(subject: string, parts: EventHistoryParts): 
   const oldest = (await loadDecidedEventIds(subject, parts.tables, Number.POSITIVE_INFINITY)).at(-1);
   const event = oldest && (await loadEventHistory(oldest, parts)).event;
   return event !== undefined && isOpening(event);
-}
-
-/**
- * Keeps the reviews of checks that failed, and of those that passed after a failure. Sorted by time, because the last
- * result counts.
- */
-function dropRedundantPasses(entries: readonly RecordedReview[]): readonly RecordedReview[] {
-  const isCheckReview = ({ review }: RecordedReview) => review.note.ofChecks === true;
-  const checks = entries.filter(isCheckReview).toSorted((a, b) => a.at - b.at);
-  const hasFailed = (each: RecordedReview | undefined) => each !== undefined && each.review.answer.findings.length > 0;
-  const relevant = checks.filter((each, i) => hasFailed(each) || hasFailed(checks[i - 1]));
-  return [...entries.filter((each) => !isCheckReview(each)), ...relevant];
 }
 
 /** Nothing can have been posted on a pull request before the event that opened it. */

@@ -95,7 +95,7 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
   };
   const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
   const { reviews } = recorded;
-  const own = reviews.filter((each) => each.general === general.name && !each.note.ofChecks && !each.isDead);
+  const own = reviews.filter((each) => each.general === general.name && !each.isDead);
   const skipped = findSkipCause(own, target, task);
   if (skipped !== undefined) return skipped;
   const last = findLastCompleteReview(

@@ -121,9 +121,9 @@ const ReviewNoteSchema = z.object({
   advises: z.literal(true).optional(),
   /** One sentence on what was not read. compat: 0.1.0 reads this instead of `incomplete`. */
   unread: z.string().optional(),
-  /** The review is about the results of other checks on that commit. Checks that it no longer lists have passed. */
+  /** compat: 0.4.0 records the results of other checks as a review. It counts for nothing. */
   ofChecks: z.literal(true).optional(),
-  /** The pull request, as `owner/name#7`, if the event is about its branch or commit. */
+  /** The pull request of such a result, as `owner/name#7`, if the event is about its branch or commit. */
   subject: z.string().optional(),
 });
 export type ReviewNote = z.infer<typeof ReviewNoteSchema>;

@@ -1,24 +1,14 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
+import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
 import type { StepResult, Workflow } from '../../../roles/general/workflow/workflow.ts';
 import { canCommentApprove, scopeApprovers } from '../../../roles/policy/approvers.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../roles/ports/forge/forge.ts';
 import { type DevelopedPull, lookupDevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
 import { resolveKnownName } from '../../../roles/replica/tables/repository-names.ts';
-import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { createStepContext, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
-import { loadPushers } from '../../repository/diff/pushers.ts';
-import { findReviewExclusion } from '../../repository/diff/review-scope.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';
-import {
-  filterServedOutputs,
-  PUBLISHED_ELSEWHERE,
-  performPlan,
-  planApproval,
-} from '../../review/default-workflow/publish.ts';
-import { minSeverityOf } from '../../review/note.ts';
+import { filterServedOutputs, performPlan } from '../../review/default-workflow/publish.ts';
 import type { Output } from '../../runtime/outputs/output.ts';
 import { loadBlockingRemarks } from '../checks/blocking-remarks.ts';
 import { type CheckVerdict, combineChecks, isMeshCheck, toCheckFindings } from '../checks/check-report.ts';
@@ -28,8 +18,8 @@ import { recordAction } from '../tables/record-action.ts';
 import type { DeploymentParts } from './parts.ts';
 
 /**
- * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are recorded as
- * context for reviewers, and are not posted. A developer's draft is marked ready for review once all checks have passed and no
+ * Handles an open pull request when its checks finish or it is approved, without a model. Failed checks are not posted,
+ * because the forge shows them. A developer's draft is marked ready for review once all checks have passed and no
  * finding of the mesh blocks it, and merged if that is configured.
  */
 export function createPullMonitor(parts: DeploymentParts): Workflow<null> {
@@ -60,49 +50,17 @@ async function inspectPull(step: StepContext<DeploymentParts>): Promise<StepResu
   if (developed !== undefined)
     await recordChecksEnd(pull, { hasFailed: others.items.some(isFixableFailure), heldBy }, step);
   const outputs = [...(hasPassed && heldBy === undefined ? [toReadyOutput(pull)] : []), ...merge];
-  const analysis = await analyzeChecks(pull, others, step);
-  const reviewOutputs = planApproval(
-    analysis,
-    { ...step, toolContext: { ...step.toolContext, number: pull.number } },
-    analysis.review,
-  );
-  const actions = await performPlan([...reviewOutputs, ...filterServedOutputs(outputs, step)], step);
+  const actions = await performPlan(filterServedOutputs(outputs, step), step);
   if (isWait(actions)) return actions;
-  const { review: _, ...withoutReview } = analysis;
-  return { end: actions.some(({ name }) => name === PUBLISHED_ELSEWHERE) ? withoutReview : analysis, actions };
-}
-
-/**
- * Builds the analysis for the one node that writes to the pull request. Reports no failures if the repository excludes
- * it from reviews.
- */
-async function analyzeChecks(
-  pull: ForgePullRequest,
-  checks: Listing<ForgeCheck>,
-  step: StepContext<DeploymentParts>,
-): Promise<Analysis> {
-  const { task, toolContext, manifest, parts } = step;
-  const verdict = combineChecks(checks.items);
-  const result = isUnknown(checks) ? 'unknown, because some checks could not be read' : verdict;
+  const result = isUnknown(others) ? 'unknown, because some checks could not be read' : verdict;
   const { answer, ...rest } = createNoteAnalysis(`Checks on #${pull.number}: ${result}.`);
-  const analysis = { ...rest, answer: { ...answer, findings: toCheckFindings(checks.items, toolContext.redact) } };
-  if (verdict === 'none' || task.event.hops + 1 > MAX_HOPS) return analysis;
-  if (verdict === 'failed' && (await isExcludedFromReview(pull, step))) return analysis;
-  const subject = `${resolveKnownName(pull.repository, parts.tables)}#${pull.number}`;
-  const note = { title: manifest.title, head: pull.head.sha, least: minSeverityOf(step), onLines: false } as const;
-  const isOtherSubject = subject !== task.event.subject;
-  return { ...analysis, review: { ...note, ofChecks: true, ...(isOtherSubject && { subject }) } };
+  const findings = toCheckFindings(others.items, step.toolContext.redact);
+  return { end: { ...rest, answer: { ...answer, findings } }, actions };
 }
 
 /** Checks that were not read may have failed. */
 function isUnknown({ items, cut }: Listing<ForgeCheck>): boolean {
   return cut && combineChecks(items) !== 'failed';
-}
-
-async function isExcludedFromReview(pull: ForgePullRequest, { toolContext }: StepContext): Promise<boolean> {
-  const { settings } = await loadSettingsWithProblems(toolContext);
-  const pushers = await loadPushers(settings.reviews, pull, toolContext);
-  return findReviewExclusion(settings.reviews, { ...pull, base: pull.base.ref, pushers }) !== undefined;
 }
 
 function endWith(summary: string): StepResult<null> {

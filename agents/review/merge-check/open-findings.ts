@@ -144,10 +144,10 @@ const ONLY_CHECKS = { comment: false, review: false, check: true, verdicts: fals
 
 /** Returns the defects and suggested tests that are open or dismissed. */
 function listUnfixedAt(head: string, { reviews, verdicts }: PullRecords, current: CurrentRemarks): readonly Remark[] {
-  const isUnfixed = ({ isSettled, isRejected, isOfChecks }: Remark) => !isSettled && !isRejected && !isOfChecks;
+  const isUnfixed = ({ isSettled, isRejected }: Remark) => !isSettled && !isRejected;
   const unfixed = current.remarks.filter(isUnfixed);
-  const later = reviews.findLastIndex(({ note }) => note.head === head && !note.ofChecks) + 1;
-  if (later === 0 || reviews.slice(later).every(({ note }) => note.ofChecks)) return unfixed;
+  const later = reviews.findLastIndex(({ note }) => note.head === head) + 1;
+  if (later === 0 || later === reviews.length) return unfixed;
   // The pull request is back at an earlier commit, which lacks the fixes of the later ones.
   const isUndone = (remark: Remark) =>
     isUnfixed(remark) && current.remarks.some((each) => each.isSettled && hasId(each, remark.id));

@@ -29,12 +29,11 @@ type Outcome = RemarkOutcome | ProofGrade;
 const WITHDRAWAL = ['objected', 'withdrawn'] as const;
 
 /**
- * Records the outcomes of remarks that are not counted yet. Failed checks of other tools are skipped, because they
- * are not a general's judgement.
+ * Records the outcomes of remarks that are not counted yet.
  * @param written remarks that this node has just posted
  */
 export async function countOutcomes(facts: PullFacts, written: readonly Remark[], parts: OutcomeParts): Promise<void> {
-  const remarks = facts.remarks.filter(({ isOfChecks }) => isOfChecks !== true);
+  const { remarks } = facts;
   if (remarks.length === 0) return;
   const now = timestamp(parts.runtime);
   const counted = await loadRemarkOutcomes(facts.subject, parts.tables);

@@ -24,7 +24,7 @@ export async function loadRemarkStates(
     const first =
       reviews.find((review) => isFoundIn(review, remark)) ??
       reviews.findLast(({ note, answer }) => note.head === remark.head && answer.findings.length > 0);
-    if (first === undefined || remark.isWish || remark.isOfChecks) continue;
+    if (first === undefined || remark.isWish) continue;
     const finding = toFinding(
       remark,
       resolved.some(({ id }) => hasId(remark, id)),

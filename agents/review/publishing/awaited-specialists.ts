@@ -7,9 +7,7 @@ const MAX_HEADS = 20;
 
 /** Returns the requests of one review that the specialists have not met in `all` reviews of the pull request. */
 export function listUnmetRequests({ note }: Review, all: readonly Review[]): OpenRequest[] {
-  const reads = all.filter(
-    (each) => each.incomplete === undefined && !hasSkippedFiles(each, each.note) && !each.note.ofChecks,
-  );
+  const reads = all.filter((each) => each.incomplete === undefined && !hasSkippedFiles(each, each.note));
   return (note.awaits ?? []).filter(
     ({ general, heads }) => !reads.some((each) => each.general === general && heads.includes(each.note.head)),
   );

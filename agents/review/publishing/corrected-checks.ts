@@ -29,7 +29,7 @@ export async function correctChecks(input: CorrectedChecksInput): Promise<readon
   const corrected: CorrectedCheck[] = [];
   let shown: readonly ForgeCheck[] | undefined;
   for (const review of input.reviews.filter(({ hasCheck, isDead }) => hasCheck && !isDead)) {
-    const own = input.remarks.filter(({ by, isOfChecks }) => by.includes(review.general) && !isOfChecks);
+    const own = input.remarks.filter(({ by }) => by.includes(review.general));
     const dismissed = own.filter(
       ({ dismissal, isRejected }) => isRejected || (dismissal !== undefined && dismissal.how !== 'resolved'),
     );

@@ -30,7 +30,7 @@ export interface ReviewGap {
  * Returns the review of each general that counts at a head: its newest. Among several clusters, prefers a complete one.
  */
 export function selectReviewsForHead(head: string, reviews: readonly Review[]): readonly Review[] {
-  const atHead = reviews.filter(({ note }) => note.head === head && note.ofChecks !== true);
+  const atHead = reviews.filter(({ note }) => note.head === head);
   return [...Map.groupBy(atHead, ({ general }) => general).values()].flatMap((own) => {
     const last = own.at(-1);
     // A specialist that has read the head skips it when somebody asks the code reviewer again.

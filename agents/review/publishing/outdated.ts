@@ -14,7 +14,6 @@ import { listRecordPositions } from '../../../roles/replica/tables/record-positi
 import { eachRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { listOverrides } from '../overrides/overrides.ts';
 import { loadPullRecords } from '../pull-records.ts';
-import { findPullOfChecks } from './detached-checks.ts';
 import { isUpToDate } from './summary-coverage.ts';
 
 interface OutdatedParts extends EventHistoryParts {
@@ -39,9 +38,7 @@ export async function* findOutdatedSubjects(parts: OutdatedParts, signal: AbortS
     if (line.at < since || signal.aborted) return;
     if (seen.has(line.subject) || isIssueOnly(line)) continue;
     const isDecided = listOverrides(line.subject, parts.tables).some(({ eventId }) => eventId === line.eventId);
-    const subject = isDecided
-      ? line.subject
-      : (findAffectedPull(line, parts.tables) ?? (await findPullOfChecks(line, parts)));
+    const subject = isDecided ? line.subject : findAffectedPull(line, parts.tables);
     if (subject === undefined || seen.has(subject)) continue;
     seen.add(subject);
     if (!isUpToDate(subject, await loadPullRecords(subject, parts))) yield subject;

@@ -72,9 +72,7 @@ export function planReview({
   hasNotice = false,
   advice = [],
 }: ReviewPlanInput): ReviewPlan {
-  // The forge already shows a failed check of another tool.
-  const own = remarks.filter(({ isOfChecks }) => isOfChecks !== true);
-  const shown = own.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
+  const shown = remarks.filter(({ severity }) => settings.severity === 'low' || isAtLeast(severity, settings.severity));
   const settled = shown.filter(({ isSettled }) => isSettled);
   const open = shown.filter(isOpenRemark).sort(bySeverityDesc);
   const unposted =

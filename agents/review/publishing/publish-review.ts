@@ -86,7 +86,7 @@ export async function publishReview(
     check: service.serves('check-run'),
   };
   const collected = collectRemarks(reviews);
-  const hasFindings = collected.some(({ isOfChecks }) => !isOfChecks);
+  const hasFindings = collected.length > 0;
   const isClean = collected.length === 0 && reviews.every(({ incomplete }) => incomplete === undefined);
   const hasAdvice = selectAdvice(reviews, []).some(({ needsNotice }) => needsNotice);
   if (isClean && !hasAdvice && written.length === 0 && isOpening(event)) return undefined;
@@ -116,11 +116,8 @@ export async function publishReview(
     ? atForge
     : await attributeOwnResolutions(atForge, { ...at, subject, recorded: unchecked }, parts);
   const { threads } = published;
-  const locate = (found: readonly Remark[]) => {
-    // A check that failed at an earlier commit says nothing about this one.
-    const current = found.filter((remark) => remark.isOfChecks !== true || remark.isSettled || remark.head === head);
-    return withForgeState(current, unchecked, { pull, threads, forge, syntax, redact, signal });
-  };
+  const locate = (found: readonly Remark[]) =>
+    withForgeState(found, unchecked, { pull, threads, forge, syntax, redact, signal });
   const read = await loadRemarks({ subject, eventId: event.id, head, recorded: unchecked, published }, parts);
   const all = await locate(read.remarks);
   const scope = {

@@ -113,13 +113,12 @@ export class ReviewPublisher {
   #onRecords(records: readonly MeshRecord[]): void {
     const { tables } = this.#parts;
     const changed = new Set(records.flatMap(extractJudgedSubjects));
-    // Only the results of checks name a pull request other than the subject of their event.
-    const checked = new Set(records.flatMap((each) => (each.type === 'done' && each.result.review?.subject) || []));
+    const checked = new Set<string>();
     for (const line of [...new Set(records.flatMap(extractEventIds))].flatMap((id) => getEventRow(id, tables) ?? [])) {
       const subject = findAffectedPull(line, tables);
       if (subject !== undefined) (mayFinishChecks(line) ? checked : changed).add(subject);
     }
-    // Most checks pass, which changes nothing. But this update replaces a pending one, which may have another cause.
+    // The end of a check rarely changes anything. But this update replaces a pending one, which may have another cause.
     for (const subject of checked.difference(changed)) this.#update(subject, !this.#turns.has(subject));
     for (const subject of changed) this.#update(subject);
   }

@@ -110,10 +110,10 @@ function computeWeight(about: EventReviewHistory | undefined): number {
   return about === undefined ? 0 : 1 + WEIGHTS.review * about.reviews.length + (about.open ? WEIGHTS.openEvent : 0);
 }
 
-export function extractReviews(history: EventHistory): RecordedReview[] {
+function extractReviews(history: EventHistory): RecordedReview[] {
   const { eventId, tasks } = history;
   const done = tasks.flatMap(({ slot, done }): RecordedReview[] => {
-    if (done?.result.review === undefined) return [];
+    if (done?.result.review === undefined || done.result.review.ofChecks) return [];
     const { general, engine, model, answer, review: note, degraded, passed, joined, read, caveats } = done.result;
     const incomplete = done.result.incomplete ?? (note.unread === undefined ? undefined : PARTLY_READ);
     const review = { eventId, slot, general, engine, model, answer, note, incomplete, degraded, read, caveats };
@@ -152,7 +152,7 @@ function toDeadReview(task: Task, { eventId, event, distribution }: EventHistory
   return [{ at: dead.at, review }];
 }
 
-export async function loadRecordedEffects(eventId: EventId, { tables }: EventHistoryParts): Promise<RecordedEffect[]> {
+async function loadRecordedEffects(eventId: EventId, { tables }: EventHistoryParts): Promise<RecordedEffect[]> {
   const rows = await rangeRows(tables, 'effects', { prefix: tableKey(eventId, SUMMARY_SLOT, '') });
   return rows.flatMap(([, { kind, key, done }]) =>
     done === undefined ? [] : [{ kind, key, at: done.at, ref: done.ref, says: done.says ?? '' }],

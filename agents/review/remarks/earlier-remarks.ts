@@ -49,7 +49,7 @@ export function toEarlierRemarks(
 ): EarlierRemark[] {
   const known = remarks.filter(({ isRejected }) => !isRejected);
   const all = known.map((remark): EarlierRemark => {
-    const { id, head, path, line, severity, title, detail, isByRules, isBlocking, isOfChecks, by } = remark;
+    const { id, head, path, line, severity, title, detail, isByRules, isBlocking, by } = remark;
     const thread = threads.find((each) => hasId(remark, each.remark));
     return {
       id,
@@ -59,7 +59,7 @@ export function toEarlierRemarks(
       detail: detail.slice(0, MAX_DETAIL_CHARS),
       isByRules,
       // Anybody may settle a remark whose author is no longer known.
-      isOwn: (by.includes(general) || by.length === 0) && isOfChecks !== true,
+      isOwn: by.includes(general) || by.length === 0,
       path,
       line,
       ...(isBlocking && { isGrave: isBlocking }),

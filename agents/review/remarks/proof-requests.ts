@@ -30,7 +30,7 @@ interface PublishedReview {
 export function selectProvable<R extends Remark>(remarks: readonly R[]): readonly R[] {
   return remarks
     .filter((each) => isOpenRemark(each) && each.path !== undefined)
-    .filter(({ isByRules, isOfChecks, isWish, isRestored }) => !(isByRules || isOfChecks || isWish || isRestored))
+    .filter(({ isByRules, isWish, isRestored }) => !(isByRules || isWish || isRestored))
     .sort(bySeverityDesc);
 }
 

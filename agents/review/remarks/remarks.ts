@@ -77,10 +77,6 @@ export interface Remark {
   readonly isByRules: boolean;
   /** Set if a service found it, or rules did as well as a model. No model may then reject it. */
   readonly isByProgram?: true;
-  /**
-   * Whether it is a failed check of another tool, and not a general's judgement: `path` is then the name of the check.
-   */
-  readonly isOfChecks?: boolean;
   /** Whether it was read from the pull request, because its records have expired. */
   readonly isRestored?: boolean;
 }
@@ -133,10 +129,8 @@ export function isFoundIn(review: Review, remark: Remark): boolean {
  */
 export function deriveRemarkId(
   { where = '', line, title }: Finding,
-  { general, note }: { readonly general: string; readonly note: Pick<ReviewNote, 'head' | 'ofChecks'> },
+  { general, note }: { readonly general: string; readonly note: Pick<ReviewNote, 'head'> },
 ) {
-  // A check is the same at every commit.
-  if (note.ofChecks === true) return computeDigest(['check', where], 6);
   const location = line === undefined || where === '' ? [general, where, title] : [where, String(line)];
   return computeDigest([note.head, ...location], 6);
 }
@@ -176,14 +170,11 @@ export function collectRemarks(
   for (const [reviewIndex, review] of reviews.entries()) {
     const { answer, general, note } = review;
     for (const id of answer.settled ?? []) findDraft(id)?.settledBy.add(general);
-    if (note.ofChecks === true) settlePassedChecks(drafts, review);
     for (const [i, finding] of answer.findings.entries()) {
       if (!isAtLeast(finding.severity, note.least)) continue;
       const named = { id: note.repeats?.[i] ?? deriveRemarkId(finding, review), ...toRemarkFields(finding, review) };
       const isWorse = exceedsDismissal(listIds(findDraft(named.id)?.remark ?? named), named, dismissed);
       const found = isWorse ? { ...named, id: computeDigest([named.id, note.head, named.severity], 6) } : named;
-      // A check that fails again is a new remark, with its new text.
-      if (note.ofChecks === true) drafts.delete(found.id);
       const isMatch = (draft: RemarkDraft) =>
         looksAlike(draft, found) && !isLeftToCheck(draft.remark, found, verdicts) && !widens(draft.remark, found);
       const known = findDraft(found.id) ?? drafts.values().find(isMatch);
@@ -229,9 +220,9 @@ function hasOutcome(remark: DraftRemark, wanted: Decision['outcome'], verdicts: 
   return verdicts.some((each) => each.outcome === wanted && hasId(remark, each.remark));
 }
 
-/** A model cannot reject what rules found, or another tool's failed check. */
-export function isFact({ isByRules, isByProgram, isOfChecks }: DraftRemark): boolean {
-  return isByRules || isByProgram === true || isOfChecks === true;
+/** A model cannot reject what rules or a program found. */
+export function isFact({ isByRules, isByProgram }: DraftRemark): boolean {
+  return isByRules || isByProgram === true;
 }
 
 /**
@@ -258,13 +249,6 @@ function isLeftToCheck(a: DraftRemark, b: DraftRemark, verdicts: readonly Decisi
   return !isFact(a) && !isFact(b) && (decides(a, b) || decides(b, a));
 }
 
-function settlePassedChecks(drafts: ReadonlyMap<string, RemarkDraft>, review: Review): void {
-  const named = new Set(review.answer.findings.map((finding) => deriveRemarkId(finding, review)));
-  for (const [id, { remark, settledBy }] of drafts) {
-    if (remark.isOfChecks === true && !named.has(id)) settledBy.add(review.general);
-  }
-}
-
 function toRemarkFields(finding: Finding, { engine, endpoint, answer, note }: Review): Omit<DraftRemark, 'id'> {
   const isByRules = engine === 'offline-rules' || finding.isByRules === true;
   const { severity, title, detail, where, line } = isByRules ? withCurrentTitle(finding) : finding;
@@ -282,7 +266,6 @@ function toRemarkFields(finding: Finding, { engine, endpoint, answer, note }: Re
     isOnLine: note.onLines,
     isByRules,
     ...(endpoint !== undefined && { isByProgram: true }),
-    ...(note.ofChecks === true && { isOfChecks: true }),
   };
 }
 
@@ -335,8 +318,8 @@ function listAliases(known: DraftRemark, next: DraftRemark): readonly string[] {
 /** Whether a general that found the problem settled it, and none that found it left it open at a later head. */
 function isSettled({ remark, finders, settledBy }: RemarkDraft, reviews: readonly Review[]): boolean {
   const isLater = ({ general, note, incomplete }: Review) =>
-    note.ofChecks !== true && incomplete === undefined && note.head !== remark.head && !settledBy.has(general);
+    incomplete === undefined && note.head !== remark.head && !settledBy.has(general);
   const keepsOpen = ([general, reviewIndex]: readonly [string, number]) =>
     reviews.some((each, i) => i > reviewIndex && each.general === general && isLater(each));
-  return settledBy.size > 0 && (remark.isOfChecks === true || ![...finders].some(keepsOpen));
+  return settledBy.size > 0 && ![...finders].some(keepsOpen);
 }

@@ -18,7 +18,7 @@ export async function loadOpenRemarks(
 ): Promise<readonly Remark[]> {
   const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
   return collectRemarks(reviews, [], withResolvedThreads(verdicts, threads))
-    .filter((remark) => isOpenRemark(remark) && remark.isOfChecks !== true)
+    .filter(isOpenRemark)
     .toSorted((a, b) => Number(isAtLeast(b.severity, a.severity)) - Number(isAtLeast(a.severity, b.severity)));
 }
 

@@ -19,7 +19,7 @@ const MAX_SHOWN_FINDINGS = 10;
 
 /** A comment is about the one finding whose id it contains or, if it contains no id, about the only open one. */
 function selectDisputable(remarks: readonly Remark[], comment: string): DisputableFindings {
-  const open = remarks.filter((each) => isOpenRemark(each) && !each.isOfChecks).sort(bySeverityDesc);
+  const open = remarks.filter(isOpenRemark).sort(bySeverityDesc);
   const ids = new Set(comment.split(/[^\w-]+/).flatMap((word) => parseFindingId(word) ?? []));
   const isNamed = ids.size > 0;
   const meant = isNamed ? open.filter((each) => ids.values().some((id) => hasId(each, id))) : open;

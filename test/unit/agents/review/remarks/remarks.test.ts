@@ -92,45 +92,6 @@ function says(name: string, isSettled: boolean): Review {
   return reviewOf(name, [], { head: SECOND, ...(isSettled && { settled: [ID] }) });
 }
 
-const FAILED: Finding = { severity: 'medium', title: '`unit` failed', detail: '', where: 'unit' };
-const STOPPED: Finding = { severity: 'low', title: '`unit` was cancelled', detail: '', where: 'unit' };
-
-/** What came of the checks of a commit. */
-function checked(findings: readonly Finding[], head = HEADS[0]): Review {
-  const note = { ofChecks: true, least: 'medium', onLines: false } as const;
-  return reviewOf('deployment', findings, { head, engine: 'offline-rules', note });
-}
-
-const CHECKS: readonly { id: string; reviews: readonly Review[]; are: readonly string[] }[] = [
-  { id: 'failed', reviews: [checked([FAILED])], are: ['open'] },
-  { id: 'fails again with new commits', reviews: [checked([FAILED]), checked([FAILED], SECOND)], are: ['open'] },
-  { id: 'passed later', reviews: [checked([FAILED]), checked([], SECOND)], are: ['settled'] },
-  { id: 'failed, passed and failed', reviews: [checked([FAILED]), checked([]), checked([FAILED])], are: ['open'] },
-  { id: 'was only stopped', reviews: [checked([STOPPED])], are: [] },
-  { id: 'failed, and was stopped then', reviews: [checked([FAILED]), checked([STOPPED], SECOND)], are: ['open'] },
-  {
-    id: 'failed, and its general looked at the change again',
-    reviews: [checked([FAILED]), reviewOf('deployment', [], { head: SECOND })],
-    are: ['open'],
-  },
-];
-for (const { id, reviews, are } of CHECKS) {
-  test(`review / remarks / a check that ${id}`, () =>
-    assert.deepEqual(
-      collectRemarks(reviews).map(({ isSettled }) => (isSettled ? 'settled' : 'open')),
-      are,
-    ));
-}
-
-test('review / remarks / a look at the checks is not another review of the change', () => {
-  const found = [reviewOf('deployment', [FAULT]), reviewOf('security', [OTHER_WORDS])];
-  const later = [says('security', true), checked([], SECOND)];
-  assert.deepEqual(
-    collectRemarks([...found, ...later]).map(({ isSettled }) => isSettled),
-    [true],
-  );
-});
-
 test('review / remarks / are the same in any order in which generals finish, without duplicates', () => {
   const random = seeded(11);
   for (let round = 0; round < 200; round++) {

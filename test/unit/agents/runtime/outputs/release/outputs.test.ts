@@ -8,7 +8,7 @@ import type { MeshRecord } from '../../../../../../protocols/records/record.ts';
 import { EFFECT_CLASSES, type EffectKind } from '../../../../../../roles/ports/effects.ts';
 import type { ForgeCheck, ForgePullRequest, ForgeReview } from '../../../../../../roles/ports/forge/forge.ts';
 import { getRow } from '../../../../../../roles/replica/tables/rows.ts';
-import { approvalRecord, codeGenerationRecord } from '../../../../../fakes/agent-records.ts';
+import { codeGenerationRecord } from '../../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import {
@@ -243,47 +243,17 @@ const SUITE = meshEvent({
 const OPEN: ForgePullRequest = { ...MERGED, state: 'open', merged: false, head: { ref: 'totals', sha: SHA } };
 const FAILED = { name: 'test', status: 'completed', conclusion: 'failure' } as const;
 
-test('general / release note / checks that failed are for the summary, once nothing runs any more', async () => {
-  const { result, seen: told } = await resultOf({ event: SUITE, forge: { pulls: [OPEN], checks: [FAILED] } });
-  assert.deepEqual(
-    result.answer.findings.map(({ title }) => title),
-    ['`test` failed'],
-  );
-  const { title, head, ofChecks, subject } = result.review ?? {};
-  assert.deepEqual([title, head, ofChecks, subject, told], ['Deployment', SHA, true, undefined, []]);
-  const running = { name: 'e2e', status: 'in_progress' } as const;
-  for (const event of [SUITE, { ...SUITE, type: 'com.github.check_run.completed' }]) {
-    const checks = event === SUITE ? [FAILED, running] : [FAILED];
-    assert.equal((await resultOf({ event, forge: { pulls: [OPEN], checks } })).result.review, undefined);
-  }
-});
-
-test('general / release note / CI that knows no suites sends a status, and its checks count as well', async () => {
+test('general / release note / failed checks are in the result once nothing runs any more, and are not posted', async () => {
   const status = { ...SUITE, type: 'com.github.status', subject: 'acme/app@refs/heads/totals' };
-  const { result } = await resultOf({ event: status, forge: { pulls: [OPEN], checks: [FAILED] } });
-  assert.deepEqual([result.review?.ofChecks, result.review?.subject], [true, 'acme/app#7']);
-});
-
-test('general / release note / where the repository leaves a pull request out, nothing is told of its checks', async () => {
-  const forge = { pulls: [OPEN], checks: [FAILED], files: { '.mindmesh.yaml': 'reviews: { enabled: false }\n' } };
-  assert.equal((await resultOf({ event: SUITE, forge })).result.review, undefined);
-});
-
-test('general / release note / where a person has to approve comments, failed checks are told once they have', async () => {
-  for (const [verdict, isTold] of [
-    ['approved', true],
-    ['denied', false],
-  ] as const) {
-    const forge = { pulls: [OPEN], checks: [FAILED] };
-    const node = await boot({ event: SUITE, forge, manifest: { ...MANIFEST, approval: ['comment'] } });
-    const wish = async () => (await recordsOn(node.disk)).find((record) => record.type === 'approval-asked');
-    await until('it asks', async () => (await wish()) !== undefined && node.general.load()[0]?.running === 0);
-    const { subject = '', textHash = '' } = (await wish()) ?? {};
-    await node.replica.append(approvalRecord(1, { subject, textHash, verdict }));
-    await until('it is done', async () => (await storyOn(node.disk)).includes('done'));
-    const done = (await recordsOn(node.disk)).find((record) => record.type === 'done');
-    assert.equal(done?.result.review !== undefined, isTold);
+  for (const event of [SUITE, status]) {
+    const { result, seen } = await resultOf({ event, forge: { pulls: [OPEN], checks: [FAILED] } });
+    assert.deepEqual(
+      [result.answer.findings.map(({ title }) => title), result.review, seen],
+      [['`test` failed'], undefined, []],
+    );
   }
+  const checks = [FAILED, { name: 'e2e', status: 'in_progress' } as const];
+  assert.deepEqual((await resultOf({ event: SUITE, forge: { pulls: [OPEN], checks } })).result.answer.findings, []);
 });
 
 const KEYS = [
