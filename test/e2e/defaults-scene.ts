@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
@@ -68,22 +69,18 @@ export async function startDefaultsScene() {
         async () => {
           const statuses = await alice.all('GET /repos/{owner}/{repo}/commits/{ref}/statuses', { ref });
           const latest = statuses.find(({ context }) => context === 'mindmesh');
-          return (
-            latest !== undefined &&
-            (draft || latest.state !== 'pending') &&
-            !/in progress/i.test(String(latest.description)) &&
-            latest
-          );
+          const text = String(latest?.description ?? 'in progress');
+          return (draft || latest?.state !== 'pending') && !/in progress/i.test(text) ? text : undefined;
         },
-        { timeoutMs: 40_000 },
+        40_000,
       );
       const client = mesh.client('orchestrator');
       const opened = (await client.events({ repository })).find(
         ({ kind, subject }) => kind === 'pr_created' && subject === `${repository}#${number}`,
       );
-      const { tasks } = await client.explain(opened?.eventId ?? '');
+      const { tasks } = await client.explain(opened?.eventId ?? assert.fail('no event'));
       const received = JSON.stringify(model.requests.slice(earlier).map(({ body }) => body));
-      return { number, check: String(check.description), tasks, received };
+      return { number, check, tasks, received };
     },
   };
 }
