@@ -1,6 +1,5 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../repositories/repository-settings.ts';
 import { formatCause } from './incomplete.ts';
 import { REPOSITORY_PAUSED } from './pause.ts';
 
@@ -134,9 +133,7 @@ export function formatReviewReason({
       if (cause === UNTRUSTED) return 'the reviewer is configured to skip authors with this trust level';
       if (cause === REPOSITORY_PAUSED) return 'mindmesh is paused';
       if (cause === 'reviews.once') return `${cause} skips pushes after a review`;
-      return cause === 'closed'
-        ? 'the pull request was closed'
-        : `${cause} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request`;
+      return cause === 'closed' ? 'the pull request was closed' : `${cause} excludes this pull request`;
     case 'no-route':
       return 'no reviewer is configured for this pull request';
     case 'not-requested':

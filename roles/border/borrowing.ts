@@ -21,7 +21,6 @@ import {
 } from '../../protocols/orgs/border.ts';
 import { deriveLentTaskId } from '../../protocols/orgs/lent-work.ts';
 import { createAttestation } from '../../protocols/orgs/proof.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../protocols/repositories/repository-settings.ts';
 import { DAY_MS, timestamp } from '../../protocols/time.ts';
 import {
   type Answer,
@@ -180,7 +179,7 @@ async function sendOffer(
 }
 
 function toLeftOutResult({ leftOut, because }: { leftOut: string; because: string }): BorrowedResult {
-  const summary = `Not reviewed: ${leftOut} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request, because ${because}.`;
+  const summary = `Not reviewed: ${leftOut} excludes this pull request, because ${because}.`;
   const answer = { summary, findings: [], recommendations: [], confidence: 1 };
   return { answer, engine: 'offline-rules', usage: ZERO_USAGE, leftOut };
 }

@@ -1,5 +1,4 @@
 import { hasTrait } from '../../../protocols/generals.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '../../../roles/policy/review.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
@@ -62,8 +61,7 @@ export async function findDuty(
   // A retry names its general, as a person does.
   if (parseReviewRetry(event) !== undefined) return 'an unfinished review is retried';
   if (isChosenByPerson(step)) return 'requested by a person';
-  if (await isRequiredByRepository(scope, step))
-    return `requested by reviews.specialists in ${REPOSITORY_SETTINGS_FILE}`;
+  if (await isRequiredByRepository(scope, step)) return `requested by reviews.specialists`;
   // Only a model can settle a remark.
   if (hasOpenRemarks(transcript)) return 'it has open findings';
   return scope.isCut ? 'the list of changed files is truncated' : undefined;

@@ -1,4 +1,3 @@
-import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
 import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
 import { isWait } from '../../../roles/general/workflow/waits.ts';
@@ -100,7 +99,7 @@ async function loadReviewedPull(reviews: ReviewSettings, { task, toolContext }: 
 }
 
 function toSkippedAnalysis({ setting, because }: ReviewExclusion, { paths }: ReviewSettings): Analysis {
-  const summary = `Not reviewed: ${setting} in ${REPOSITORY_SETTINGS_FILE} excludes this pull request, because ${because}.`;
+  const summary = `Not reviewed: ${setting} excludes this pull request, because ${because}.`;
   return {
     ...createNoteAnalysis(summary),
     leftOut: setting,

@@ -54,7 +54,7 @@ test('general / settings / an excluded pull request costs no request to a model,
   assert.equal(result.leftOut, 'reviews.drafts');
   assert.equal(
     result.answer.summary,
-    'Not reviewed: reviews.drafts in .mindmesh.yaml excludes this pull request, because it is a draft.',
+    'Not reviewed: reviews.drafts excludes this pull request, because it is a draft.',
   );
 });
 
