@@ -66,11 +66,11 @@ for (const [image, texts, focus] of OFFICIAL) {
 test('sandbox / images / services are read as a list, alone or by name, and a password excludes no file', () => {
   const service = '{ image: postgres:18, port: 5432, env: { POSTGRES_PASSWORD: "!a", N: 1 } }';
   for (const value of [`[${service}]`, service, `{ db: ${service} }`]) {
-    const { settings, ...rest } = readRepositorySettings(`services: ${value}\n`);
+    const { settings, problems, lacksExclusions } = readRepositorySettings(`services: ${value}\n`);
     const env = { POSTGRES_PASSWORD: '!a', N: '1' };
     assert.deepEqual(
-      [settings.services, rest],
-      [[{ image: 'postgres:18', port: 5432, env, args: [], user: 999 }], { problems: [] }],
+      [settings.services, problems, lacksExclusions],
+      [[{ image: 'postgres:18', port: 5432, env, args: [], user: 999 }], [], undefined],
     );
   }
 });
