@@ -61,7 +61,6 @@ import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
 import { loadNodeHistory } from './orgs/node-history.ts';
 import { composeOverlay } from './orgs/overlay.ts';
-import { createReviewDefaultsStep } from './review-defaults.ts';
 import type { ComposedSandbox } from './sandbox.ts';
 import { collectSecrets } from './secrets.ts';
 
@@ -347,10 +346,7 @@ async function prepareDiskSpace({ node }: Config, { log }: Runtime): Promise<{ b
  * Returns the steps before and after those of the roles. The store starts first and the mesh next, so that a node is
  * operational by the time it is announced.
  */
-export function buildCoreSteps(
-  config: Config,
-  core: Core,
-): {
+export function buildCoreSteps(core: Core): {
   readonly below: readonly LifecycleStep[];
   readonly above: readonly LifecycleStep[];
 } {
@@ -364,7 +360,6 @@ export function buildCoreSteps(
       { name: 'log', start: () => replica.start(), stop: () => replica.stop() },
       createIntroductionStep(core),
       createDefinitionsStep(core),
-      createReviewDefaultsStep(config, core),
       { name: 'open events', start: () => openCount.start(), stop: () => openCount.stop() },
       { name: 'room', start: () => pressure.start(), stop: () => pressure.stop() },
       { name: 'sandbox', start: () => core.sandbox.start?.(), stop: () => core.sandbox.stop?.() },

@@ -16,6 +16,7 @@ import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
 import { createRequireCredentialsStep } from './orgs/org-nodes.ts';
 import { createRolesStep } from './orgs/retirement.ts';
+import { createReviewDefaultsStep } from './review-defaults.ts';
 import type { Roles } from './roles.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
@@ -54,7 +55,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
   const pollList =
     poller && new PollListWatch(loaded, { runtime, apply: (list) => changePolledRepositories(core, poller, list) });
   const surfaces = await composeServers(pollList?.loaded ?? loaded, core, roles);
-  const { below, above } = buildCoreSteps(config, core);
+  const { below, above } = buildCoreSteps(core);
   const required = createRequireCredentialsStep(config, core);
   const log = core.runtime.log;
   return {
@@ -63,6 +64,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
     ...createLifecycle(
       [
         ...below,
+        createReviewDefaultsStep(config, core),
         ...tracing,
         { name: 'offers', start: () => roles.general?.prepare() },
         ...above,

@@ -3,9 +3,9 @@ import { NO_DEFINITIONS } from '../../protocols/definitions/parse-definitions.ts
 import { formatSet, shortenSetId } from '../../protocols/display/set-text.ts';
 import { hasFeature, type NodeCard, type Presence } from '../../protocols/presence.ts';
 import { listExclusions } from '../../protocols/repositories/review-defaults.ts';
-import { collectReviewDefaults } from '../../roles/membership/review-defaults.ts';
 import type { Member } from '../../roles/ports/mesh/roster.ts';
 import type { AppliedSets, KnownSet } from '../../roles/replica/definitions/applied-sets.ts';
+import { collectReviewDefaults } from '../../roles/replica/queries/nodes/review-defaults.ts';
 import { warning } from '../health/concerns/concern.ts';
 import { describeRecovery, findRival } from './audit.ts';
 import { checkChat } from './checks.ts';

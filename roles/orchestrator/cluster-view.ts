@@ -11,13 +11,13 @@ import {
 import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
-import { collectReviewDefaults } from '../membership/review-defaults.ts';
 import { serviceName } from '../policy/failure.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { isForgotten } from '../replica/queries/nodes/capable-nodes.ts';
+import { collectReviewDefaults } from '../replica/queries/nodes/review-defaults.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
 import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';

@@ -1,7 +1,7 @@
-import { compareText, type PeerId } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
-import type { Member } from '../ports/mesh/roster.ts';
+import { compareText, type PeerId } from '../../../../protocols/ids.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
+import type { ReviewLayer } from '../../../../protocols/repositories/review-defaults.ts';
+import type { Member } from '../../../ports/mesh/roster.ts';
 
 /**
  * Returns the defaults that the orchestrators of an org announce, in the order in which they replace each other: their
