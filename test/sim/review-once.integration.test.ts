@@ -188,3 +188,20 @@ test('review once / every push is read beside a node that would keep the check p
   await push(number);
   assert.match(titleOf(number), /^Reviewed/);
 });
+
+test('review once / a request that comes with its draft costs as much as any review', async () => {
+  const usual = await openDesk();
+  await usual.open(CLEAN);
+  for (const requestedAfterMs of [0, 5, 20, 50, 100, 1_000]) {
+    const { mesh, github, model, titleOf } = await openDesk();
+    const number = github.openPull('ada', { branch: 'cart', files: CLEAN, isDraft: true });
+    await mesh.pass(requestedAfterMs);
+    github.comment(number, 'ada', '/mindmesh review');
+    await mesh.pass(2 * ROUND_MS);
+    assert.deepEqual(
+      [titleOf(number), model.calls],
+      ['Reviewed: no open findings', usual.model.calls],
+      `${requestedAfterMs} ms`,
+    );
+  }
+});

@@ -59,9 +59,9 @@ export async function findDuty(
   const request = team?.requested?.find((each) => each.general === general.name);
   if (request !== undefined) return ['requested by the code reviewer', request.reason].filter(Boolean).join(': ');
   // A retry names its general, as a person does.
-  if (parseReviewRetry(event) !== undefined) return 'an unfinished review is retried';
+  if (parseReviewRetry(event) !== undefined && !event.data.facts?.wasSkipped) return 'an unfinished review is retried';
   if (isChosenByPerson(step)) return 'requested by a person';
-  if (await isRequiredByRepository(scope, step)) return `requested by reviews.specialists`;
+  if (await isRequiredByRepository(scope, step)) return 'requested by reviews.specialists';
   // Only a model can settle a remark.
   if (hasOpenRemarks(transcript)) return 'it has open findings';
   return scope.isCut ? 'the list of changed files is truncated' : undefined;
@@ -70,6 +70,7 @@ export async function findDuty(
 export function isChosenByPerson({ task: { event, general } }: StepContext): boolean {
   const command = parseReviewCommand(event);
   if (listNamedSpecialists(event).includes(general.name)) return true;
+  if (event.data.facts?.wasSkipped) return false;
   return event.data.asked?.generals !== undefined || (command?.name === 'review' && command.isFull);
 }
 

@@ -36,12 +36,17 @@ export async function requestReviewNow(
   return requested;
 }
 
+/** Without the team of its task, a specialist would not leave the change to the code reviewer. */
+export async function withTeam(task: RetriedTask, parts: ReviewStateParts): Promise<RetriedTask> {
+  const { tasks } = await loadEventHistory(task.eventId, parts);
+  return { ...task, team: task.team ?? tasks.find(({ slot }) => slot === task.slot)?.plan.team };
+}
+
 /** Returns the id of the retry; undefined if the event of the task has expired. */
 export async function appendRetry(task: RetriedTask, parts: ReviewStateParts): Promise<EventId | undefined> {
-  const { event, tasks } = await loadEventHistory(task.eventId, parts);
+  const { event } = await loadEventHistory(task.eventId, parts);
   if (event === undefined) return undefined;
-  const team = task.team ?? tasks.find(({ slot }) => slot === task.slot)?.plan.team;
-  const retry = createRetryEvent(withCurrentName(event, parts.tables), { ...task, team });
+  const retry = createRetryEvent(withCurrentName(event, parts.tables), await withTeam(task, parts));
   await parts.journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(parts.runtime), event: retry });
   return retry.id;
 }

@@ -16,6 +16,8 @@ export interface RetriedTask {
   readonly team?: ReviewTeam;
   /** Set if the task skipped the change, and the code reviewer requested its general. */
   readonly request?: SpecialistRequest;
+  /** A setting ended the task before it had judged whether the change concerns its general. */
+  readonly wasSkipped?: boolean;
 }
 
 /** Derived from the task, so that several nodes, and an operator, make one request. */
@@ -25,13 +27,13 @@ export function deriveRetryId({ eventId, slot }: Pick<RetriedTask, 'eventId' | '
 
 /** A replay for one general, in the cluster that the routes chose. Older nodes treat it as a plain replay. */
 export function createRetryEvent(event: MeshEvent, task: RetriedTask): MeshEvent {
-  const { general, cluster, head, request } = task;
+  const { general, cluster, head, request, wasSkipped } = task;
   const team = request === undefined ? task.team : { specialists: [general], ...task.team, requested: [request] };
   const asked = { generals: [general], ...(cluster !== undefined && { clusters: [cluster] }), ...(team && { team }) };
-  const { retry: _, ...known } = event.data.facts ?? {};
+  const { retry: _, wasSkipped: _skipped, ...known } = event.data.facts ?? {};
   // compat: 0.2.0 would answer a request with "already reviewed" if it had a number.
   const count = request === undefined && { retry: (parseReviewRetry(event)?.number ?? 0) + 1 };
-  const facts = { ...known, retryOfHead: head, ...count };
+  const facts = { ...known, retryOfHead: head, ...count, ...(wasSkipped && { wasSkipped }) };
   // A person's commands were executed when they were given.
   const { comment, review, ...withoutCommands } = event.data;
   const hasCommands = [comment, review].some((each) => parseCommands(each?.body ?? '').length > 0);

@@ -73,7 +73,9 @@ export class OutdatedReviews {
     const { head } = review.state;
     const toTasks = (generals: readonly GeneralProgress[]) =>
       // Without its cluster, which may be the one that has no model.
-      generals.flatMap(({ general, end }) => (end ? [{ eventId: end.eventId, slot: end.slot, general, head }] : []));
+      generals.flatMap(({ general, end }) =>
+        end ? [{ eventId: end.eventId, slot: end.slot, general, head, wasSkipped: end.outcome === 'skipped' }] : [],
+      );
     const insufficient = toTasks(review.generals.filter(({ reason }) => reason === 'lost'));
     if (awaitsOutdatedReviewer(review, routes)) return { cause: computeDigest(routes, 12), tasks: insufficient };
     if (insufficient.length > 0) return { tasks: insufficient };

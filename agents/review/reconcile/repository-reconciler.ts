@@ -20,7 +20,7 @@ import { resolveSubjectName, withKnownName } from '../../../roles/replica/tables
 import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
 import { listMergedByOverride } from '../overrides/merged.ts';
 import { listOverrides } from '../overrides/overrides.ts';
-import { appendRetry } from '../queries/retry-review.ts';
+import { appendRetry, withTeam } from '../queries/retry-review.ts';
 import { createRetryEvent, deriveRetryId, type RetriedTask } from '../queries/review-retry.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 import { REVIEW_TTL_MS } from '../tables/expire-reviews.ts';
@@ -326,7 +326,10 @@ export class RepositoryReconciler {
     };
     const described = row?.isMerged ? await this.#toLatePush(current, row) : current;
     // The event of the task may have expired.
-    const event = task === undefined ? described : createRetryEvent({ ...described, id: task.eventId }, task);
+    const event =
+      task === undefined
+        ? described
+        : createRetryEvent({ ...described, id: task.eventId }, await withTeam(task, this.#parts));
     await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
   }
 
