@@ -2,9 +2,11 @@ import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { hasTrait } from '../../protocols/generals.ts';
 import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { mayBuildIssues } from '../../protocols/work/builders.ts';
 import type { CommentCommand } from '../../roles/policy/commands.ts';
 import { hasProveCommand } from '../../roles/policy/proof.ts';
 import { listNamedSpecialists } from '../../roles/policy/review.ts';
+import type { Roster } from '../../roles/ports/mesh/roster.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
 import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
@@ -21,11 +23,13 @@ export interface DecidedComment {
   readonly receivedAt: number;
 }
 
+type CommandParts = EventHistoryParts & { readonly roster: Pick<Roster, 'members'> };
+
 /** Explains the first command of a comment that has no effect; undefined if all have one. */
 export async function explainIneffectiveCommands(
   commands: readonly CommentCommand[],
   comment: DecidedComment,
-  parts: EventHistoryParts,
+  parts: CommandParts,
 ): Promise<string | undefined> {
   for (const { name } of commands) {
     const reason = await explainUnmet(name, comment, parts);
@@ -37,7 +41,7 @@ export async function explainIneffectiveCommands(
 async function explainUnmet(
   name: CommentCommand['name'],
   comment: DecidedComment,
-  parts: EventHistoryParts,
+  parts: CommandParts,
 ): Promise<string | undefined> {
   const { event, distribution } = comment;
   const generals = [...distribution.slots, ...distribution.waiting].map(({ general }) => general);
@@ -98,7 +102,7 @@ export function describeNoAgent(command: string, { id }: MeshEvent, isQueued = f
 }
 
 /** Explains why the approval of an issue does not start development. */
-async function explainApproval({ event, distribution }: DecidedComment, parts: EventHistoryParts) {
+async function explainApproval({ event, distribution }: DecidedComment, parts: CommandParts) {
   const { subject } = event;
   const textHash = computeEventTextHash(event);
   if (textHash === undefined || distribution.development !== undefined) return undefined;
@@ -112,6 +116,8 @@ async function explainApproval({ event, distribution }: DecidedComment, parts: E
       ? 'The plan is already approved. See the comment that lists its sub-issues for progress.'
       : undefined;
   }
+  if (!mayBuildIssues(parts.roster.members().map(({ presence }) => presence.card)))
+    return 'Nothing will be built, because no node has `effects.pullRequests`. Whoever runs mindmesh can enable it.';
   const text = { subject, textHash };
   if (countDevelopments(text, parts.tables) <= (approval.round ?? 0))
     return `Approved. Development starts when this issue has the label \`${READY_LABEL}\`.`;

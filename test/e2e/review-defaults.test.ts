@@ -90,6 +90,17 @@ describe('an orchestrator with defaults, and reviewers in two clusters that run 
     assert.match(answer, /reviews\.paths comes from definitions version 1, applied by .* and \.mindmesh\.yaml$/m);
   });
 
+  it('e2e / defaults / an approval promises no development that this mesh cannot do', async () => {
+    const alice = scene.lab.as('alice', 'acme/plain');
+    const issue_number = await alice.openIssue({ title: 'Add a list', body: 'With pages.' });
+    await alice.comment(issue_number, '/mindmesh ok');
+    const [reply] = await waitFor('the reply', async () => {
+      const comments = await alice.all('GET /repos/{owner}/{repo}/issues/{issue_number}/comments', { issue_number });
+      return comments.length > 1 ? comments.slice(1) : undefined;
+    });
+    assert.match(String(reply?.body), /^Nothing will be built, because no node has `effects.pullRequests`/);
+  });
+
   it('e2e / defaults / a set without them ends them', async () => {
     assert.match(await apply('routes: []\n'), /^exit 0.*- default reviews\.paths: removed/s);
     assert.match((await scene.propose(mesh, 'acme/plain')).received, PRIVATE);
