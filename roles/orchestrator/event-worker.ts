@@ -163,7 +163,7 @@ export class EventWorker {
     const records = (await Promise.all(builders.map((build) => build(at)))).flat();
     if (!canAct()) return;
     await Promise.all(records.map((record) => journal.append(record)));
-    runtime.log.info({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');
+    runtime.log.debug({ eventId: event.id, by: event.actor, records: records.length }, 'commands executed');
   }
 
   #nextDecision(event: OpenEvent, history: EventHistory, loaded: LoadedFacts): DistributionRecord | undefined {

@@ -116,8 +116,12 @@ export function listReviewers(
 ): string {
   const toLine = (general: string, text: string) => `- ${titleOf(general)}: ${renderTitle(text)}`;
   const isOutdatedSkip = ({ general, passed }: GeneralProgress) => passed !== undefined && queued.includes(general);
+  const shown = generals.filter((each) => !isOutdatedSkip(each));
+  // A setting skips the pull request for all reviewers at once.
+  const isOneSkip =
+    shown.length > 1 && shown.every(({ state, cause }) => state === 'skipped' && cause === shown[0]?.cause);
   return [
-    ...generals.filter((each) => !isOutdatedSkip(each)).map((each) => toLine(each.general, describeProgress(each))),
+    ...new Set(shown.map((each) => toLine(isOneSkip ? 'All reviewers' : each.general, describeProgress(each)))),
     ...queued.map((general) => toLine(general, 'requested by a person, and queued until this reviewer is available')),
     ...unavailable.map((general) => toLine(general, 'requested by the code reviewer, but not available')),
   ].join('\n');
