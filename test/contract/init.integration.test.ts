@@ -163,7 +163,8 @@ test('contract / init / a terminal is asked again after a wrong answer, and show
 test('contract / init / a new install says that it only reviews, and the printed command adds issues', async (t) => {
   const { target, init, read } = await setUp(t);
   const printed = await init(0, `${target} ${WITH_TOKEN}`, TOKEN);
-  const [, options = ''] = /only reviews pull requests\. .* run `mindmesh init (.*)`/.exec(printed) ?? [];
+  const [, options = ''] =
+    /only reviews pull requests that are not drafts\. .* run `mindmesh init (.*)`/.exec(printed) ?? [];
   assert.match(read('mindmesh.yaml'), /name: issue-opened/);
   assert.doesNotMatch(await init(0, options), /only reviews|does not answer issues/);
   assert.doesNotMatch(read('mindmesh.yaml'), /name: issue-opened/);
