@@ -38,7 +38,7 @@ export type DevelopmentStep = z.infer<typeof DevelopmentStepSchema>;
  * - changed: there may be something new to review.
  * - asked: an authorised person requested a review in a comment.
  * - why: an authorised person asked why there is no review.
- * - over: a review was requested, but the pull request is closed.
+ * - over: a review was requested or would be due, but the pull request is closed.
  * - reply: a review has neither verdict nor text.
  * - question: a person replied in a thread, or commented `/mindmesh ask`.
  */

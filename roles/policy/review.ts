@@ -37,14 +37,15 @@ export function getHeadToReview(
 
 /**
  * Whether the event asks for a review of a merged or closed pull request, or is a review of one. A replay reviews it
- * anyway.
+ * anyway. A poll may find a new pull request only after it was closed.
  */
 export function isReviewOfClosedPull({
   kind,
   causationid,
   data,
 }: Pick<MeshEvent, 'kind' | 'causationid' | 'data'>): boolean {
-  const isWanted = kind === 'review_started' || kind === 'review_submitted';
+  const isAbandoned = kind === 'pr_created' && data.pullRequest?.merged === false;
+  const isWanted = kind === 'review_started' || kind === 'review_submitted' || isAbandoned;
   return isWanted && causationid === undefined && data.asked === undefined && data.pullRequest?.state === 'closed';
 }
 

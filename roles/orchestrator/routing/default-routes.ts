@@ -43,6 +43,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   {
     name: 'pr-created',
     match: { kind: 'pr_created' },
+    except: [{ review: 'over' }],
     generals: ['architecture-general', 'security-general', 'code-review-general'],
     strategy: 'broadcast',
     priority: 'high',
@@ -50,6 +51,7 @@ export const DEFAULT_ROUTES: readonly RouteRule[] = [
   {
     name: 'pull-request-opened',
     match: { kind: 'pr_created' },
+    except: [{ review: 'over' }],
     generals: ['deployment-general', 'quality-assurance-general'],
     strategy: 'round_robin',
     priority: 'normal',

@@ -121,6 +121,20 @@ test('orchestrator / routes / a reply in a thread starts no reviewer, but reache
   assert.equal(generals('approved', '').length, 2);
 });
 
+test('orchestrator / routes / a pull request that a poll finds abandoned costs no review, until it is reopened', () => {
+  const journal = new MemoryJournal();
+  const reviews = new Reviews({}, { journal, tables: journal.tables });
+  const count = (kind: Kind, action: string, state: 'open' | 'closed', merged = false) => {
+    const data = { action, pullRequest: { ...pullRequest({ base: 'main' }), state, merged } };
+    const event = eventOf({ kind, type: `com.github.pull_request.${action}`, data });
+    const standing = { trust: 'member', review: reviews.classify(event) } as const;
+    return routeEvent(event, DEFAULT_ROUTES, UNROUTED_GENERAL, standing).demands.length;
+  };
+  assert.equal(count('pr_created', 'opened', 'closed'), 0);
+  assert.equal(count('pr_created', 'opened', 'closed', true), 5);
+  assert.equal(count('pr_updated', 'reopened', 'open'), 4);
+});
+
 const bot = { actortype: 'bot', actor: 'renovate[bot]' } as const;
 test('orchestrator / routes / a bot’s edit of an issue does not count as an answer', () => {
   const edited = eventOf({ kind: 'issue_updated', type: 'com.github.issues.edited', ...bot });
