@@ -1,17 +1,12 @@
-import type { MeshEvent } from '../protocols/events/event.ts';
-import type { NodeCard } from '../protocols/presence.ts';
-import type { Analysis } from '../roles/general/workflow/analysis.ts';
-import {
-  type AgentHandler,
-  firstMatch,
-  type HandlerSelector,
-  toAgentHandler,
-} from '../roles/general/workflow/runner.ts';
-import { isWait, type Wait } from '../roles/general/workflow/waits.ts';
-import { isFromOtherOrg } from '../roles/policy/orgs/questions.ts';
-import type { Forge } from '../roles/ports/forge/forge.ts';
-import { LentTexts } from '../roles/replica/queries/lent-texts.ts';
-import { type Redact, redactJson } from '../roles/text/secrets/redact.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
+import { type Redact, redactJson } from '#roles/text/secrets/redact.ts';
 import { selectProposal, selectRepositoryTask } from './automate/proposals/handler.ts';
 import type { AgentParts } from './context/task/agent-parts.ts';
 import { SharedReads } from './context/task/shared-reads.ts';

@@ -1,8 +1,8 @@
-import { getOrCreate } from '../lib/get-or-create.ts';
-import { listDefinedNames } from '../protocols/definitions/definitions.ts';
-import type { AgentHandler } from '../roles/general/workflow/runner.ts';
-import { isWait } from '../roles/general/workflow/waits.ts';
-import type { AppliedSet } from '../roles/ports/applied-definitions.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { listDefinedNames } from '#protocols/definitions/definitions.ts';
+import type { AgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { AppliedSet } from '#roles/ports/applied-definitions.ts';
 import { withDefinitions } from './context/prompts/definitions.ts';
 import { SharedReads } from './context/task/shared-reads.ts';
 import { createAgentHandler, type HandlerParts } from './handlers.ts';

@@ -1,7 +1,7 @@
-import { A2A_PATH, type AgentCard } from '../protocols/api/mindos.ts';
-import { findGeneralKind } from '../protocols/generals.ts';
-import type { NodeCard } from '../protocols/presence.ts';
-import type { Addressee } from '../roles/policy/asking/directory.ts';
+import { A2A_PATH, type AgentCard } from '#protocols/api/mindos.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Addressee } from '#roles/policy/asking/directory.ts';
 
 interface Offer {
   readonly name: string;

@@ -1,7 +1,7 @@
-import { withTimeout } from '../lib/timeout.ts';
-import type { CheckView } from '../protocols/api/doctor.ts';
-import { asMeshError, errorMessage } from '../protocols/errors.ts';
-import type { Runtime } from '../roles/ports/runtime.ts';
+import { withTimeout } from '#lib/timeout.ts';
+import type { CheckView } from '#protocols/api/doctor.ts';
+import { asMeshError, errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 type Timers = Pick<Runtime, 'after'>;
 

@@ -1,13 +1,13 @@
-import type { ForgetNodeRequest, ForgottenNode } from '../protocols/api/operator.ts';
-import { MeshError } from '../protocols/errors.ts';
-import { buildEventId, comparePositions, type PeerId, PeerIdSchema, type Position } from '../protocols/ids.ts';
-import { WIRE_VERSION } from '../protocols/names.ts';
-import { timestamp } from '../protocols/time.ts';
-import type { Member, Roster } from '../roles/ports/mesh/roster.ts';
-import type { Tables } from '../roles/ports/store/tables.ts';
-import { hasNodeRecordedModel } from '../roles/replica/queries/nodes/capable-nodes.ts';
-import { hasLeft } from '../roles/replica/queries/nodes/current-members.ts';
-import { getRow, rangeRows } from '../roles/replica/tables/rows.ts';
+import type { ForgetNodeRequest, ForgottenNode } from '#protocols/api/operator.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { buildEventId, comparePositions, type PeerId, PeerIdSchema, type Position } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { hasNodeRecordedModel } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { hasLeft } from '#roles/replica/queries/nodes/current-members.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { type OperatorActionParts, recordOperatorAction } from './people/operator-actions.ts';
 
 export interface ForgetNodeParts extends OperatorActionParts {

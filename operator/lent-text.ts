@@ -1,11 +1,11 @@
-import type { Handlers } from '../protocols/api/endpoint.ts';
-import type { LENT_ENDPOINTS } from '../protocols/api/lent.ts';
-import { MeshError } from '../protocols/errors.ts';
-import { getEventTitle } from '../roles/policy/title.ts';
-import type { Journal } from '../roles/ports/store/journal.ts';
-import type { Tables } from '../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../roles/replica/queries/event-histories.ts';
-import type { LentTexts } from '../roles/replica/queries/lent-texts.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { LENT_ENDPOINTS } from '#protocols/api/lent.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import type { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import { findEvent } from './queries.ts';
 
 export interface LentTextParts {

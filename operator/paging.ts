@@ -1,7 +1,7 @@
-import { asList, parseJson } from '../lib/json.ts';
-import type { Page, PageQuery } from '../protocols/api/page.ts';
-import { MeshError } from '../protocols/errors.ts';
-import { compareKeys } from '../roles/ports/store/tables.ts';
+import { asList, parseJson } from '#lib/json.ts';
+import type { Page, PageQuery } from '#protocols/api/page.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { compareKeys } from '#roles/ports/store/tables.ts';
 
 /** An item with its sort key, which is unique in its list and the same on every node. */
 export type KeyedItem<T> = readonly [key: string, item: T];

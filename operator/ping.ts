@@ -1,6 +1,6 @@
-import type { PeerView, PingView } from '../protocols/api/operator.ts';
-import { MeshError } from '../protocols/errors.ts';
-import type { PeerId } from '../protocols/ids.ts';
+import type { PeerView, PingView } from '#protocols/api/operator.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 
 /**
  * Measures the round trip to a peer; to this node itself it is 0.

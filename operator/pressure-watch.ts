@@ -1,13 +1,13 @@
-import { errorMessage } from '../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import {
   computeDiskReserve,
   computePressure,
   NO_PRESSURE,
   type Pressure,
   type Watermarks,
-} from '../roles/policy/pressure.ts';
-import type { Runtime } from '../roles/ports/runtime.ts';
-import type { BallastFile, DiskSpaceProbe } from '../roles/ports/store/disk-space.ts';
+} from '#roles/policy/pressure.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { BallastFile, DiskSpaceProbe } from '#roles/ports/store/disk-space.ts';
 
 export interface PressureWatchParts {
   readonly room: DiskSpaceProbe;

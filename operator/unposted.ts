@@ -1,13 +1,13 @@
-import type { Issue } from '../protocols/api/definitions.ts';
-import { hasReplyLabels } from '../protocols/definitions/build-general.ts';
-import type { GeneralDefinition } from '../protocols/definitions/definitions.ts';
-import { DEVELOPER, hasTrait } from '../protocols/generals.ts';
-import type { OutputKind } from '../protocols/manifest.ts';
-import type { NodeCard } from '../protocols/presence.ts';
-import { deriveEquipment, GITHUB } from '../protocols/work/capabilities.ts';
-import { isProposalOutput } from '../protocols/work/proposal.ts';
-import type { FileRule } from '../protocols/work/route.ts';
-import { formatNames } from '../roles/policy/format-names.ts';
+import type { Issue } from '#protocols/api/definitions.ts';
+import { hasReplyLabels } from '#protocols/definitions/build-general.ts';
+import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { DEVELOPER, hasTrait } from '#protocols/generals.ts';
+import type { OutputKind } from '#protocols/manifest.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { deriveEquipment, GITHUB } from '#protocols/work/capabilities.ts';
+import { isProposalOutput } from '#protocols/work/proposal.ts';
+import type { FileRule } from '#protocols/work/route.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
 
 // What generals would post on a forge, but no node may. `status`, `apply` and `explain` all use this rule.
 

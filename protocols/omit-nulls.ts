@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 
 /**
  * Returns JSON without the nulls that stand for an absent optional property. Models write them out of habit, and must

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { plural } from '../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 
 const MAX_ISSUES = 3;
 

@@ -1,6 +1,6 @@
-import { CAMPAIGN_RULE } from '../../protocols/display/campaign-rules.ts';
-import type { Capability } from '../../roles/orchestrator/capability.ts';
-import { isBackgroundWork } from '../../roles/replica/queries/background-work.ts';
+import { CAMPAIGN_RULE } from '#protocols/display/campaign-rules.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
+import { isBackgroundWork } from '#roles/replica/queries/background-work.ts';
 import { CampaignStarter } from './campaigns/starter.ts';
 
 /** Runs a team's own generals on many repositories, and keeps their proposals. */

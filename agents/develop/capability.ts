@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { BriefStarter } from './followers/brief-starter.ts';
 import { PartStarter } from './followers/part-starter.ts';
 import { PullWatch } from './followers/pull-watch.ts';

@@ -1,19 +1,19 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { GENERALS, hasTrait } from '../../protocols/generals.ts';
-import type { EventId, PeerId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { hasClusterTools } from '../../protocols/work/capabilities.ts';
-import { isFromStandIn } from '../../protocols/work/incomplete.ts';
-import { Follower } from '../../roles/background/follower.ts';
-import type { FollowerParts } from '../../roles/orchestrator/capability.ts';
-import { restoreDemands } from '../../roles/orchestrator/routing/distribution.ts';
-import type { CommittedRecord } from '../../roles/ports/store/journal.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import type { Task } from '../../roles/replica/tables/event-history.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { GENERALS, hasTrait } from '#protocols/generals.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { hasClusterTools } from '#protocols/work/capabilities.ts';
+import { isFromStandIn } from '#protocols/work/incomplete.ts';
+import { Follower } from '#roles/background/follower.ts';
+import type { FollowerParts } from '#roles/orchestrator/capability.ts';
+import { restoreDemands } from '#roles/orchestrator/routing/distribution.ts';
+import type { CommittedRecord } from '#roles/ports/store/journal.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import type { Task } from '#roles/replica/tables/event-history.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { planFollowUp } from './incidents/alert-placement.ts';
 
 /** Recent events that a starting node searches for alerts which a stand-in has answered. */

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import { parseForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
-import { readAlertRepository } from '../../roles/policy/alerts.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { readAlertRepository } from '#roles/policy/alerts.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
 
 export type MeshView = Pick<AgentParts, 'self' | 'roster'>;

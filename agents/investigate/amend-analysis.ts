@@ -1,5 +1,5 @@
-import type { Analysis } from '../../roles/general/workflow/analysis.ts';
-import type { StepResult } from '../../roles/general/workflow/workflow.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import type { AnalysisState } from '../review/default-workflow/state.ts';
 
 /** Changes the analysis of a step that answered, whether it ends the workflow or leaves the answer to be published. */

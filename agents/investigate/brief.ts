@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { formatChangeVerdict } from '../../protocols/display/change-text.ts';
-import { EventIdSchema } from '../../protocols/ids.ts';
-import type { Analysis } from '../../roles/general/workflow/analysis.ts';
-import type { StepResult, TaskContext, Workflow } from '../../roles/general/workflow/workflow.ts';
-import { listAlertClusters } from '../../roles/policy/alerts.ts';
-import { clipMarkdown } from '../../roles/text/markdown/clip-markdown.ts';
+import { formatChangeVerdict } from '#protocols/display/change-text.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
+import { listAlertClusters } from '#roles/policy/alerts.ts';
+import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
 import { createStepContext } from '../context/task/step-context.ts';
 import { getDocumentChars } from '../review/default-workflow/prompt.ts';
 import type { AnalysisState } from '../review/default-workflow/state.ts';

@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { AlertFollowUps } from './alert-follow-ups.ts';
 import { DEFAULT_ALERT_RULES } from './incidents/decide.ts';
 import { Incidents } from './incidents/incidents.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { isCodeTool } from '../../protocols/manifest.ts';
-import type { ChangeVerdict } from '../../protocols/work/change-verdict.ts';
-import type { TaskContext, Workflow } from '../../roles/general/workflow/workflow.ts';
-import { readAlertLabels } from '../../roles/policy/alerts.ts';
+import { isCodeTool } from '#protocols/manifest.ts';
+import type { ChangeVerdict } from '#protocols/work/change-verdict.ts';
+import type { TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
+import { readAlertLabels } from '#roles/policy/alerts.ts';
 import { resolveManifest } from '../context/prompts/manifests.ts';
 import { readEarlierAnswers } from '../context/prompts/memory.ts';
 import { findAlertRepository } from './alert-repository.ts';

@@ -1,5 +1,5 @@
-import { withoutHost } from '../../protocols/repositories/repository-name.ts';
-import { MINUTE_MS } from '../../protocols/time.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { isTagOf } from './code/tags.ts';
 import {
   type Blamed,

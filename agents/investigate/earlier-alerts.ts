@@ -1,11 +1,11 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { MINUTE_MS } from '../../protocols/time.ts';
-import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
-import { FLAP_WINDOW_MS, readAlertLabels } from '../../roles/policy/alerts.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getEventRow, loadDecidedEvents } from '../../roles/replica/queries/subject-events.ts';
-import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { FLAP_WINDOW_MS, readAlertLabels } from '#roles/policy/alerts.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow, loadDecidedEvents } from '#roles/replica/queries/subject-events.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { getAlertDecision } from './incidents/queries.ts';
 
 /** How many earlier notifications of a group are read. Enough for half an hour of flapping. */

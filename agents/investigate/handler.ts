@@ -1,7 +1,7 @@
-import { hasTrait } from '../../protocols/generals.ts';
-import { createNoteAnalysis } from '../../roles/general/workflow/analysis.ts';
-import type { AgentHandler, HandlerSelector } from '../../roles/general/workflow/runner.ts';
-import { getPlan, isFiringAlert } from '../../roles/policy/alerts.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { AgentHandler, HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { getPlan, isFiringAlert } from '#roles/policy/alerts.ts';
 import { summarizeForPrompt } from './brief.ts';
 import { explainFlap } from './earlier-alerts.ts';
 import { toIncidentDocument } from './incident-summary.ts';

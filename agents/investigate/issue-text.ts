@@ -1,10 +1,10 @@
-import { formatChangeVerdict } from '../../protocols/display/change-text.ts';
-import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
-import { formatCause } from '../../protocols/work/incomplete.ts';
-import type { Analysis } from '../../roles/general/workflow/analysis.ts';
-import { readAlertLabels } from '../../roles/policy/alerts.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
-import { truncateText } from '../../roles/text/truncate.ts';
+import { formatChangeVerdict } from '#protocols/display/change-text.ts';
+import { formatDetailsHint } from '#protocols/display/details-hint.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { readAlertLabels } from '#roles/policy/alerts.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { truncateText } from '#roles/text/truncate.ts';
 import { renderBlocks, renderCode, renderCodeBlock, truncateMarkdown } from '../context/markdown/outgoing.ts';
 import { formatAnswerBody, joinBlocks } from '../context/markdown/result-comment.ts';
 import { toSafeUrl } from '../context/markdown/web-address.ts';

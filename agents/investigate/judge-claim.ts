@@ -1,7 +1,7 @@
-import { nameChange } from '../../protocols/display/change-text.ts';
-import type { ChangeVerdict, Suspect } from '../../protocols/work/change-verdict.ts';
-import type { CodeChange, CodeRead, ShownLines } from '../../protocols/work/code-read.ts';
-import type { ChangeClaim } from '../../roles/general/workflow/change-claim.ts';
+import { nameChange } from '#protocols/display/change-text.ts';
+import type { ChangeVerdict, Suspect } from '#protocols/work/change-verdict.ts';
+import type { CodeChange, CodeRead, ShownLines } from '#protocols/work/code-read.ts';
+import type { ChangeClaim } from '#roles/general/workflow/change-claim.ts';
 import { type AlertEvidence, type Doubt, listDeliveryDoubts } from './delivery-doubts.ts';
 import { findFate, listDeployedSpans, listSpansOf } from './deployed-changes.ts';
 import { toPlainLine } from './plain-line.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
-import { readAlertLabels } from '../../roles/policy/alerts.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { readAlertLabels } from '#roles/policy/alerts.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { quote } from '../context/prompts/subject.ts';
 import { listRecentChanges } from '../repository/recent-changes.ts';
 import { RolloutSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';

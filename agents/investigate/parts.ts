@@ -1,4 +1,4 @@
-import type { Platforms } from '../../roles/ports/forge/platform.ts';
+import type { Platforms } from '#roles/ports/forge/platform.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
 import type { CodeSources } from './code/sources.ts';
 

@@ -1,6 +1,6 @@
-import { truncate } from '../../lib/truncate.ts';
-import { cleanPlain } from '../../roles/text/markdown/untrusted.ts';
-import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 const MAX_NAME_CHARS = 80;
 

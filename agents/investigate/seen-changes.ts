@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { CodeRead } from '../../protocols/work/code-read.ts';
+import type { CodeRead } from '#protocols/work/code-read.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
 import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';

@@ -1,7 +1,7 @@
-import type { SubjectFinding } from '../../protocols/api/results.ts';
-import type { Suspect, SuspectReview } from '../../protocols/work/change-verdict.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { resolveKnownName } from '../../roles/replica/tables/repository-names.ts';
+import type { SubjectFinding } from '#protocols/api/results.ts';
+import type { Suspect, SuspectReview } from '#protocols/work/change-verdict.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { loadRemarkStates } from '../review/outcomes/remark-states.ts';
 import { listOverrides } from '../review/overrides/overrides.ts';
 import { hasAllRecords, loadPullRecords } from '../review/pull-records.ts';

@@ -1,13 +1,13 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { AuthorPermission } from '../../protocols/repositories/permission.ts';
-import { isFromForge } from '../../roles/policy/forges/forges.ts';
-import { findUnconfirmedAuthor } from '../../roles/policy/trust.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { getAuthorLookup } from '../../roles/replica/queries/permissions.ts';
-import { listRecordPositions } from '../../roles/replica/tables/record-positions.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { AuthorPermission } from '#protocols/repositories/permission.ts';
+import { isFromForge } from '#roles/policy/forges/forges.ts';
+import { findUnconfirmedAuthor } from '#roles/policy/trust.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getAuthorLookup } from '#roles/replica/queries/permissions.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 
 export interface AwaitedTrustParts {
   readonly tables: Pick<Tables, 'get'>;

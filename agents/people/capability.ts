@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { readsOverrides } from '../review/overrides/override.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { PeopleCommands } from './commands.ts';

@@ -1,11 +1,11 @@
-import type { DefinedCommand } from '../../protocols/work/triggers.ts';
+import type { DefinedCommand } from '#protocols/work/triggers.ts';
 import {
   type CommandName,
   type CommandPlace,
   formatUsage,
   getCommandRow,
   worksIn,
-} from '../../roles/policy/command-table.ts';
+} from '#roles/policy/command-table.ts';
 
 /** The commands that one person may use, and where their comment is. */
 export interface UsableCommands {

@@ -1,35 +1,35 @@
-import { COMMENT_KINDS } from '../../protocols/definitions/command.ts';
-import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
-import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '../../protocols/ids.ts';
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import { OVERRIDE_WAIT_MS } from '../../protocols/work/override.ts';
-import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
-import { StandbyRunner } from '../../roles/background/standby-runner.ts';
-import type { QueueRuntime } from '../../roles/background/work-queue.ts';
-import { rankWriters } from '../../roles/background/writing-order.ts';
-import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../../roles/policy/approvers.ts';
-import { COMMAND_NAMES } from '../../roles/policy/command-table.ts';
+import { COMMENT_KINDS } from '#protocols/definitions/command.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '#protocols/ids.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import { OVERRIDE_WAIT_MS } from '#protocols/work/override.ts';
+import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
+import { StandbyRunner } from '#roles/background/standby-runner.ts';
+import type { QueueRuntime } from '#roles/background/work-queue.ts';
+import { rankWriters } from '#roles/background/writing-order.ts';
+import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '#roles/policy/approvers.ts';
+import { COMMAND_NAMES } from '#roles/policy/command-table.ts';
 import {
   asksForHelp,
   findMisspeltCommand,
   getCommentPlace,
   isCommandComment,
   parseCommands,
-} from '../../roles/policy/commands.ts';
-import { findLooseCommand, type LooseCommand } from '../../roles/policy/loose-commands.ts';
-import { mentionsMesh } from '../../roles/policy/question.ts';
-import { SAME_ACT_RULE } from '../../roles/policy/same-act.ts';
-import type { Effect, EffectService } from '../../roles/ports/effects.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { getConversation } from '../../roles/replica/queries/conversation.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { canActorUse } from '../../roles/replica/queries/permissions.ts';
-import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+} from '#roles/policy/commands.ts';
+import { findLooseCommand, type LooseCommand } from '#roles/policy/loose-commands.ts';
+import { mentionsMesh } from '#roles/policy/question.ts';
+import { SAME_ACT_RULE } from '#roles/policy/same-act.ts';
+import type { Effect, EffectService } from '#roles/ports/effects.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { canActorUse } from '#roles/replica/queries/permissions.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { findThreadTarget } from '../context/task/tool-context.ts';
 import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
 import { getLessonRow } from '../repository/lessons/queries.ts';

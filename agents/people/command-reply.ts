@@ -1,9 +1,9 @@
-import { MAX_COMMAND_CHARS } from '../../protocols/definitions/command.ts';
-import { findNearest } from '../../protocols/settings/nearest.ts';
-import { SPECIALIST_NAMES, splitWords } from '../../roles/policy/command-arguments.ts';
-import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '../../roles/policy/command-table.ts';
-import { type CommentCommand, isRouted } from '../../roles/policy/commands.ts';
-import type { LooseCommand } from '../../roles/policy/loose-commands.ts';
+import { MAX_COMMAND_CHARS } from '#protocols/definitions/command.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
+import { SPECIALIST_NAMES, splitWords } from '#roles/policy/command-arguments.ts';
+import { COMMAND_NAMES, type CommandName, getCommandRow, worksIn } from '#roles/policy/command-table.ts';
+import { type CommentCommand, isRouted } from '#roles/policy/commands.ts';
+import type { LooseCommand } from '#roles/policy/loose-commands.ts';
 import { formatCommandList, formatHelp, type UsableCommands } from './command-help.ts';
 
 /** Reply to a comment with commands: a reaction if they were understood and executed, else a text. */

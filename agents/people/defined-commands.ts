@@ -1,11 +1,11 @@
-import { formatDetailsHint } from '../../protocols/display/details-hint.ts';
-import { formatWithheldReason } from '../../protocols/display/explain-text.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { formatCause } from '../../protocols/work/incomplete.ts';
-import type { ProposalNote } from '../../protocols/work/proposal.ts';
-import type { DefinedCommand } from '../../protocols/work/triggers.ts';
-import { listCommandWords } from '../../roles/policy/commands.ts';
-import type { Task } from '../../roles/replica/tables/event-history.ts';
+import { formatDetailsHint } from '#protocols/display/details-hint.ts';
+import { formatWithheldReason } from '#protocols/display/explain-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import type { ProposalNote } from '#protocols/work/proposal.ts';
+import type { DefinedCommand } from '#protocols/work/triggers.ts';
+import { listCommandWords } from '#roles/policy/commands.ts';
+import type { Task } from '#roles/replica/tables/event-history.ts';
 import { isNoReply } from '../context/prompts/reply.ts';
 import { type DecidedComment, describeNoAgent } from './ineffective-commands.ts';
 

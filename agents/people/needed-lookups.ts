@@ -1,11 +1,11 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '../../roles/policy/approvers.ts';
-import { isAddressed } from '../../roles/policy/commands.ts';
-import { findLooseCommand } from '../../roles/policy/loose-commands.ts';
-import { mentionsMesh } from '../../roles/policy/question.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { getNewCommentOrReview } from '../../roles/replica/queries/permissions.ts';
-import { lookupEventPull } from '../../roles/replica/tables/developed-pulls.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from '#roles/policy/approvers.ts';
+import { isAddressed } from '#roles/policy/commands.ts';
+import { findLooseCommand } from '#roles/policy/loose-commands.ts';
+import { mentionsMesh } from '#roles/policy/question.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getNewCommentOrReview } from '#roles/replica/queries/permissions.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import { findEarlyApproval, getIssueAddition } from '../develop/routing/additions.ts';
 
 /** True if the decision depends on whether the person behind the event may approve. For most events it does not. */

@@ -1,17 +1,17 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { buildSlotId, computeDigest, type EventId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { ActionRecord } from '../../protocols/records/agent-records.ts';
-import type { OverrideRecord } from '../../protocols/records/override-record.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { OverrideRecord } from '#protocols/records/override-record.ts';
 import {
   OVERRIDE_REFUSED,
   type OverrideLookup,
   OverrideLookupSchema,
   type OverrideRefusal,
-} from '../../protocols/work/override.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { getLookupPayload } from '../../roles/replica/queries/permissions.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+} from '#protocols/work/override.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getLookupPayload } from '#roles/replica/queries/permissions.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 const SLOT = buildSlotId('commands');
 

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { formatFindingId } from '../../protocols/work/finding-id.ts';
-import type { OverrideRefusal } from '../../protocols/work/override.ts';
-import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import type { OverrideRefusal } from '#protocols/work/override.ts';
+import { REVIEW_CHECK } from '#protocols/work/review-state.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import { listOverrideCommands, REASON_PLACEHOLDER } from '../review/overrides/override.ts';
 import {
   type FindingOverride,

@@ -1,29 +1,25 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import { asMeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { type EventId, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { PermissionLookup } from '../../protocols/repositories/permission.ts';
-import { HOUR_MS, timestamp } from '../../protocols/time.ts';
-import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../protocols/work/override.ts';
-import { StandbyRunner } from '../../roles/background/standby-runner.ts';
-import { type ApproverOptions, scopeApprovers } from '../../roles/policy/approvers.ts';
-import { canUseCommand } from '../../roles/policy/commands.ts';
-import { hasForgeAccess } from '../../roles/policy/forge-access.ts';
-import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';
-import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '../../roles/policy/trust.ts';
-import type { Forge } from '../../roles/ports/forge/forge.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import {
-  buildPermissionRecord,
-  getLookupPayload,
-  type LookupPurpose,
-} from '../../roles/replica/queries/permissions.ts';
-import { listRecordPositions } from '../../roles/replica/tables/record-positions.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type EventId, EventIdSchema, type PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { PermissionLookup } from '#protocols/repositories/permission.ts';
+import { HOUR_MS, timestamp } from '#protocols/time.ts';
+import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '#protocols/work/override.ts';
+import { StandbyRunner } from '#roles/background/standby-runner.ts';
+import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
+import { canUseCommand } from '#roles/policy/commands.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
+import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
+import { findUnconfirmedAuthor, UNKNOWN_ACCOUNT } from '#roles/policy/trust.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { buildPermissionRecord, getLookupPayload, type LookupPurpose } from '#roles/replica/queries/permissions.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { listOverrideCommands, readsOverrides } from '../review/overrides/override.ts';
 import { needsPermissionLookup } from './needed-lookups.ts';
 import { buildRefusalRecord } from './override-lookups.ts';

@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import { type ApproverOptions, isWrittenByPerson } from '../../roles/policy/approvers.ts';
-import { isAddressed } from '../../roles/policy/commands.ts';
-import { findLooseCommand } from '../../roles/policy/loose-commands.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { lookupEventPull } from '../../roles/replica/tables/developed-pulls.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { type ApproverOptions, isWrittenByPerson } from '#roles/policy/approvers.ts';
+import { isAddressed } from '#roles/policy/commands.ts';
+import { findLooseCommand } from '#roles/policy/loose-commands.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import { isForDeveloper } from '../repository/issues/pull-feedback.ts';
 
 /** Added to the id of a review, so that it is the id of no comment, and sorts after all of them. */

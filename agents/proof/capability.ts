@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { ProofWatch } from './mesh/proof-watch.ts';
 
 /** Reproduces findings with tests. A general starts at `mesh/handler.ts`, and `judge.ts` decides what a test shows. */

@@ -1,5 +1,5 @@
-import { truncate } from '../../lib/truncate.ts';
-import { IMAGE_NOTE } from '../../roles/ports/code/workspace.ts';
+import { truncate } from '#lib/truncate.ts';
+import { IMAGE_NOTE } from '#roles/ports/code/workspace.ts';
 import { findEnvironmentFailure } from '../repository/testing/environment-failures.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';
 import { exceedsLimit } from './runs.ts';

@@ -1,7 +1,7 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import type { BaseFile } from '../../roles/ports/code/workspace.ts';
-import type { ChangedFile, ForgePullRequest, Listing } from '../../roles/ports/forge/forge.ts';
-import type { Model } from '../../roles/ports/models/model.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { BaseFile } from '#roles/ports/code/workspace.ts';
+import type { ChangedFile, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
+import type { Model } from '#roles/ports/models/model.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
 import { createReadableFilter } from '../context/task/reviewed-paths.ts';

@@ -1,4 +1,4 @@
-import { detectLanguage } from '../../roles/text/diff/language.ts';
+import { detectLanguage } from '#roles/text/diff/language.ts';
 import { classifyPath } from '../runtime/rules/paths.ts';
 
 /** Code that configures a runner or a build, or that tests share. It can change the result of any test. */

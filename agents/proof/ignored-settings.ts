@@ -1,8 +1,5 @@
-import { readRepositorySettings } from '../../protocols/repositories/read-repository-settings.ts';
-import {
-  REPOSITORY_SETTINGS_FILES,
-  type RepositorySettings,
-} from '../../protocols/repositories/repository-settings.ts';
+import { readRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
+import { REPOSITORY_SETTINGS_FILES, type RepositorySettings } from '#protocols/repositories/repository-settings.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
 import { type CheckoutStep, loadCheckout } from './checkout.ts';
 

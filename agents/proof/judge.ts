@@ -1,5 +1,5 @@
-import type { BaseResult } from '../../protocols/display/proof-text.ts';
-import { MAX_PROOF_TEST_BYTES, type Proof } from '../../protocols/work/proof.ts';
+import type { BaseResult } from '#protocols/display/proof-text.ts';
+import { MAX_PROOF_TEST_BYTES, type Proof } from '#protocols/work/proof.ts';
 import type { FileEdit } from '../develop/developer/form.ts';
 import { EMPTY_DRAFT } from '../develop/developer/tools/conversation.ts';
 import { WorkingCopy } from '../develop/developer/tools/working-copy.ts';

@@ -1,5 +1,5 @@
-import type { Workspace, WorkspaceSpec, Workspaces } from '../../roles/ports/code/workspace.ts';
-import { isPathReadable } from '../../roles/text/patterns/selection.ts';
+import type { Workspace, WorkspaceSpec, Workspaces } from '#roles/ports/code/workspace.ts';
+import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { detectCommandLanguage } from './commands.ts';

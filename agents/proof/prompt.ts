@@ -1,8 +1,8 @@
-import type { Message } from '../../roles/ports/models/model.ts';
-import { formatHunks, listSide, parseHunks } from '../../roles/text/diff/hunks.ts';
-import { formatRemovalNote } from '../../roles/text/markdown/removals.ts';
-import { cleanMarkdown } from '../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { Message } from '#roles/ports/models/model.ts';
+import { formatHunks, listSide, parseHunks } from '#roles/text/diff/hunks.ts';
+import { formatRemovalNote } from '#roles/text/markdown/removals.ts';
+import { cleanMarkdown } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { formatCommand, type TestSuite } from '../repository/testing/suite.ts';
 import { formatLinesResult, formatTextResult } from '../runtime/tools/tool-result.ts';
 import type { Checkout, ProofStep } from './checkout.ts';

@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { SuiteRun } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import type { RunTests } from './run-tests.ts';

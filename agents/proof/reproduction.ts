@@ -1,4 +1,4 @@
-import type { BaseResult } from '../../protocols/display/proof-text.ts';
+import type { BaseResult } from '#protocols/display/proof-text.ts';
 import { isSameFailure } from '../develop/developer/failures.ts';
 import type { SuiteRun } from '../develop/developer/workbench.ts';
 import { findEnvironmentFailure } from '../repository/testing/environment-failures.ts';

@@ -1,4 +1,4 @@
-import { shutdownError } from '../../roles/policy/failure.ts';
+import { shutdownError } from '#roles/policy/failure.ts';
 import { runSuite, type SuiteRun, writeFiles } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import { SandboxUnavailableError } from '../repository/testing/unavailable.ts';

@@ -1,4 +1,4 @@
-import type { ProofResult } from '../../protocols/display/proof-text.ts';
+import type { ProofResult } from '#protocols/display/proof-text.ts';
 import { listFailureLines } from '../develop/developer/failures.ts';
 import { fileNameOf } from '../repository/testing/facts.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { ProofSchema } from '../../protocols/work/proof.ts';
+import { ProofSchema } from '#protocols/work/proof.ts';
 import { EMPTY_TRANSCRIPT, TranscriptSchema } from '../runtime/loop/transcript.ts';
 import { ProofAnswerSchema } from './form.ts';
 

@@ -1,4 +1,4 @@
-import type { Syntax } from '../../roles/ports/code/syntax.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { fileNameOf } from '../repository/testing/facts.ts';
 import type { Checkout } from './checkout.ts';
 import { isProductFile, isTestFile } from './file-roles.ts';

@@ -1,5 +1,5 @@
-import type { Proof } from '../../protocols/work/proof.ts';
-import { listSide, parseHunks, splitLines } from '../../roles/text/diff/hunks.ts';
+import type { Proof } from '#protocols/work/proof.ts';
+import { listSide, parseHunks, splitLines } from '#roles/text/diff/hunks.ts';
 import { revertChange } from '../runtime/tools/files/base-file.ts';
 import type { Checkout } from './checkout.ts';
 import { belongsToTests, isProductFile } from './file-roles.ts';

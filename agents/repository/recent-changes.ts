@@ -1,10 +1,10 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { isDeploymentStatus } from '../../roles/policy/forges/forges.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
-import { eachRow, type Row } from '../../roles/replica/tables/rows.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { eachRow, type Row } from '#roles/replica/tables/rows.ts';
 
 export interface RecentChange {
   readonly kind: 'deployment' | 'merge' | 'alert';

@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { LESSONS } from '../repository/lessons/table.ts';
 import { PendingReviews } from './followers/pending-reviews.ts';
 import { SpecialistStarter } from './followers/specialist-starter.ts';

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { hasReviewableChange } from '../../roles/policy/review.ts';
-import type { ForgePullRequest } from '../../roles/ports/forge/forge.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasReviewableChange } from '#roles/policy/review.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { pickNewestHead } from './tables/reviews.ts';
 
 /**

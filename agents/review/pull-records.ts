@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { ThreadChange } from '../../protocols/work/dismissal.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
-import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { ThreadChange } from '#protocols/work/dismissal.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { type DecisionTime, listRecordedDismissals, listWithdrawals } from './dismissals/recorded-dismissals.ts';
 import { listFindingOverrides, listOverrides } from './overrides/overrides.ts';
 import { loadReviewHistory, type RecordedEffect, type RecordedReview } from './queries/history.ts';

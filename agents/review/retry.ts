@@ -1,8 +1,8 @@
-import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import { DAY_MS, MINUTE_MS, timestamp } from '../../protocols/time.ts';
-import { MAX_REVIEW_RETRIES } from '../../protocols/work/incomplete.ts';
-import type { Analysis } from '../../roles/general/workflow/analysis.ts';
-import { isResumedReview, parseReviewRetry } from '../../roles/policy/review.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { DAY_MS, MINUTE_MS, timestamp } from '#protocols/time.ts';
+import { MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { isResumedReview, parseReviewRetry } from '#roles/policy/review.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import type { ReviewSession } from './reviewing.ts';
 

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import { ShownCodeSchema } from '../../protocols/work/code-place.ts';
-import { hasSkippedFiles, NarrowedSchema, OpenRequestSchema } from '../../protocols/work/review-team.ts';
-import type { TaskContext } from '../../roles/general/workflow/workflow.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { ShownCodeSchema } from '#protocols/work/code-place.ts';
+import { hasSkippedFiles, NarrowedSchema, OpenRequestSchema } from '#protocols/work/review-team.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import {
   getHeadToReview,
   isResumedReview,
@@ -11,9 +11,9 @@ import {
   OUTDATED_REQUEST,
   parseReviewCommand,
   parseReviewRetry,
-} from '../../roles/policy/review.ts';
-import type { ForgePullRequest, IssueRef } from '../../roles/ports/forge/forge.ts';
-import { cleanJson } from '../../roles/text/markdown/untrusted.ts';
+} from '#roles/policy/review.ts';
+import type { ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../context/prompts/fence.ts';
 import { isAnsweringComment, isReviewTask } from '../context/prompts/reply.ts';
 import { pinToHead, readSharedPull, type StepContext } from '../context/task/step-context.ts';

@@ -1,4 +1,4 @@
-import type { Capability } from '../../roles/orchestrator/capability.ts';
+import type { Capability } from '#roles/orchestrator/capability.ts';
 import { RUNS } from './table.ts';
 
 /** Runs coding agents. A general requests one in `handlers/handler.ts`, and `controller/controller.ts` starts it. */

@@ -1,5 +1,5 @@
-import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
-import type { CodeRunSpec, RunTask } from '../../protocols/work/run.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import type { CodeRunSpec, RunTask } from '#protocols/work/run.ts';
 
 /**
  * Returns the branch that a run writes to. It depends only on what is in the log, so every attempt on any node finds

@@ -1,6 +1,6 @@
-import { comparePositions, type Position } from '../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
-import { type TableOp, tableKey } from '../../roles/ports/store/tables.ts';
+import { comparePositions, type Position } from '#protocols/ids.ts';
+import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import { type TableOp, tableKey } from '#roles/ports/store/tables.ts';
 import {
   byType,
   type EntryOf,
@@ -8,8 +8,8 @@ import {
   put,
   type RowReader,
   remove,
-} from '../../roles/replica/tables/projection.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
+} from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 type RunEntry = EntryOf<'run-requested'> | EntryOf<'run-admitted'> | EntryOf<'run-begun'> | EntryOf<'run-ended'>;
 type RunStages = Pick<Row<'runs'>, 'requested' | 'admitted' | 'begun' | 'interrupted' | 'ended'>;

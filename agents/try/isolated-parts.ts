@@ -1,9 +1,9 @@
-import { asObject } from '../../lib/json.ts';
-import type { WithheldWrite } from '../../protocols/api/trial.ts';
-import { effectKey } from '../../protocols/effects/effects.ts';
-import type { Effect, EffectService } from '../../roles/ports/effects.ts';
-import type { McpConnection } from '../../roles/ports/node-tools.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
+import { asObject } from '#lib/json.ts';
+import type { WithheldWrite } from '#protocols/api/trial.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import type { Effect, EffectService } from '#roles/ports/effects.ts';
+import type { McpConnection } from '#roles/ports/node-tools.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 import { createDefaultParts, type HandlerParts } from '../handlers.ts';
 
 type OnWithheld = (write: WithheldWrite) => void;

@@ -1,28 +1,28 @@
-import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
-import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
-import type { SetRefusal } from '../../protocols/definitions/set-report.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { buildEventId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
+import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
+import type { SetRefusal } from '#protocols/definitions/set-report.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
 import {
   type TrialControl,
   type TrialEnd,
   type TrialOrder,
   TrialOrderSchema,
   toTrialError,
-} from '../../protocols/wire/trial-frames.ts';
-import { buildCampaignEvent } from '../../roles/orchestrator/schedules/campaign-event.ts';
-import { buildRepositoryEvent } from '../../roles/orchestrator/schedules/repository-event.ts';
-import { isFromOtherOrg } from '../../roles/policy/orgs/questions.ts';
-import type { Link, LinkHandler, Mesh } from '../../roles/ports/mesh/links.ts';
-import { respondOnce } from '../../roles/ports/mesh/request-reply.ts';
-import type { SetWriter } from '../../roles/ports/orgs/set-revocations.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { withKnownName } from '../../roles/replica/tables/repository-names.ts';
+} from '#protocols/wire/trial-frames.ts';
+import { buildCampaignEvent } from '#roles/orchestrator/schedules/campaign-event.ts';
+import { buildRepositoryEvent } from '#roles/orchestrator/schedules/repository-event.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
+import type { Link, LinkHandler, Mesh } from '#roles/ports/mesh/links.ts';
+import { respondOnce } from '#roles/ports/mesh/request-reply.ts';
+import type { SetWriter } from '#roles/ports/orgs/set-revocations.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { withKnownName } from '#roles/replica/tables/repository-names.ts';
 import { startsCampaigns } from '../automate/campaigns/select.ts';
 import { withDefinitions } from '../context/prompts/definitions.ts';
 import { resolveManifest } from '../context/prompts/manifests.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { AcceptedTokens } from '../web/http/auth/accepted-tokens.ts';
 import { type Authenticate, createBearerAuth } from '../web/http/auth/auth.ts';
 import { BrowserTokens } from '../web/http/auth/browser-tokens.ts';

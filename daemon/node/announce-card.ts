@@ -1,5 +1,5 @@
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { timestamp } from '../../protocols/time.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Core } from './core.ts';
 
 /**

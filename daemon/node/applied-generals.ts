@@ -1,5 +1,5 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { AppliedGenerals } from '../../roles/general/offers/applied-generals.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { AppliedGenerals } from '#roles/general/offers/applied-generals.ts';
 import { announceCard } from './announce-card.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';

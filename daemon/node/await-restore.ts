@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { createLog } from '../adapters/runtime/log.ts';
 import type { Settings } from './config/config.ts';
 import { STORE_DIR } from './core.ts';

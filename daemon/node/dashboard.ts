@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { MeshError } from '../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { findPageDirectory } from '../web/dashboard/page-directory.ts';
 import type { Routes } from '../web/http/app.ts';
 import { createTokenResolver } from '../web/http/auth/auth.ts';

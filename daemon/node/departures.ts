@@ -1,6 +1,6 @@
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { SightingRecorder } from '../../roles/membership/sighting-recorder.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
+import { SightingRecorder } from '#roles/membership/sighting-recorder.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 

@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises';
-import { type Repeater, repeatWork } from '../../roles/background/work-queue.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { StallWatch } from '../../roles/replica/stall-watch.ts';
+import { type Repeater, repeatWork } from '#roles/background/work-queue.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { StallWatch } from '#roles/replica/stall-watch.ts';
 
 export const PROBE_INTERVAL_MS = 30_000;
 

@@ -1,5 +1,5 @@
-import { findOfferedEndpoint } from '../../protocols/presence.ts';
-import type { Endpoint, FindEndpoint } from '../../roles/ports/endpoints.ts';
+import { findOfferedEndpoint } from '#protocols/presence.ts';
+import type { Endpoint, FindEndpoint } from '#roles/ports/endpoints.ts';
 import type { Config } from './config/config.ts';
 import { listOfferedEndpoints } from './config/offered-endpoints.ts';
 

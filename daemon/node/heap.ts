@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Runtime } from '../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /**
  * Heap growth in percent that triggers the next full garbage collection. V8 picks only a few percent for a program that

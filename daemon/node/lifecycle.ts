@@ -1,6 +1,6 @@
-import { runWithTimeout } from '../../lib/timeout.ts';
-import { errorMessage, hasCode } from '../../protocols/errors.ts';
-import type { Logger } from '../../roles/ports/runtime.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { SYSTEM_TIMERS } from '../adapters/network/timers.ts';
 
 /** Part of a node that is started and stopped. Steps start in order and stop in reverse. */

@@ -6,8 +6,8 @@ import {
   type BackupFileKind,
   type BackupFileRef,
   type OmittedFile,
-} from '../../protocols/backup.ts';
-import { errorMessage } from '../../protocols/errors.ts';
+} from '#protocols/backup.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import { isRevocationsFile, ORG_FILES } from '../adapters/credentials/org-files.ts';
 import { RECORD_FILE } from '../adapters/credentials/record.ts';
 import { JOINED_FILE, JOINED_SECRET_FILE } from './config/joined.ts';

@@ -1,10 +1,10 @@
-import { formatSome } from '../../agents/runtime/tools/node/kube/render.ts';
-import { type OfferedTool, offerTool } from '../../agents/runtime/tools/node/mcp-specs.ts';
-import type { Clock } from '../../lib/clock.ts';
-import { withTimeout } from '../../lib/timeout.ts';
-import { CheckFailure, type DoctorCheck } from '../../operator/doctor.ts';
-import { type ClusterReader, formatKind, type NodeTools, type PrometheusReader } from '../../roles/ports/node-tools.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { formatSome } from '#agents/runtime/tools/node/kube/render.ts';
+import { type OfferedTool, offerTool } from '#agents/runtime/tools/node/mcp-specs.ts';
+import type { Clock } from '#lib/clock.ts';
+import { withTimeout } from '#lib/timeout.ts';
+import { CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
+import { type ClusterReader, formatKind, type NodeTools, type PrometheusReader } from '#roles/ports/node-tools.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { KubeClient } from '../adapters/kube/client.ts';
 import { KubeClusterReader } from '../adapters/kube/cluster-reader.ts';
 import { LazyMcpConnection } from '../adapters/mcp/client/connection.ts';

@@ -1,7 +1,7 @@
 import { channel } from 'node:diagnostics_channel';
-import { DAMAGE_FIX } from '../../operator/health/concerns/store.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { Logger } from '../../roles/ports/runtime.ts';
+import { DAMAGE_FIX } from '#operator/health/concerns/store.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { applyNetwork } from '../adapters/network/process-wide.ts';
 import { isPrettyFormat } from '../adapters/runtime/log.ts';
 import { logEquipment } from './capabilities.ts';

@@ -1,6 +1,6 @@
-import { computeDigest } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
 import type { Config } from './config/config.ts';
 
 export type Chat = 'slack' | 'discord';

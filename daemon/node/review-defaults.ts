@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { formatSetStamp } from '../../protocols/definitions/set-stamp.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
-import { isForgotten } from '../../roles/replica/queries/nodes/capable-nodes.ts';
-import { collectReviewDefaults } from '../../roles/replica/queries/nodes/review-defaults.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
+import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { collectReviewDefaults } from '#roles/replica/queries/nodes/review-defaults.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { announceCard } from './announce-card.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';

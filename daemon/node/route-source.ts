@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { followRoutes, type RouteSource } from '../../roles/orchestrator/routing/definitions/route-source.ts';
+import { followRoutes, type RouteSource } from '#roles/orchestrator/routing/definitions/route-source.ts';
 import type { Config } from './config/config.ts';
 import { isDirectory, readLocalDefinitions } from './config/definition-files.ts';
 import type { Core } from './core.ts';

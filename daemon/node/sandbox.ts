@@ -1,6 +1,6 @@
-import type { MissingSandbox } from '../../operator/health/concerns/concern.ts';
-import { errorMessage, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Logger } from '../../roles/ports/runtime.ts';
+import type { MissingSandbox } from '#operator/health/concerns/concern.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { isPod } from '../adapters/kube/is-pod.ts';
 import { ClusterWatch } from '../adapters/sandbox/workspace/jobs/cluster-watch.ts';
 import type { JobSandboxes } from '../adapters/sandbox/workspace/jobs/job-sandboxes.ts';

@@ -1,5 +1,5 @@
-import { asMeshError, type MeshError } from '../../protocols/errors.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
+import { asMeshError, type MeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Secret } from './config/secret.ts';
 
 export interface SecretWatchParts {

@@ -1,4 +1,4 @@
-import { SOURCES } from '../../protocols/names.ts';
+import { SOURCES } from '#protocols/names.ts';
 import { getProcessNetwork, listProxySecrets } from '../adapters/network/settings.ts';
 import type { Config } from './config/config.ts';
 import { listToolSecrets } from './config/node-tools.ts';

@@ -1,6 +1,6 @@
-import { plural } from '../../lib/plural.ts';
-import { Queries } from '../../operator/queries.ts';
-import type { RoleName } from '../../protocols/names.ts';
+import { plural } from '#lib/plural.ts';
+import { Queries } from '#operator/queries.ts';
+import type { RoleName } from '#protocols/names.ts';
 import { isOnOverlay } from '../adapters/mesh/overlay/machines.ts';
 import { Tailscaled } from '../adapters/mesh/overlay/tailscaled.ts';
 import type { Routes } from '../web/http/app.ts';

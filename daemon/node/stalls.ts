@@ -1,11 +1,11 @@
-import { ERRORS } from '../../protocols/errors.ts';
-import type { Aggregator } from '../../roles/aggregator/aggregator.ts';
-import type { General } from '../../roles/general/general.ts';
-import { onceReady } from '../../roles/general/tasks/once-ready.ts';
-import type { Announcer } from '../../roles/membership/announcer.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { StallWatch } from '../../roles/replica/stall-watch.ts';
-import type { LogSync } from '../../roles/replica/sync/log-sync.ts';
+import { ERRORS } from '#protocols/errors.ts';
+import type { Aggregator } from '#roles/aggregator/aggregator.ts';
+import type { General } from '#roles/general/general.ts';
+import { onceReady } from '#roles/general/tasks/once-ready.ts';
+import type { Announcer } from '#roles/membership/announcer.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { StallWatch } from '#roles/replica/stall-watch.ts';
+import type { LogSync } from '#roles/replica/sync/log-sync.ts';
 
 export interface StallParts {
   readonly stalls: StallWatch;

@@ -1,5 +1,5 @@
-import { Summaries } from '../../operator/results/summaries.ts';
-import { SummaryFiller } from '../../operator/results/summary-filler.ts';
+import { Summaries } from '#operator/results/summaries.ts';
+import { SummaryFiller } from '#operator/results/summary-filler.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
@@ -9,7 +9,7 @@ export function composeSummaries(core: Core): { readonly summaries: Summaries; r
   const logs = { journal, tables: core.store.tables };
   const loadRemarks = async (subject: string) => {
     // Loaded on demand: a node without generals needs the reviewers' code for nothing else.
-    const { loadRemarkStates } = await import('../../agents/review/outcomes/remark-states.ts');
+    const { loadRemarkStates } = await import('#agents/review/outcomes/remark-states.ts');
     return loadRemarkStates(subject, logs);
   };
   const summaries = new Summaries({ ...logs, runtime, redact, loadRemarks });

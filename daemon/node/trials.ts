@@ -1,7 +1,7 @@
-import type { HandlerParts } from '../../agents/handlers.ts';
-import { TrialServer } from '../../agents/try/trial-server.ts';
-import { createScheduleEvent } from '../../roles/orchestrator/routing/definitions/when.ts';
-import { canAccept } from '../../roles/policy/pressure.ts';
+import type { HandlerParts } from '#agents/handlers.ts';
+import { TrialServer } from '#agents/try/trial-server.ts';
+import { createScheduleEvent } from '#roles/orchestrator/routing/definitions/when.ts';
+import { canAccept } from '#roles/policy/pressure.ts';
 import type { Core } from './core.ts';
 import { isGeneralPermitted } from './orgs/org-nodes.ts';
 

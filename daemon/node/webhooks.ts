@@ -1,9 +1,9 @@
-import { SOURCES, type Source } from '../../protocols/names.ts';
-import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
-import type { Aggregator, Completer } from '../../roles/aggregator/aggregator.ts';
-import { GiteaCompleter } from '../../roles/aggregator/gitea/completer.ts';
-import { prepareDelivery } from '../../roles/aggregator/prepare-delivery.ts';
-import type { FailingHook } from '../../roles/ports/ingest.ts';
+import { SOURCES, type Source } from '#protocols/names.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import type { Aggregator, Completer } from '#roles/aggregator/aggregator.ts';
+import { GiteaCompleter } from '#roles/aggregator/gitea/completer.ts';
+import { prepareDelivery } from '#roles/aggregator/prepare-delivery.ts';
+import type { FailingHook } from '#roles/ports/ingest.ts';
 import type { FrontHandler } from '../web/http/node-server.ts';
 import { DeliveryReader } from '../web/http/webhooks/delivery-reader.ts';
 import { WebhookFront } from '../web/http/webhooks/front.ts';

@@ -1,21 +1,16 @@
-import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '../../protocols/api/ask.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { OPERATOR_QUESTION_TYPE } from '../../protocols/node-tools.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { buildQuestionId } from '../../protocols/work/question.ts';
-import { describeAbsence, resolveAddress } from '../../roles/policy/asking/addressing.ts';
-import {
-  type Addressee,
-  canRouteQuestions,
-  formatAddressee,
-  listAddressees,
-} from '../../roles/policy/asking/directory.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { type DirectoryParts, loadDirectoryFacts } from '../../roles/replica/queries/questions.ts';
+import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '#protocols/api/ask.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { timestamp } from '#protocols/time.ts';
+import { buildQuestionId } from '#protocols/work/question.ts';
+import { describeAbsence, resolveAddress } from '#roles/policy/asking/addressing.ts';
+import { type Addressee, canRouteQuestions, formatAddressee, listAddressees } from '#roles/policy/asking/directory.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type DirectoryParts, loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 
 export interface AskParts extends DirectoryParts {
   readonly journal: Journal;

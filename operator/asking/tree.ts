@@ -1,14 +1,14 @@
-import { sumBy } from '../../lib/sum.ts';
-import type { AskedTree, ChildLine } from '../../protocols/api/ask.ts';
-import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
-import type { AskedRecord } from '../../protocols/records/asked-record.ts';
-import { toDisplayState } from '../../protocols/work/incomplete.ts';
-import { formatAddressee, parsePartner } from '../../roles/policy/asking/directory.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { loadAskedRecords } from '../../roles/replica/queries/questions.ts';
-import { type EventHistory, findLastFailure, type Task } from '../../roles/replica/tables/event-history.ts';
-import { getTaskUsage } from '../../roles/replica/tables/usage.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { AskedTree, ChildLine } from '#protocols/api/ask.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { AskedRecord } from '#protocols/records/asked-record.ts';
+import { toDisplayState } from '#protocols/work/incomplete.ts';
+import { formatAddressee, parsePartner } from '#roles/policy/asking/directory.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadAskedRecords } from '#roles/replica/queries/questions.ts';
+import { type EventHistory, findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
+import { getTaskUsage } from '#roles/replica/tables/usage.ts';
 
 const NANO_USD = 1e9;
 

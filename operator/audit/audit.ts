@@ -1,26 +1,13 @@
 import type * as z from 'zod';
-import type {
-  AUDIT_ENDPOINTS,
-  AuditLine,
-  AuditQuery,
-  EffectLine,
-  EffectsQuerySchema,
-} from '../../protocols/api/audit.ts';
-import type { Handlers } from '../../protocols/api/endpoint.ts';
-import type { Page } from '../../protocols/api/page.ts';
-import { abbreviatesId, generalOfSlot } from '../../protocols/ids.ts';
-import { DAY_MS, timestamp } from '../../protocols/time.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import {
-  compareKeys,
-  KEY_SEPARATOR,
-  newestFirst,
-  sortable,
-  type Tables,
-  tableKey,
-} from '../../roles/ports/store/tables.ts';
-import { isInRepository, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { eachRow, getRow, type Row } from '../../roles/replica/tables/rows.ts';
+import type { AUDIT_ENDPOINTS, AuditLine, AuditQuery, EffectLine, EffectsQuerySchema } from '#protocols/api/audit.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { Page } from '#protocols/api/page.ts';
+import { abbreviatesId, generalOfSlot } from '#protocols/ids.ts';
+import { DAY_MS, timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { type AuditedSets, listSetActions } from '../definitions/audit.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { type VerifyParts, verifyStored } from '../verify/verify.ts';

@@ -1,14 +1,14 @@
-import { sumBy } from '../../lib/sum.ts';
-import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '../../protocols/api/audit.ts';
-import { toSetHeader } from '../../protocols/definitions/signed-set.ts';
-import { generalOfSlot, type LogId, logKey } from '../../protocols/ids.ts';
-import type { ActionRecord } from '../../protocols/records/agent-records.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { Disk } from '../../roles/ports/store/disk.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import type { Replica } from '../../roles/replica/replica.ts';
-import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '#protocols/api/audit.ts';
+import { toSetHeader } from '#protocols/definitions/signed-set.ts';
+import { generalOfSlot, type LogId, logKey } from '#protocols/ids.ts';
+import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import type { Disk } from '#roles/ports/store/disk.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import type { Replica } from '#roles/replica/replica.ts';
+import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { type AuditedSets, listArrivalActions } from '../definitions/audit.ts';
 
 export interface AuditFeedParts {

@@ -1,6 +1,6 @@
-import type { AuditLine } from '../../protocols/api/audit.ts';
-import { shortenSetId } from '../../protocols/display/set-text.ts';
-import type { AppliedSets, KnownSet } from '../../roles/replica/definitions/applied-sets.ts';
+import type { AuditLine } from '#protocols/api/audit.ts';
+import { shortenSetId } from '#protocols/display/set-text.ts';
+import type { AppliedSets, KnownSet } from '#roles/replica/definitions/applied-sets.ts';
 import { compareFiles, toVerb } from './changes.ts';
 
 export type AuditedSets = Pick<AppliedSets, 'filesOf' | 'history'>;

@@ -1,6 +1,6 @@
-import type { Change, ChangedFile } from '../../protocols/api/definitions.ts';
-import type { DefinitionFile, Definitions } from '../../protocols/definitions/definitions.ts';
-import { compareText } from '../../protocols/ids.ts';
+import type { Change, ChangedFile } from '#protocols/api/definitions.ts';
+import type { DefinitionFile, Definitions } from '#protocols/definitions/definitions.ts';
+import { compareText } from '#protocols/ids.ts';
 
 /** Returns the files that differ, by name. */
 export function compareFiles(before: readonly DefinitionFile[], after: readonly DefinitionFile[]): ChangedFile[] {

@@ -1,19 +1,19 @@
-import type { Change, Issue, NodeRollout } from '../../protocols/api/definitions.ts';
-import type { RouteView } from '../../protocols/api/operator.ts';
+import type { Change, Issue, NodeRollout } from '#protocols/api/definitions.ts';
+import type { RouteView } from '#protocols/api/operator.ts';
 import {
   type DefinitionFile,
   type Definitions,
   type GeneralDefinition,
   listDefinedRoutes,
-} from '../../protocols/definitions/definitions.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { findOfferedEndpoint, hasFeature, isAppliedGeneral, type NodeCard } from '../../protocols/presence.ts';
-import { parseMatchers } from '../../protocols/settings/matchers.ts';
-import { deriveEquipment } from '../../protocols/work/capabilities.ts';
-import { isProposalOutput } from '../../protocols/work/proposal.ts';
-import { reachesChat } from '../../roles/policy/definitions/chat.ts';
+} from '#protocols/definitions/definitions.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { findOfferedEndpoint, hasFeature, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
+import { parseMatchers } from '#protocols/settings/matchers.ts';
+import { deriveEquipment } from '#protocols/work/capabilities.ts';
+import { isProposalOutput } from '#protocols/work/proposal.ts';
+import { reachesChat } from '#roles/policy/definitions/chat.ts';
 import {
   affectsRouting,
   findObstacle,

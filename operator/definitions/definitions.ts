@@ -1,4 +1,4 @@
-import { truncate } from '../../lib/truncate.ts';
+import { truncate } from '#lib/truncate.ts';
 import type {
   ApplyRequest,
   DEFINITION_ENDPOINTS,
@@ -7,19 +7,19 @@ import type {
   NodeRollout,
   Plan,
   PlanRequest,
-} from '../../protocols/api/definitions.ts';
-import type { Handlers } from '../../protocols/api/endpoint.ts';
-import { type Definitions, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
-import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
-import { NO_DEFINITIONS, parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
-import { ALL_ORCHESTRATORS } from '../../protocols/definitions/set-report.ts';
-import { SET_LIMITS } from '../../protocols/definitions/signed-set.ts';
-import { formatSet, shortenSetId } from '../../protocols/display/set-text.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { AppliedSets } from '../../roles/replica/definitions/applied-sets.ts';
-import type { ListConnected } from '../../roles/replica/queries/connected-repositories.ts';
+} from '#protocols/api/definitions.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import { type Definitions, ROUTES_FILE } from '#protocols/definitions/definitions.ts';
+import { invalidDefinitionsError } from '#protocols/definitions/file-problems.ts';
+import { NO_DEFINITIONS, parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
+import { ALL_ORCHESTRATORS } from '#protocols/definitions/set-report.ts';
+import { SET_LIMITS } from '#protocols/definitions/signed-set.ts';
+import { formatSet, shortenSetId } from '#protocols/display/set-text.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { AppliedSets } from '#roles/replica/definitions/applied-sets.ts';
+import type { ListConnected } from '#roles/replica/queries/connected-repositories.ts';
 import { checkEffects, checkProposals, planAutomations } from './automations.ts';
 import { compareDefinitions, compareFiles } from './changes.ts';
 import {

@@ -1,10 +1,10 @@
-import { type DefinitionFile, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
-import { splitFrontMatter } from '../../protocols/definitions/front-matter.ts';
-import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
-import { replaceValues } from '../../protocols/settings/replace-values.ts';
-import { normalizeNewlines } from '../../protocols/settings/text.ts';
+import { type DefinitionFile, ROUTES_FILE } from '#protocols/definitions/definitions.ts';
+import { splitFrontMatter } from '#protocols/definitions/front-matter.ts';
+import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { replaceValues } from '#protocols/settings/replace-values.ts';
+import { normalizeNewlines } from '#protocols/settings/text.ts';
 
 export type ForgeCard = Pick<NodeCard, 'asksGitHub' | 'forges'>;
 

@@ -1,9 +1,9 @@
-import { type Definitions, ROUTES_FILE } from '../../protocols/definitions/definitions.ts';
-import { parseForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
-import { readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
-import { findNearest } from '../../protocols/settings/nearest.ts';
-import type { FileRule } from '../../protocols/work/route.ts';
-import { matchesRepository } from '../../roles/text/patterns/glob.ts';
+import { type Definitions, ROUTES_FILE } from '#protocols/definitions/definitions.ts';
+import { parseForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
+import type { FileRule } from '#protocols/work/route.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import type { PlanIssue } from './checks.ts';
 import { type ForgeCard, listOnlyHosts } from './forge-host.ts';
 

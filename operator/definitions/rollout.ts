@@ -1,11 +1,11 @@
-import type { Issue, NodeRollout } from '../../protocols/api/definitions.ts';
-import { canRunOn } from '../../protocols/definitions/can-run-on.ts';
-import type { Definitions, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
-import { listNeededFeatures } from '../../protocols/definitions/needed-features.ts';
-import type { SetReport } from '../../protocols/definitions/set-report.ts';
-import { compareText, type PeerId } from '../../protocols/ids.ts';
-import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
-import { coversGeneral, type WriterRights } from '../../roles/policy/record-rights.ts';
+import type { Issue, NodeRollout } from '#protocols/api/definitions.ts';
+import { canRunOn } from '#protocols/definitions/can-run-on.ts';
+import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { listNeededFeatures } from '#protocols/definitions/needed-features.ts';
+import type { SetReport } from '#protocols/definitions/set-report.ts';
+import { compareText, type PeerId } from '#protocols/ids.ts';
+import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { coversGeneral, type WriterRights } from '#roles/policy/record-rights.ts';
 
 /** What this node knows of a node of its org. */
 export interface NodeFacts {

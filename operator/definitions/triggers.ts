@@ -1,12 +1,12 @@
-import type { Issue } from '../../protocols/api/definitions.ts';
-import type { GeneralDefinition } from '../../protocols/definitions/definitions.ts';
-import type { Kind } from '../../protocols/events/event.ts';
-import { KINDS } from '../../protocols/events/event-constants.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
-import { readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
-import type { FileRule, RouteMatch } from '../../protocols/work/route.ts';
+import type { Issue } from '#protocols/api/definitions.ts';
+import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import type { Kind } from '#protocols/events/event.ts';
+import { KINDS } from '#protocols/events/event-constants.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
+import type { FileRule, RouteMatch } from '#protocols/work/route.ts';
 
 // Compares the triggers of a file with the sources on the cards of the aggregators.
 

@@ -1,10 +1,10 @@
-import { truncateGraphemes } from '../../lib/truncate.ts';
-import type { DistributeRequest, SourceEvent, SubmittedEvent } from '../../protocols/api/mindos.ts';
-import type { EventData, MeshEvent, Severity } from '../../protocols/events/event.ts';
-import { buildEventId, computeDigest, type EventId } from '../../protocols/ids.ts';
-import { parseSeverity } from '../../roles/policy/severity-aliases.ts';
-import type { RepositoryAddresses } from '../../roles/ports/forge/platform.ts';
-import { EventTruncator } from '../../roles/text/truncate.ts';
+import { truncateGraphemes } from '#lib/truncate.ts';
+import type { DistributeRequest, SourceEvent, SubmittedEvent } from '#protocols/api/mindos.ts';
+import type { EventData, MeshEvent, Severity } from '#protocols/events/event.ts';
+import { buildEventId, computeDigest, type EventId } from '#protocols/ids.ts';
+import { parseSeverity } from '#roles/policy/severity-aliases.ts';
+import type { RepositoryAddresses } from '#roles/ports/forge/platform.ts';
+import { EventTruncator } from '#roles/text/truncate.ts';
 
 export interface ApiEventContext {
   /** The mesh org of this node. */

@@ -1,9 +1,9 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { Blobs } from '../../roles/ports/store/blobs.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Blobs } from '#roles/ports/store/blobs.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 
 export interface EventBodyParts {
   readonly journal: Journal;

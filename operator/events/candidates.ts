@@ -1,14 +1,14 @@
-import type { EventsQuery } from '../../protocols/api/operator.ts';
-import { compareKeys, KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { loadStaleKeys } from '../../roles/replica/queries/stale-summaries.ts';
-import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
+import type { EventsQuery } from '#protocols/api/operator.ts';
+import { compareKeys, KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { loadStaleKeys } from '#roles/replica/queries/stale-summaries.ts';
+import { loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import {
   parseLeadingRepository,
   resolveKnownName,
   resolveKnownSubject,
-} from '../../roles/replica/tables/repository-names.ts';
-import { eachRow, getRow, type Row } from '../../roles/replica/tables/rows.ts';
-import { FACETS } from '../../roles/replica/tables/summaries.ts';
+} from '#roles/replica/tables/repository-names.ts';
+import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { FACETS } from '#roles/replica/tables/summaries.ts';
 import { type KeyedItem, sortAfter } from '../paging.ts';
 
 export type CandidateFilter = Pick<EventsQuery, 'state' | 'subject' | 'repository' | 'kind'>;

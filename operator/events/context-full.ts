@@ -1,9 +1,9 @@
-import type { SlotId } from '../../protocols/ids.ts';
-import { HOUR_MS } from '../../protocols/time.ts';
-import { CONTEXT_FULL, type ContextFull, ContextFullSchema } from '../../protocols/work/context-window.ts';
-import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+import type { SlotId } from '#protocols/ids.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import { CONTEXT_FULL, type ContextFull, ContextFullSchema } from '#protocols/work/context-window.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** Only this many actions on a subject are read, from the arrival of the event. */
 const MAX_ACTIONS = 5_000;

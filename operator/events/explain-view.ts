@@ -1,21 +1,16 @@
-import { getCampaignId } from '../../agents/automate/campaigns/lookup.ts';
-import { omitUndefined } from '../../lib/omit-undefined.ts';
-import type { EffectView, ExplainView, TaskView } from '../../protocols/api/operator.ts';
-import type { RunLine } from '../../protocols/api/run.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { PeerId, SlotId } from '../../protocols/ids.ts';
-import { logKey, type Position } from '../../protocols/ids.ts';
-import type { CircuitStatus } from '../../protocols/presence.ts';
-import { AlertOutcomeSchema } from '../../protocols/records/alert-decision.ts';
-import type { Judgement } from '../../protocols/work/verdicts.ts';
-import { parseReviewCommand } from '../../roles/policy/review.ts';
-import { getEventTitle } from '../../roles/policy/title.ts';
-import {
-  type EffectHistory,
-  type EventHistory,
-  getRetryTime,
-  type Task,
-} from '../../roles/replica/tables/event-history.ts';
+import { getCampaignId } from '#agents/automate/campaigns/lookup.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { EffectView, ExplainView, TaskView } from '#protocols/api/operator.ts';
+import type { RunLine } from '#protocols/api/run.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { PeerId, SlotId } from '#protocols/ids.ts';
+import { logKey, type Position } from '#protocols/ids.ts';
+import type { CircuitStatus } from '#protocols/presence.ts';
+import { AlertOutcomeSchema } from '#protocols/records/alert-decision.ts';
+import type { Judgement } from '#protocols/work/verdicts.ts';
+import { parseReviewCommand } from '#roles/policy/review.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
+import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '#roles/replica/tables/event-history.ts';
 import { findFix } from '../work/task-lines.ts';
 
 /** One offer of this node, and the reply. */

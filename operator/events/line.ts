@@ -1,15 +1,15 @@
-import type { EventState } from '../../protocols/api/event-state.ts';
-import type { EventLine } from '../../protocols/api/operator.ts';
-import { AlertOutcomeSchema } from '../../protocols/records/alert-decision.ts';
-import { combineIncompleteStates } from '../../protocols/work/incomplete.ts';
-import { getEventTitle } from '../../roles/policy/title.ts';
+import type { EventState } from '#protocols/api/event-state.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import { AlertOutcomeSchema } from '#protocols/records/alert-decision.ts';
+import { combineIncompleteStates } from '#protocols/work/incomplete.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
 import {
   combineTaskOutcomes,
   type EventHistory,
   isEnded,
   type RecordedTaskState,
-} from '../../roles/replica/tables/event-history.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
+} from '#roles/replica/tables/event-history.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 /** Most advanced first: one running task is more informative than three offered ones. */
 const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly RecordedTaskState[];

@@ -1,10 +1,10 @@
-import type { EventLine, EventsQuery } from '../../protocols/api/operator.ts';
-import type { Page, PageQuery } from '../../protocols/api/page.ts';
-import { newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadFacts } from '../../roles/replica/queries/event-histories.ts';
-import { foldEventHistory } from '../../roles/replica/queries/fold-history.ts';
-import { isInRepository, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+import type { EventLine, EventsQuery } from '#protocols/api/operator.ts';
+import type { Page, PageQuery } from '#protocols/api/page.ts';
+import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
+import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate } from '../paging.ts';
 import { iterateCandidates } from './candidates.ts';
 import { toEventLine } from './line.ts';

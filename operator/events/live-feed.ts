@@ -1,10 +1,10 @@
-import type { LiveList, LiveMessage } from '../../protocols/api/live.ts';
-import type { EventLine } from '../../protocols/api/operator.ts';
-import type { ConversationLine } from '../../protocols/api/people.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
+import type { LiveList, LiveMessage } from '#protocols/api/live.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import type { ConversationLine } from '#protocols/api/people.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
 
 /** Messages that are buffered for readers that reconnect, some 600 kB. */
 export const BUFFER_SIZE = 2_000;

@@ -1,8 +1,8 @@
-import { type ProcessReply, type ProcessRequest, SourceEventSchema } from '../../protocols/api/mindos.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { type Kind, type MeshEvent, MeshEventSchema } from '../../protocols/events/event.ts';
-import { resolveGeneralName } from '../../protocols/generals.ts';
-import type { Result } from '../../protocols/work/result.ts';
+import { type ProcessReply, type ProcessRequest, SourceEventSchema } from '#protocols/api/mindos.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { type Kind, type MeshEvent, MeshEventSchema } from '#protocols/events/event.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { type ApiEventContext, eventFromSource, toMeshEvent } from './api-event.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { buildEventId } from '../../protocols/ids.ts';
-import { buildQuestionId } from '../../protocols/work/question.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import { buildQuestionId } from '#protocols/work/question.ts';
 
 export interface ReplayOptions {
   /** Makes the id of the new event unique. */

@@ -1,12 +1,12 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import type { EventLine } from '../../protocols/api/operator.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getRecordEventId } from '../../roles/replica/tables/event-history.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getRecordEventId } from '#roles/replica/tables/event-history.ts';
 import { eventLineFromHistory } from './line.ts';
 
 export interface EventWatchOptions {

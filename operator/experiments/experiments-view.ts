@@ -1,9 +1,9 @@
-import type { Experiment, ExperimentsView, VariantLine } from '../../protocols/api/experiments.ts';
-import type { Presence } from '../../protocols/presence.ts';
-import type { Variant } from '../../protocols/records/experiment-records.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { toUtcDay } from '../../roles/replica/tables/usage.ts';
+import type { Experiment, ExperimentsView, VariantLine } from '#protocols/api/experiments.ts';
+import type { Presence } from '#protocols/presence.ts';
+import type { Variant } from '#protocols/records/experiment-records.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { computeDefaultSince } from '../views/usage-view.ts';
 import { computeFigures } from './figures.ts';
 import { listMeshNotes, listModelNotes, listSubjectNotes } from './notes.ts';

@@ -1,6 +1,6 @@
-import { sumBy } from '../../lib/sum.ts';
-import { type ExperimentVerdict, type Figure, MEASURES, type Measure } from '../../protocols/api/experiments.ts';
-import type { RemarkOutcome } from '../../protocols/records/outcome-records.ts';
+import { sumBy } from '#lib/sum.ts';
+import { type ExperimentVerdict, type Figure, MEASURES, type Measure } from '#protocols/api/experiments.ts';
+import type { RemarkOutcome } from '#protocols/records/outcome-records.ts';
 import { compareRatios, estimateRatio, type Interval, type Observation } from './statistics.ts';
 import type { TestedSubject } from './subjects.ts';
 

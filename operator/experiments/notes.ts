@@ -1,7 +1,7 @@
-import { plural } from '../../lib/plural.ts';
-import type { ExperimentNote } from '../../protocols/api/experiments.ts';
-import type { Presence } from '../../protocols/presence.ts';
-import type { ExposureFlaw, Variant } from '../../protocols/records/experiment-records.ts';
+import { plural } from '#lib/plural.ts';
+import type { ExperimentNote } from '#protocols/api/experiments.ts';
+import type { Presence } from '#protocols/presence.ts';
+import type { ExposureFlaw, Variant } from '#protocols/records/experiment-records.ts';
 import { isUnpriced } from './figures.ts';
 import type { TestedSubject } from './subjects.ts';
 

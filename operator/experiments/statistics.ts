@@ -1,4 +1,4 @@
-import { sumBy } from '../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /** One subject's contribution to a ratio. Subjects are independent of one another; their remarks and tasks are not. */
 export interface Observation {

@@ -1,9 +1,9 @@
-import { loadRemarkOutcomes } from '../../agents/review/tables/outcomes.ts';
-import type { Exposure, ExposureEnd, Variant } from '../../protocols/records/experiment-records.ts';
-import type { RemarkOutcomes } from '../../protocols/records/outcome-records.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { EXPOSURE_AFTERMATH_MS, loadExposureEnd } from '../../roles/replica/queries/exposure-ends.ts';
-import { iterateSubjectExposures } from '../../roles/replica/queries/exposures.ts';
+import { loadRemarkOutcomes } from '#agents/review/tables/outcomes.ts';
+import type { Exposure, ExposureEnd, Variant } from '#protocols/records/experiment-records.ts';
+import type { RemarkOutcomes } from '#protocols/records/outcome-records.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { EXPOSURE_AFTERMATH_MS, loadExposureEnd } from '#roles/replica/queries/exposure-ends.ts';
+import { iterateSubjectExposures } from '#roles/replica/queries/exposures.ts';
 
 /** One subject in one experiment: the unit of randomisation, and so the unit of all statistics. */
 export interface TestedSubject {

@@ -1,9 +1,9 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import type { Concern } from '../../protocols/api/operator.ts';
-import { computeDigest } from '../../protocols/ids.ts';
-import { MINUTE_MS } from '../../protocols/time.ts';
-import type { Logger, Runtime, WorkFailure } from '../../roles/ports/runtime.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import type { Logger, Runtime, WorkFailure } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { warning, withSubject } from './concerns/concern.ts';
 
 /** Consecutive failures of one piece of work. Times are monotonic milliseconds. */

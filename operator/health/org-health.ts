@@ -1,9 +1,9 @@
-import { plural } from '../../lib/plural.ts';
-import { isConcernOf, isExplained } from '../../protocols/api/concern-ids.ts';
-import type { Concern, StatusView } from '../../protocols/api/operator.ts';
-import type { Health, NodeCard } from '../../protocols/presence.ts';
-import type { AssumedContext } from '../../protocols/work/context-window.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import { plural } from '#lib/plural.ts';
+import { isConcernOf, isExplained } from '#protocols/api/concern-ids.ts';
+import type { Concern, StatusView } from '#protocols/api/operator.ts';
+import type { Health, NodeCard } from '#protocols/presence.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import { sortErrorsFirst, warning } from './concerns/concern.ts';
 
 export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported' | 'olderNodes'>;

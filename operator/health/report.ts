@@ -1,10 +1,10 @@
-import { truncate } from '../../lib/truncate.ts';
-import type { Concern } from '../../protocols/api/operator.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { Health, PollReport } from '../../protocols/presence.ts';
-import type { AssumedContext } from '../../protocols/work/context-window.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Health, PollReport } from '#protocols/presence.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { error } from './concerns/concern.ts';
 
 export interface HealthReportParts {

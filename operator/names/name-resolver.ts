@@ -1,10 +1,10 @@
-import type { NamingFields } from '../../protocols/api/naming-fields.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { toForgeHost, withoutHost } from '../../protocols/repositories/repository-name.ts';
-import { formatNames } from '../../roles/policy/format-names.ts';
-import { KEY_SEPARATOR, type Tables } from '../../roles/ports/store/tables.ts';
-import { resolveKnownName, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
+import type { NamingFields } from '#protocols/api/naming-fields.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
+import { KEY_SEPARATOR, type Tables } from '#roles/ports/store/tables.ts';
+import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { PUBLIC_HOST, parseTypedName, type TypedName } from './typed-name.ts';
 
 interface Resolved extends Pick<TypedName, 'suffix' | 'isOtherPage'> {

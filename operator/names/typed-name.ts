@@ -1,5 +1,5 @@
-import { toForgeHost } from '../../protocols/repositories/repository-name.ts';
-import { DEFAULT_FORGE } from '../../roles/policy/forges/forges.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import { DEFAULT_FORGE } from '#roles/policy/forges/forges.ts';
 
 /** One interpretation of a name that a user typed or pasted. */
 export interface TypedName {

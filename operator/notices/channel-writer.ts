@@ -1,13 +1,13 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import { omitUndefined } from '../../lib/omit-undefined.ts';
-import { sleep } from '../../lib/sleep.ts';
-import { asMeshError } from '../../protocols/errors.ts';
-import { computeDigest, type EventId } from '../../protocols/ids.ts';
-import { backoffMs } from '../../roles/policy/backoff.ts';
-import type { ConvergingAdapter, EffectService } from '../../roles/ports/effects.ts';
-import type { NoticeChannel, NoticeProblem } from '../../roles/ports/notice-channel.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { sleep } from '#lib/sleep.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import { computeDigest, type EventId } from '#protocols/ids.ts';
+import { backoffMs } from '#roles/policy/backoff.ts';
+import type { ConvergingAdapter, EffectService } from '#roles/ports/effects.ts';
+import type { NoticeChannel, NoticeProblem } from '#roles/ports/notice-channel.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import { deriveMessageKey, getMessageRow, type Message, NOTICE_SLOT } from './message.ts';
 
 export interface ChannelWriterOptions {

@@ -1,12 +1,12 @@
-import { type EffectKey, effectKey } from '../../protocols/effects/effects.ts';
-import type { Notice } from '../../protocols/effects/notice.ts';
-import { buildSlotId, type EventId } from '../../protocols/ids.ts';
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import type { Roster } from '../../roles/ports/mesh/roster.ts';
-import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
-import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
+import { type EffectKey, effectKey } from '#protocols/effects/effects.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import { buildSlotId, type EventId } from '#protocols/ids.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import type { AlertSummaries } from './alerts/summaries.ts';
 
 /** Older notices are dropped, for example after failed sends or a long downtime. */

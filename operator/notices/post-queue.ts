@@ -1,4 +1,4 @@
-import type { EventId } from '../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 
 /** Messages that may be due. */
 export interface Job {

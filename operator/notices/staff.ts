@@ -1,6 +1,6 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { hasFeature } from '../../protocols/presence.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { hasFeature } from '#protocols/presence.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { MessageScope } from './message.ts';
 
 /** The nodes on which the messages of a channel depend. */

@@ -1,10 +1,10 @@
-import { createBlankIssue } from '../../agents/develop/routing/issue-event.ts';
-import { APPROVAL_SOURCE, READY_LABEL } from '../../agents/develop/tables/development-rule.ts';
-import { parseSplit } from '../../agents/develop/tables/issue-plan.ts';
-import type { Issue, MeshEvent } from '../../protocols/events/event.ts';
-import { buildEventId } from '../../protocols/ids.ts';
-import { parseBrief } from '../../protocols/work/proposal.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
+import { createBlankIssue } from '#agents/develop/routing/issue-event.ts';
+import { APPROVAL_SOURCE, READY_LABEL } from '#agents/develop/tables/development-rule.ts';
+import { parseSplit } from '#agents/develop/tables/issue-plan.ts';
+import type { Issue, MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import { parseBrief } from '#protocols/work/proposal.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
   readonly conversation: Row<'conversations'>;

@@ -1,30 +1,26 @@
 import * as z from 'zod';
-import { CODE_DIGITS } from '../../agents/develop/routing/approval-code.ts';
-import { buildStopRecords } from '../../agents/develop/routing/stop-work.ts';
-import {
-  describeWantedApproval,
-  findDecision,
-  type WantedApproval,
-} from '../../agents/develop/tables/approval-decision.ts';
-import { loadBriefState } from '../../agents/develop/tables/brief-state.ts';
-import { computePlanHash, parseSplit } from '../../agents/develop/tables/issue-plan.ts';
-import { findApprovalRound } from '../../agents/develop/tables/rounds.ts';
-import type { Page, PageQuery } from '../../protocols/api/page.ts';
-import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { describeWaiverObstacle, parseBrief } from '../../protocols/work/proposal.ts';
-import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '../../roles/policy/text-hash.ts';
-import type { RepositoryAddresses } from '../../roles/ports/forge/platform.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { type ConversationRow, getConversation } from '../../roles/replica/queries/conversation.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { getRow, type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
+import { CODE_DIGITS } from '#agents/develop/routing/approval-code.ts';
+import { buildStopRecords } from '#agents/develop/routing/stop-work.ts';
+import { describeWantedApproval, findDecision, type WantedApproval } from '#agents/develop/tables/approval-decision.ts';
+import { loadBriefState } from '#agents/develop/tables/brief-state.ts';
+import { computePlanHash, parseSplit } from '#agents/develop/tables/issue-plan.ts';
+import { findApprovalRound } from '#agents/develop/tables/rounds.ts';
+import type { Page, PageQuery } from '#protocols/api/page.ts';
+import type { ApprovalLine, ApprovalRequest } from '#protocols/api/people.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { describeWaiverObstacle, parseBrief } from '#protocols/work/proposal.ts';
+import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '#roles/policy/text-hash.ts';
+import type { RepositoryAddresses } from '#roles/ports/forge/platform.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { type ConversationRow, getConversation } from '#roles/replica/queries/conversation.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
 import { createApprovalEvent } from './approval-event.ts';
 

@@ -1,10 +1,10 @@
-import { findNewestCampaign } from '../../agents/automate/campaigns/lookup.ts';
-import { loadCampaignView } from '../../agents/automate/campaigns/view.ts';
-import { plural } from '../../lib/plural.ts';
-import type { ApprovalLine, ApprovalRequest } from '../../protocols/api/people.ts';
-import { listPendingBriefs } from '../../protocols/display/campaign-text.ts';
-import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { findNewestCampaign } from '#agents/automate/campaigns/lookup.ts';
+import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
+import { plural } from '#lib/plural.ts';
+import type { ApprovalLine, ApprovalRequest } from '#protocols/api/people.ts';
+import { listPendingBriefs } from '#protocols/display/campaign-text.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { findEvent } from '../queries.ts';
 import type { Approvals } from './approvals.ts';
 

@@ -1,10 +1,10 @@
-import type { Page } from '../../protocols/api/page.ts';
-import type { ConversationLine, ConversationsQuery } from '../../protocols/api/people.ts';
-import type { CommittedRecord, Journal } from '../../roles/ports/store/journal.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { getConversation } from '../../roles/replica/queries/conversation.ts';
-import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import type { Page } from '#protocols/api/page.ts';
+import type { ConversationLine, ConversationsQuery } from '#protocols/api/people.ts';
+import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
 
 export interface ConversationsParts {

@@ -1,13 +1,13 @@
-import { buildForgetRecord, loadLessons } from '../../agents/repository/lessons/queries.ts';
-import type { Page, PageQuery } from '../../protocols/api/page.ts';
-import type { ForgetLessonRequest } from '../../protocols/api/people.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { Lesson } from '../../protocols/records/lesson-record.ts';
-import { timestamp } from '../../protocols/time.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { resolveKnownName } from '../../roles/replica/tables/repository-names.ts';
+import { buildForgetRecord, loadLessons } from '#agents/repository/lessons/queries.ts';
+import type { Page, PageQuery } from '#protocols/api/page.ts';
+import type { ForgetLessonRequest } from '#protocols/api/people.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Lesson } from '#protocols/records/lesson-record.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { paginate, sortAfter } from '../paging.ts';
 
 export interface LessonsParts {

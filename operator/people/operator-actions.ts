@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { asObject } from '../../lib/json.ts';
-import { buildSlotId, computeDigest, EventIdSchema } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../protocols/records/agent-records.ts';
-import { timestamp } from '../../protocols/time.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
+import { asObject } from '#lib/json.ts';
+import { buildSlotId, computeDigest, EventIdSchema } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 
 /** What a person did through the operator API. */
 export interface OperatorAction {

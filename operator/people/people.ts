@@ -1,8 +1,8 @@
-import type { Handlers } from '../../protocols/api/endpoint.ts';
-import type { ConversationLine, PEOPLE_ENDPOINTS } from '../../protocols/api/people.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { ConversationLine, PEOPLE_ENDPOINTS } from '#protocols/api/people.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import { mapPage } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { Approvals, type ApprovalsParts } from './approvals.ts';

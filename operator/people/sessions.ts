@@ -1,4 +1,4 @@
-import type { Page, PageQuery } from '../../protocols/api/page.ts';
+import type { Page, PageQuery } from '#protocols/api/page.ts';
 import type {
   SessionLine,
   SessionOrderRequest,
@@ -6,19 +6,19 @@ import type {
   SessionQuery,
   SessionsQuery,
   SessionView,
-} from '../../protocols/api/people.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { type EventId, EventIdSchema } from '../../protocols/ids.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { buildOrderRecords } from '../../roles/policy/session-order.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { getConversation } from '../../roles/replica/queries/conversation.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getSessionOrders, selectTasksForOrder } from '../../roles/replica/queries/session-orders.ts';
-import type { EventHistory, Task } from '../../roles/replica/tables/event-history.ts';
-import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
+} from '#protocols/api/people.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { timestamp } from '#protocols/time.ts';
+import { buildOrderRecords } from '#roles/policy/session-order.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getSessionOrders, selectTasksForOrder } from '#roles/replica/queries/session-orders.ts';
+import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate } from '../paging.ts';
 import { buildTaskLines } from '../work/task-lines.ts';
 import { iterateOpenEventLines } from '../work/task-list.ts';

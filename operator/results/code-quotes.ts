@@ -1,11 +1,11 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import { runWithTimeout } from '../../lib/timeout.ts';
-import type { SubjectFinding } from '../../protocols/api/results.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { Forge } from '../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import { quoteLines } from '../../roles/text/diff/quote-lines.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import type { SubjectFinding } from '#protocols/api/results.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { quoteLines } from '#roles/text/diff/quote-lines.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface CodeQuotesParts {
   /** Absent if this node has no credentials. */

@@ -1,8 +1,8 @@
-import type { SubjectFinding } from '../../protocols/api/results.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import { isTestSuggestion } from '../../protocols/work/result.ts';
-import type { EventHistory } from '../../roles/replica/tables/event-history.ts';
+import type { SubjectFinding } from '#protocols/api/results.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isTestSuggestion } from '#protocols/work/result.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 
 /** Returns the remarks of a pull request as its reviewers merge them, keyed by the event whose review first found each. */
 export type RemarkLoader = (subject: string) => Promise<ReadonlyMap<EventId, readonly SubjectFinding[]>>;

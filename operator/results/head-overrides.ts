@@ -1,10 +1,10 @@
-import { listMergedByOverride } from '../../agents/review/overrides/merged.ts';
-import { listOverrides } from '../../agents/review/overrides/overrides.ts';
-import type { ReviewStateParts } from '../../agents/review/queries/review-state.ts';
-import { loadReviewState } from '../../agents/review/queries/review-state.ts';
-import type { RepositoryLine } from '../../protocols/api/repositories.ts';
-import type { HeadOverrideLine } from '../../protocols/api/results.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import { listMergedByOverride } from '#agents/review/overrides/merged.ts';
+import { listOverrides } from '#agents/review/overrides/overrides.ts';
+import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import { loadReviewState } from '#agents/review/queries/review-state.ts';
+import type { RepositoryLine } from '#protocols/api/repositories.ts';
+import type { HeadOverrideLine } from '#protocols/api/results.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 
 type MergedOverride = NonNullable<RepositoryLine['overridden']>[number];
 

@@ -1,11 +1,11 @@
-import { loadCampaignRow } from '../../agents/automate/campaigns/row.ts';
-import type { SubjectLine } from '../../protocols/api/results.ts';
-import { formatCampaignState } from '../../protocols/display/campaign-text.ts';
-import { buildSlotId } from '../../protocols/ids.ts';
-import { REPOSITORY_TASK_TYPE } from '../../protocols/work/campaign.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { isCancelled } from '../../roles/replica/queries/session-orders.ts';
+import { loadCampaignRow } from '#agents/automate/campaigns/row.ts';
+import type { SubjectLine } from '#protocols/api/results.ts';
+import { formatCampaignState } from '#protocols/display/campaign-text.ts';
+import { buildSlotId } from '#protocols/ids.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { toSubjectLine } from './subject-line.ts';
 import type { EventSummary } from './summary.ts';
 

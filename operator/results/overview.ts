@@ -1,9 +1,9 @@
-import type { Figures, Overview, OverviewQuery, WorkCounts } from '../../protocols/api/results.ts';
-import { countBySeverity, isRefuted } from '../../protocols/display/results-text.ts';
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import { sumCosts, toCost } from '../../protocols/work/cost.ts';
-import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
-import { toUtcDay } from '../../roles/replica/tables/usage.ts';
+import type { Figures, Overview, OverviewQuery, WorkCounts } from '#protocols/api/results.ts';
+import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import { sumCosts, toCost } from '#protocols/work/cost.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { loadUsageView } from '../views/usage-view.ts';
 import { listReviews, type Review, rateWork } from './reviews.ts';
 import type { SearchParts } from './search.ts';

@@ -1,8 +1,8 @@
-import type { Handlers } from '../../protocols/api/endpoint.ts';
-import type { OPERATOR_API } from '../../protocols/api/operator-api.ts';
-import { timestamp } from '../../protocols/time.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { EventHistoryParts } from '../../roles/replica/queries/event-histories.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { OPERATOR_API } from '#protocols/api/operator-api.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { Queries } from '../queries.ts';
 import { CodeQuotes, type CodeQuotesParts } from './code-quotes.ts';
 import { searchOpenPulls } from './open-pulls.ts';

@@ -1,6 +1,6 @@
-import type { Cost, ReviewLine, WorkCounts } from '../../protocols/api/results.ts';
-import { sumCosts } from '../../protocols/work/cost.ts';
-import { REVIEW_CAUSES, type ReviewState } from '../../protocols/work/review-state.ts';
+import type { Cost, ReviewLine, WorkCounts } from '#protocols/api/results.ts';
+import { sumCosts } from '#protocols/work/cost.ts';
+import { REVIEW_CAUSES, type ReviewState } from '#protocols/work/review-state.ts';
 import type { EventSummary, TaskSummary } from './summary.ts';
 
 /** All work on one head of a pull request, however many events it took. */

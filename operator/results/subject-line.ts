@@ -1,5 +1,5 @@
-import type { SubjectLine } from '../../protocols/api/results.ts';
-import { countBySeverity, isUnfixed } from '../../protocols/display/results-text.ts';
+import type { SubjectLine } from '#protocols/api/results.ts';
+import { countBySeverity, isUnfixed } from '#protocols/display/results-text.ts';
 import { mergeRepeats } from './findings.ts';
 import type { EventSummary } from './summary.ts';
 

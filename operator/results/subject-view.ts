@@ -1,32 +1,27 @@
-import type { ReviewStateParts } from '../../agents/review/queries/review-state.ts';
-import { truncate } from '../../lib/truncate.ts';
-import type { OfflineHolder } from '../../protocols/api/offline-holder.ts';
-import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '../../protocols/api/results.ts';
-import { describeLargestFiles } from '../../protocols/display/explain-text.ts';
-import { describeOfflineHolder } from '../../protocols/display/offline-text.ts';
-import { isUnfixed } from '../../protocols/display/results-text.ts';
-import { describeTeamwork } from '../../protocols/display/specialist-text.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { SEVERITIES } from '../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { sumCosts } from '../../protocols/work/cost.ts';
-import { formatCause, NOT_NEEDED } from '../../protocols/work/incomplete.ts';
-import type { Result } from '../../protocols/work/result.ts';
-import { parseProofEvent } from '../../roles/policy/proof.ts';
-import { isReply, parseReviewRetry } from '../../roles/policy/review.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { isCancelled } from '../../roles/replica/queries/session-orders.ts';
-import { loadSubjectEventIds } from '../../roles/replica/queries/subject-events.ts';
-import {
-  type EventHistory,
-  findLastFailure,
-  findLastNode,
-  type Task,
-} from '../../roles/replica/tables/event-history.ts';
-import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { OfflineHolder } from '#protocols/api/offline-holder.ts';
+import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '#protocols/api/results.ts';
+import { describeLargestFiles } from '#protocols/display/explain-text.ts';
+import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
+import { isUnfixed } from '#protocols/display/results-text.ts';
+import { describeTeamwork } from '#protocols/display/specialist-text.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { sumCosts } from '#protocols/work/cost.ts';
+import { formatCause, NOT_NEEDED } from '#protocols/work/incomplete.ts';
+import type { Result } from '#protocols/work/result.ts';
+import { parseProofEvent } from '#roles/policy/proof.ts';
+import { isReply, parseReviewRetry } from '#roles/policy/review.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { isCancelled } from '#roles/replica/queries/session-orders.ts';
+import { loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
+import { type EventHistory, findLastFailure, findLastNode, type Task } from '#roles/replica/tables/event-history.ts';
+import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { loadAskedTrees } from '../asking/tree.ts';
 import { toEffectView } from '../events/explain-view.ts';
 import { loadReviewView } from '../reviews/review-view.ts';

@@ -1,10 +1,10 @@
-import { compareText, type EventId } from '../../protocols/ids.ts';
-import { type BulkTables, newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
-import { loadStaleKeys } from '../../roles/replica/queries/stale-summaries.ts';
-import { loadDecidedEventIds } from '../../roles/replica/queries/subject-events.ts';
-import { isInRepository, resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
-import { eachPage, eachRow, getRow, type Row } from '../../roles/replica/tables/rows.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { compareText, type EventId } from '#protocols/ids.ts';
+import { type BulkTables, newestFirst, tableKey } from '#roles/ports/store/tables.ts';
+import { loadStaleKeys } from '#roles/replica/queries/stale-summaries.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { eachPage, eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { type CandidateFilter, isSelective, iterateCandidates } from '../events/candidates.ts';
 import type { KeyedItem } from '../paging.ts';
 import { type EventSummary, isCounted, omitTexts } from './summary.ts';

@@ -1,8 +1,8 @@
-import { exponentialBackoff } from '../../lib/backoff.ts';
-import { sleep } from '../../lib/sleep.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
+import { sleep } from '#lib/sleep.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Summaries } from './summaries.ts';
 
 export interface SummaryFillerParts {

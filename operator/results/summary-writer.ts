@@ -1,23 +1,17 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import { KeyedMutex } from '../../lib/keyed-mutex.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import { type BulkTables, KEY_SEPARATOR, newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
-import { loadEventCost } from '../../roles/replica/queries/event-cost.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import type { Replica } from '../../roles/replica/replica.ts';
-import { remove } from '../../roles/replica/tables/projection.ts';
-import { listRecordPositions } from '../../roles/replica/tables/record-positions.ts';
-import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
-import {
-  FACETS,
-  markStale,
-  putSummary,
-  type StaleTable,
-  type SummaryRows,
-} from '../../roles/replica/tables/summaries.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { type BulkTables, KEY_SEPARATOR, newestFirst, tableKey } from '#roles/ports/store/tables.ts';
+import { loadEventCost } from '#roles/replica/queries/event-cost.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import type { Replica } from '#roles/replica/replica.ts';
+import { remove } from '#roles/replica/tables/projection.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { FACETS, markStale, putSummary, type StaleTable, type SummaryRows } from '#roles/replica/tables/summaries.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { loadFindings, type RemarkLoader } from './findings.ts';
 import { type EventSummary, isCounted, omitTexts, summarizeEvent } from './summary.ts';
 

@@ -1,15 +1,15 @@
-import type { EventLine } from '../../protocols/api/operator.ts';
-import type { Cost, SubjectFinding, SubjectType } from '../../protocols/api/results.ts';
-import { countBySeverity, isRefuted } from '../../protocols/display/results-text.ts';
-import type { EventData, Kind, MeshEvent } from '../../protocols/events/event.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
-import { toDisplayState } from '../../protocols/work/incomplete.ts';
-import { asksForProofs, parseProofEvent } from '../../roles/policy/proof.ts';
-import { isReply, parseReviewRetry } from '../../roles/policy/review.ts';
-import { newestFirst, tableKey } from '../../roles/ports/store/tables.ts';
-import type { EventHistory, Task } from '../../roles/replica/tables/event-history.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
-import type { Redact } from '../../roles/text/secrets/redact.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import type { Cost, SubjectFinding, SubjectType } from '#protocols/api/results.ts';
+import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
+import type { EventData, Kind, MeshEvent } from '#protocols/events/event.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import { toDisplayState } from '#protocols/work/incomplete.ts';
+import { asksForProofs, parseProofEvent } from '#roles/policy/proof.ts';
+import { isReply, parseReviewRetry } from '#roles/policy/review.ts';
+import { newestFirst, tableKey } from '#roles/ports/store/tables.ts';
+import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { toEventLine } from '../events/line.ts';
 import { hasRemarks } from './findings.ts';
 

@@ -1,14 +1,14 @@
-import { listReviewStates, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
-import type { TaskLine } from '../../protocols/api/work.ts';
+import { listReviewStates, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import type { TaskLine } from '#protocols/api/work.ts';
 import {
   formatReviewReason,
   type GeneralReview,
   REVIEW_CAUSES,
   type ReviewState,
-} from '../../protocols/work/review-state.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import { getRow } from '../../roles/replica/tables/rows.ts';
+} from '#protocols/work/review-state.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { KeyedItem } from '../paging.ts';
 import { suggestFix } from './review-view.ts';
 

@@ -1,11 +1,11 @@
-import { requestReviewNow } from '../../agents/review/queries/retry-review.ts';
-import { loadReviewState, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
-import type { DeadLetterChange, ReviewRetryRequest } from '../../protocols/api/work.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { GeneralReview } from '../../protocols/work/review-state.ts';
-import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import { resolveKnownSubject } from '../../roles/replica/tables/repository-names.ts';
+import { requestReviewNow } from '#agents/review/queries/retry-review.ts';
+import { loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import type { DeadLetterChange, ReviewRetryRequest } from '#protocols/api/work.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { GeneralReview } from '#protocols/work/review-state.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import type { DeadLetters } from '../work/dead-letters.ts';
 import { isUnfinished, loadReviewView } from './review-view.ts';
 

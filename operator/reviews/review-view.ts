@@ -1,5 +1,5 @@
-import { listReviewStates, loadReviewState, type ReviewStateParts } from '../../agents/review/queries/review-state.ts';
-import type { ReviewView } from '../../protocols/api/review-view.ts';
+import { listReviewStates, loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import type { ReviewView } from '#protocols/api/review-view.ts';
 import {
   awaitsRepair,
   formatReviewReason,
@@ -7,7 +7,7 @@ import {
   REVIEW_CAUSES,
   type ReviewProgress,
   type ReviewState,
-} from '../../protocols/work/review-state.ts';
+} from '#protocols/work/review-state.ts';
 
 export interface StalledReviews {
   readonly items: readonly ReviewView[];

@@ -1,8 +1,8 @@
-import type { RouteView } from '../../protocols/api/operator.ts';
-import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
-import { buildCronSubject } from '../../protocols/work/cron.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { eachRow } from '../../roles/replica/tables/rows.ts';
+import type { RouteView } from '#protocols/api/operator.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import { buildCronSubject } from '#protocols/work/cron.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 
 const MATCH_PERIOD_MS = 7 * DAY_MS;
 /** Bounds the cost of a request. On a busier mesh, the period is shorter. */

@@ -1,20 +1,20 @@
-import type { Concern, RouteTestView, RouteView, RoutingView } from '../../protocols/api/operator.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { compareText, type PeerId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import { hasFeature, type NodeCard } from '../../protocols/presence.ts';
-import { createFrameDecoder, encodeFrame, type FrameDecoder } from '../../protocols/wire/frames.ts';
+import type { Concern, RouteTestView, RouteView, RoutingView } from '#protocols/api/operator.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText, type PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { createFrameDecoder, encodeFrame, type FrameDecoder } from '#protocols/wire/frames.ts';
 import {
   type FollowedSet,
   RouteListSchema,
   type RoutesRequest,
   RoutesRequestSchema,
   RouteTestReplySchema,
-} from '../../protocols/wire/routes-frames.ts';
-import type { Mesh } from '../../roles/ports/mesh/links.ts';
-import { type RequestParts, requestOnce, respondOnce } from '../../roles/ports/mesh/request-reply.ts';
-import type { Member, Roster } from '../../roles/ports/mesh/roster.ts';
+} from '#protocols/wire/routes-frames.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import { type RequestParts, requestOnce, respondOnce } from '#roles/ports/mesh/request-reply.ts';
+import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
 import { warning } from '../health/concerns/concern.ts';
 
 export interface RoutesInForceOptions {

@@ -1,7 +1,7 @@
-import { deriveRunBranch, parseRepositoryUrl } from '../../agents/runs/run-branch.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { buildEventId } from '../../protocols/ids.ts';
-import type { RunTask } from '../../protocols/work/run.ts';
+import { deriveRunBranch, parseRepositoryUrl } from '#agents/runs/run-branch.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import type { RunTask } from '#protocols/work/run.ts';
 
 export interface RunEventOptions {
   readonly by: string;

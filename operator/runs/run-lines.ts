@@ -1,11 +1,11 @@
-import type { RunLine } from '../../protocols/api/run.ts';
-import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '../../protocols/work/run.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { isSuspended } from '../../roles/replica/queries/session-orders.ts';
-import { readRecord } from '../../roles/replica/queries/stored-records.ts';
-import { getRow, type Row } from '../../roles/replica/tables/rows.ts';
-import { getTaskUsage } from '../../roles/replica/tables/usage.ts';
+import type { RunLine } from '#protocols/api/run.ts';
+import { deriveRunId, PHASE_BY_OUTCOME, type RunPhase } from '#protocols/work/run.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isSuspended } from '#roles/replica/queries/session-orders.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { getTaskUsage } from '#roles/replica/tables/usage.ts';
 
 /** Returns undefined if the first record of the run has not arrived yet. */
 export function toRunLine(row: Row<'runs'>, tables: Pick<Tables, 'get'>): RunLine | undefined {

@@ -1,11 +1,11 @@
-import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import { type Feature, findOfferedEndpoint, hasFeature, type NodeCard } from '../../protocols/presence.ts';
-import { deriveEquipment, meetsNeed, type Need, parseForge } from '../../protocols/work/capabilities.ts';
-import { listAlertClusters } from '../../roles/policy/alerts.ts';
-import { mayUseNodeTools } from '../../roles/policy/allowed-tools.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import { NEED_LABELS } from '#protocols/display/capability-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { type Feature, findOfferedEndpoint, hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { deriveEquipment, meetsNeed, type Need, parseForge } from '#protocols/work/capabilities.ts';
+import { listAlertClusters } from '#roles/policy/alerts.ts';
+import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 export interface TrialPlacement {
   readonly self: NodeCard;

@@ -1,24 +1,24 @@
-import type { SelectionParts } from '../../agents/automate/campaigns/select.ts';
-import { selectRepositories, startsCampaigns } from '../../agents/automate/campaigns/select.ts';
-import type { TrialMessage, TrialRequest, TrialView } from '../../protocols/api/trial.ts';
-import type { DefinitionFile, GeneralDefinition } from '../../protocols/definitions/definitions.ts';
-import { invalidDefinitionsError } from '../../protocols/definitions/file-problems.ts';
-import { parseDefinitions } from '../../protocols/definitions/parse-definitions.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
+import type { SelectionParts } from '#agents/automate/campaigns/select.ts';
+import { selectRepositories, startsCampaigns } from '#agents/automate/campaigns/select.ts';
+import type { TrialMessage, TrialRequest, TrialView } from '#protocols/api/trial.ts';
+import type { DefinitionFile, GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { invalidDefinitionsError } from '#protocols/definitions/file-problems.ts';
+import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
 import {
   type TrialControl,
   type TrialEnd,
   type TrialOrder,
   TrialReplySchema,
   toTrialError,
-} from '../../protocols/wire/trial-frames.ts';
-import { reachesChat } from '../../roles/policy/definitions/chat.ts';
-import type { Mesh } from '../../roles/ports/mesh/links.ts';
-import { listConnections } from '../../roles/replica/tables/connections.ts';
+} from '#protocols/wire/trial-frames.ts';
+import { reachesChat } from '#roles/policy/definitions/chat.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import { listConnections } from '#roles/replica/tables/connections.ts';
 import { addForgeHost, listOnlyHosts } from '../definitions/forge-host.ts';
 import { findTrialEvents, type TrialEventParts, type TriedGeneral } from './trial-events.ts';
 import { rankTrialNodes, type TrialPlacement } from './trial-nodes.ts';

@@ -1,18 +1,18 @@
 import type * as z from 'zod';
-import type { JsonObject } from '../../lib/json.ts';
-import { asObject } from '../../lib/json.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { computeDigest, type PeerId } from '../../protocols/ids.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { asObject } from '#lib/json.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest, type PeerId } from '#protocols/ids.ts';
 import {
   type BorderResult,
   BorderResultSchema,
   OFFER_TYPE,
   OfferClaimsSchema,
   RESULT_TYPE,
-} from '../../protocols/orgs/border.ts';
-import type { Attestation } from '../../protocols/orgs/proof.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
-import { cleanJson } from '../../roles/text/markdown/untrusted.ts';
+} from '#protocols/orgs/border.ts';
+import type { Attestation } from '#protocols/orgs/proof.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 
 /** The expected signer of a text, and the time of signing. */
 interface ExpectedSigner {

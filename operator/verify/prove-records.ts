@@ -1,9 +1,9 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { type LogId, logKey } from '../../protocols/ids.ts';
-import { LIMITS } from '../../protocols/names.ts';
-import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { Batch, Disk } from '../../roles/ports/store/disk.ts';
-import { emptyTip, extendTip, isSameHash } from '../../roles/replica/log/chain.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import type { Batch, Disk } from '#roles/ports/store/disk.ts';
+import { emptyTip, extendTip, isSameHash } from '#roles/replica/log/chain.ts';
 
 export type RecordCheck =
   | { readonly state: 'verified'; readonly bytes: Uint8Array }

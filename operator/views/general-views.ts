@@ -1,9 +1,9 @@
-import { sumBy } from '../../lib/sum.ts';
-import type { GeneralView } from '../../protocols/api/operator.ts';
-import type { SetStamp } from '../../protocols/definitions/set-stamp.ts';
-import { compareText } from '../../protocols/ids.ts';
-import type { OfferedGeneral } from '../../protocols/presence.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { GeneralView } from '#protocols/api/operator.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 /** Returns the status that a person set for a general, if any. */
 export type GeneralStatusLookup = (cluster: string, general: string) => 'active' | 'inactive' | 'busy' | undefined;

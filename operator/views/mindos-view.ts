@@ -1,8 +1,8 @@
-import type { DistributeResult, DistributionLine, MindosStatus } from '../../protocols/api/mindos.ts';
-import type { GeneralView } from '../../protocols/api/operator.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import type { DistributionRecord, SlotPlan } from '../../protocols/records/record.ts';
-import type { Row } from '../../roles/replica/tables/rows.ts';
+import type { DistributeResult, DistributionLine, MindosStatus } from '#protocols/api/mindos.ts';
+import type { GeneralView } from '#protocols/api/operator.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { DistributionRecord, SlotPlan } from '#protocols/records/record.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 type NodeNameLookup = (peer: PeerId) => string;
 

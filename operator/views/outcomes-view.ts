@@ -1,9 +1,9 @@
-import { OUTCOME_KEY, toSumKey } from '../../agents/review/tables/outcomes.ts';
-import type { OutcomeGroup, OutcomeLine, OutcomesView } from '../../protocols/api/outcomes.ts';
-import { compareText } from '../../protocols/ids.ts';
-import { buildOutcomeCounts, findProofResult, type OutcomeCounts } from '../../protocols/records/outcome-records.ts';
-import { KEY_SEPARATOR, type Tables } from '../../roles/ports/store/tables.ts';
-import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
+import { OUTCOME_KEY, toSumKey } from '#agents/review/tables/outcomes.ts';
+import type { OutcomeGroup, OutcomeLine, OutcomesView } from '#protocols/api/outcomes.ts';
+import { compareText } from '#protocols/ids.ts';
+import { buildOutcomeCounts, findProofResult, type OutcomeCounts } from '#protocols/records/outcome-records.ts';
+import { KEY_SEPARATOR, type Tables } from '#roles/ports/store/tables.ts';
+import { eachRow, getRow } from '#roles/replica/tables/rows.ts';
 import { computeDefaultSince, type UsageFilter } from './usage-view.ts';
 
 export interface OutcomesFilter extends Omit<UsageFilter, 'by'> {

@@ -1,8 +1,8 @@
-import { sumBy } from '../../lib/sum.ts';
-import type { PeerState, PeerView } from '../../protocols/api/operator.ts';
-import { compareText, type PeerId } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { PeerState, PeerView } from '#protocols/api/operator.ts';
+import { compareText, type PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 /** @param now monotonic milliseconds. This node first, then by name. */
 export function buildPeerViews(members: readonly Member[], self: PeerId, now: number): PeerView[] {

@@ -1,9 +1,9 @@
-import type { UsageGroup, UsageLine, UsageView } from '../../protocols/api/usage.ts';
-import { DAY_MS } from '../../protocols/time.ts';
-import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import type { RowReader } from '../../roles/replica/tables/projection.ts';
-import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
-import { getRow, type Row, rangeRows } from '../../roles/replica/tables/rows.ts';
+import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { RowReader } from '#roles/replica/tables/projection.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import {
   attributeUsage,
   loadTaskUsages,
@@ -13,7 +13,7 @@ import {
   USAGE_CUT,
   USAGE_KEY,
   USAGE_SECTIONS,
-} from '../../roles/replica/tables/usage.ts';
+} from '#roles/replica/tables/usage.ts';
 
 const DEFAULT_DAYS = 30;
 

@@ -1,8 +1,8 @@
-import { omitUndefined } from '../../lib/omit-undefined.ts';
-import { type RouteView, RouteViewSchema, type StatusView } from '../../protocols/api/operator.ts';
-import type { GeneralLoad, NodeCard } from '../../protocols/presence.ts';
-import type { RouteRule } from '../../protocols/work/route.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { type RouteView, RouteViewSchema, type StatusView } from '#protocols/api/operator.ts';
+import type { GeneralLoad, NodeCard } from '#protocols/presence.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { OrgHealth } from '../health/org-health.ts';
 
 /** What a node knows about itself: everything that `status` shows and the roster does not have. */

@@ -1,6 +1,6 @@
-import type { Page } from '../../protocols/api/page.ts';
-import type { DeadLetter, DeadLetterChange, DeadLetterSelection, DeadLettersQuery } from '../../protocols/api/work.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import type { Page } from '#protocols/api/page.ts';
+import type { DeadLetter, DeadLetterChange, DeadLetterSelection, DeadLettersQuery } from '#protocols/api/work.ts';
+import { MeshError } from '#protocols/errors.ts';
 import {
   computeDigest,
   type EventId,
@@ -8,19 +8,19 @@ import {
   generalOfSlot,
   resolveShortId,
   type SlotId,
-} from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
-import { timestamp } from '../../protocols/time.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { getSessionOrders } from '../../roles/replica/queries/session-orders.ts';
-import { getEventRow } from '../../roles/replica/queries/subject-events.ts';
-import { isPendingDeadLetter } from '../../roles/replica/tables/ends.ts';
-import { type EventHistory, findLastFailure, type Task } from '../../roles/replica/tables/event-history.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+} from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getSessionOrders } from '#roles/replica/queries/session-orders.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { isPendingDeadLetter } from '#roles/replica/tables/ends.ts';
+import { type EventHistory, findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate, sortAfter } from '../paging.ts';
 import { listDeadTasks, toDeadLetter } from './task-lines.ts';
 

@@ -1,9 +1,9 @@
-import type { LockLine } from '../../protocols/api/work.ts';
-import { compareText } from '../../protocols/ids.ts';
-import { branchLockKeys, compareLockOrder } from '../../roles/policy/run-order.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadOpenRuns, type OpenRunDetails } from '../../roles/replica/queries/open-runs.ts';
-import { isInRepository } from '../../roles/replica/tables/repository-names.ts';
+import type { LockLine } from '#protocols/api/work.ts';
+import { compareText } from '#protocols/ids.ts';
+import { branchLockKeys, compareLockOrder } from '#roles/policy/run-order.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadOpenRuns, type OpenRunDetails } from '#roles/replica/queries/open-runs.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 
 /** Returns, for each branch that runs write to, its holder and the queue of waiting runs (E3). */
 export function buildLockLines(runs: readonly OpenRunDetails[]): LockLine[] {

@@ -1,9 +1,9 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { presenceIntervalMs } from '../../protocols/presence.ts';
-import { decodeEpochTime } from '../../protocols/records/next-epoch.ts';
-import { LEASE_MS } from '../../protocols/work/dispatch.ts';
-import { findLeaseEnd, type OfflineNodeParts } from '../../roles/replica/queries/nodes/offline-nodes.ts';
-import { findLastNode, type Task } from '../../roles/replica/tables/event-history.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { presenceIntervalMs } from '#protocols/presence.ts';
+import { decodeEpochTime } from '#protocols/records/next-epoch.ts';
+import { LEASE_MS } from '#protocols/work/dispatch.ts';
+import { findLeaseEnd, type OfflineNodeParts } from '#roles/replica/queries/nodes/offline-nodes.ts';
+import { findLastNode, type Task } from '#roles/replica/tables/event-history.ts';
 
 /** Returns the node that has accepted or runs a task if it is offline, and when its lease ends at the latest (W3). */
 export function findOfflineHolder(

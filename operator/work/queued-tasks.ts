@@ -1,13 +1,13 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import { EventIdSchema } from '../../protocols/ids.ts';
-import { findAwaitedEndpoint, type NodeCard } from '../../protocols/presence.ts';
-import { serviceName } from '../../roles/policy/failure.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
-import { type Tables, tableKey } from '../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { findLastNode, type Task } from '../../roles/replica/tables/event-history.ts';
-import { listRecordRefs, type RecordRef } from '../../roles/replica/tables/record-positions.ts';
-import { eachRow, getRow } from '../../roles/replica/tables/rows.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import { findAwaitedEndpoint, type NodeCard } from '#protocols/presence.ts';
+import { serviceName } from '#roles/policy/failure.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { findLastNode, type Task } from '#roles/replica/tables/event-history.ts';
+import { listRecordRefs, type RecordRef } from '#roles/replica/tables/record-positions.ts';
+import { eachRow, getRow } from '#roles/replica/tables/rows.ts';
 
 /** Returns `queued behind EVENT (SUBJECT) on NODE` or `waiting for SERVICE`; undefined if neither is in the way. */
 export type DescribeQueue = (task: Task, subject: string) => string | undefined;

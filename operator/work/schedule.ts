@@ -1,20 +1,20 @@
-import type { EventLine } from '../../protocols/api/operator.ts';
-import type { ScheduleRequest, ScheduleResult } from '../../protocols/api/schedule.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
-import { DEVELOPER } from '../../protocols/generals.ts';
-import { buildEventId, computeDigest } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { borrowedName } from '../../protocols/orgs/lent-work.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
-import { timestamp } from '../../protocols/time.ts';
-import { RunTaskSchema } from '../../protocols/work/run.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import { resolveKeyName } from '../../roles/replica/tables/repository-names.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import type { ScheduleRequest, ScheduleResult } from '#protocols/api/schedule.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { TEXT_LIMITS } from '#protocols/events/event-constants.ts';
+import { DEVELOPER } from '#protocols/generals.ts';
+import { buildEventId, computeDigest } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { RunTaskSchema } from '#protocols/work/run.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { resolveKeyName } from '#roles/replica/tables/repository-names.ts';
 import { createRunEvent } from '../runs/run-event.ts';
 
 export interface ScheduleContext {

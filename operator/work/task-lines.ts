@@ -1,15 +1,15 @@
-import type { DeadLetter, TaskLine } from '../../protocols/api/work.ts';
-import { describePostponement } from '../../protocols/display/alert-text.ts';
-import { formatOfflineNote } from '../../protocols/display/offline-text.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { getPlan } from '../../roles/policy/alerts.ts';
+import type { DeadLetter, TaskLine } from '#protocols/api/work.ts';
+import { describePostponement } from '#protocols/display/alert-text.ts';
+import { formatOfflineNote } from '#protocols/display/offline-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { getPlan } from '#roles/policy/alerts.ts';
 import {
   type EventHistory,
   findLastFailure,
   findLastNode,
   getRetryTime,
   type Task,
-} from '../../roles/replica/tables/event-history.ts';
+} from '#roles/replica/tables/event-history.ts';
 import type { DescribeQueue } from './queued-tasks.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */

@@ -1,9 +1,9 @@
-import { EventIdSchema } from '../../protocols/ids.ts';
-import type { Member } from '../../roles/ports/mesh/roster.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
-import type { Task } from '../../roles/replica/tables/event-history.ts';
-import { listRecordRefs } from '../../roles/replica/tables/record-positions.ts';
-import { rangeRows } from '../../roles/replica/tables/rows.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import type { Task } from '#roles/replica/tables/event-history.ts';
+import { listRecordRefs } from '#roles/replica/tables/record-positions.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 
 /** Numbers of tasks and of open events that are read. With more, the counts are lower bounds. */
 const MAX_TASKS = 2_000;

@@ -1,9 +1,9 @@
-import type { Handlers } from '../../protocols/api/endpoint.ts';
-import type { WORK_ENDPOINTS } from '../../protocols/api/work.ts';
-import { hasCode } from '../../protocols/errors.ts';
-import type { Runtime } from '../../roles/ports/runtime.ts';
-import type { Journal } from '../../roles/ports/store/journal.ts';
-import type { Tables } from '../../roles/ports/store/tables.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { WORK_ENDPOINTS } from '#protocols/api/work.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import { mapPage, paginate, sortAfter } from '../paging.ts';
 import type { Queries } from '../queries.ts';
 import { retryEventReviews, retryPullReview } from '../reviews/review-retries.ts';

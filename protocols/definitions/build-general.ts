@@ -1,4 +1,4 @@
-import { omitUndefined } from '../../lib/omit-undefined.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import {
   ACTIVITY_TOOL_NAMES,
   isNodeTool,

@@ -1,4 +1,4 @@
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { isNodeTool } from '../manifest.ts';
 import { exceedsTimesPerHour } from '../settings/cron.ts';
 import { parseMatchers } from '../settings/matchers.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { isCodeTool, ManifestSchema, OUTPUT_KINDS, TOOL_NAMES } from '../manifest.ts';
 import { boundedPaths } from '../repositories/repository-settings.ts';
 import { AMBIGUOUS_ZONE_MESSAGE, isAmbiguousZone } from '../settings/cron.ts';

@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';

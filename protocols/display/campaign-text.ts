@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { CampaignRow, CampaignView } from '../api/campaign.ts';
 import { formatAmount, formatNanoUsd } from '../work/cost.ts';
 import type { ProposalNote } from '../work/proposal.ts';

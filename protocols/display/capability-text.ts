@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { GeneralView, TaskView } from '../api/operator.ts';
 import type { Equipment, Exclusion, Gap, Need, UsualWork } from '../work/capabilities.ts';
 

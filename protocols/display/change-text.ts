@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { ChangeVerdict, Suspect, SuspectReview } from '../work/change-verdict.ts';
 import { describeDismissal } from './dismissal-text.ts';
 

@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { AssumedContext, ContextFull } from '../work/context-window.ts';
 
 export const TOKEN_RATE_FIX = 'Raise the limit of tokens per minute at the provider, or use a model with a higher one.';

@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Severity } from '../events/event.ts';
 import { isAtLeast } from '../events/event-constants.ts';
 import type { Dismissal } from '../work/dismissal.ts';

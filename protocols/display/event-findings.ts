@@ -1,4 +1,4 @@
-import { sumBy } from '../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { EventLine, SeverityCounts } from '../api/operator.ts';
 import { listSeverityCounts } from './results-text.ts';
 

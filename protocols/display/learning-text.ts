@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Variant, Weighing } from '../records/experiment-records.ts';
 import { formatPercent } from './percent.ts';
 

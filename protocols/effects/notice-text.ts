@@ -1,5 +1,5 @@
-import { escapeControls } from '../../lib/control-characters.ts';
-import { truncate } from '../../lib/truncate.ts';
+import { escapeControls } from '#lib/control-characters.ts';
+import { truncate } from '#lib/truncate.ts';
 import type { Notice } from './notice.ts';
 
 /** A part of a notice's text. The text of a link is its URL, so no link can be disguised. Code has no backtick. */

@@ -1,7 +1,7 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
-import { resolvePath } from '../../lib/resolve-path.ts';
-import { parseToml } from '../../lib/toml.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { parseToml } from '#lib/toml.ts';
 
 interface Files {
   text(path: string): string | undefined;

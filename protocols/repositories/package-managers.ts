@@ -1,4 +1,4 @@
-import { asObject, parseJson } from '../../lib/json.ts';
+import { asObject, parseJson } from '#lib/json.ts';
 
 export type ScriptManager = 'npm' | 'pnpm' | 'yarn' | 'bun';
 

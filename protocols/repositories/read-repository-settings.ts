@@ -1,4 +1,4 @@
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { collectProblems, parseSettings, type SettingsDocument } from '../settings/document.ts';
 import { findNearest } from '../settings/nearest.ts';
 import { parseLeniently } from '../settings/parse-leniently.ts';

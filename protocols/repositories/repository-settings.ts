@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { GENERALS, parseGeneralName } from '../generals.ts';
 import { findNearest } from '../settings/nearest.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { listOf } from '../settings/type-hints.ts';
 
 /** https://github.com/distribution/reference/blob/main/reference.go, without IPv6 addresses. */

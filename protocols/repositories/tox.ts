@@ -1,6 +1,6 @@
-import { asList, asObject, isObject, type JsonObject } from '../../lib/json.ts';
-import { joinShellWords } from '../../lib/shell-words.ts';
-import { parseToml } from '../../lib/toml.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { parseToml } from '#lib/toml.ts';
 
 /** The environment of tox that runs a project's tests. https://tox.wiki/en/stable/config.html */
 export interface ToxEnvironment {

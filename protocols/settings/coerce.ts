@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { getChildSchema, getItemSchema, getTypeHint, unwrapSchema } from './shapes.ts';
 import { TOKEN_COUNT_HINT } from './type-hints.ts';
 import { parseTokenCount } from './units.ts';

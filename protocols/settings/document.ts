@@ -12,7 +12,7 @@ import {
   visit,
 } from 'yaml';
 import type * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { JITLESS } from '../compiled-parser.ts';
 import { errorMessage } from '../errors.ts';
 import { coerceToSchema } from './coerce.ts';

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { describeBound } from '../zod-error.ts';
 import { MASKED_NAME, maskUnsafeName } from './mask-name.ts';
 import { findNearest } from './nearest.ts';

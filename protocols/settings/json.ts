@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { errorMessage } from '../errors.ts';
 import { collectProblems, parseSettings } from './document.ts';
 import { normalizeNewlines } from './text.ts';

@@ -1,6 +1,6 @@
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 
 /** `steps` bounds the compiled size of an expression, to which the time per character is proportional. */
 const MATCHER_LIMITS = { items: 100, chars: 1_000, steps: 2_000 } as const;

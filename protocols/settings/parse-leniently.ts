@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import { getAtPath } from './tree.ts';
 
 type Path = readonly PropertyKey[];

@@ -1,4 +1,4 @@
-import { parseJson } from '../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import { createParser, type ParseResult } from '../compiled-parser.ts';
 import { LIMITS, TOPICS, type Topic, WIRE_VERSION } from '../names.ts';
 import { type Presence, PresenceSchema } from '../presence.ts';

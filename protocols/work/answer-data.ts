@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 
 /** JSON schema of the machine-readable part of an answer, as defined by an organisation. */
 export type DataSchema = Readonly<Record<string, unknown>>;

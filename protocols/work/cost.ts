@@ -1,4 +1,4 @@
-import { sumBy } from '../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { Cost } from '../api/results.ts';
 
 /** Shared by the node, the CLI and the dashboard. Loads no schema. */

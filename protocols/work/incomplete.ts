@@ -1,4 +1,4 @@
-import { plural } from '../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Incomplete, Result } from './result.ts';
 
 /** Maximum number of retries of an incomplete review (W10). */

@@ -1,9 +1,9 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import type { EventId, Position } from '../../protocols/ids.ts';
-import type { Source } from '../../protocols/names.ts';
-import type { AlertsState } from '../../protocols/records/record.ts';
-import { timestamp } from '../../protocols/time.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { EventId, Position } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Delivery, DeliveryRefusal, Ingest, IngestOutcome, IngestStats } from '../ports/ingest.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Blobs } from '../ports/store/blobs.ts';

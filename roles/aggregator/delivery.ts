@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
-import { isObject, type JsonObject } from '../../lib/json.ts';
-import { computeBlobName } from '../../protocols/blob-name.ts';
-import { type ErrorCode, errorMessage, type Facts, MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { isForm } from '../../protocols/events/media-type.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { computeBlobName } from '#protocols/blob-name.ts';
+import { type ErrorCode, errorMessage, type Facts, MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isForm } from '#protocols/events/media-type.ts';
 import type { Delivery, DeliveryOptions, DeliveryRefusal, DeliveryRequest } from '../ports/ingest.ts';
 import { hashAct } from './github/act-hash.ts';
 import { parseFormPayload } from './github/form-payload.ts';

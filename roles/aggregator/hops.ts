@@ -1,4 +1,4 @@
-import { parseHops } from '../../protocols/effects/marker.ts';
+import { parseHops } from '#protocols/effects/marker.ts';
 
 /**
  * Counts how far an event is from a person's act (T6). The mesh marks whatever it writes in public places, and the

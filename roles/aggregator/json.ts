@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../lib/json.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
 
 /** Readers for parsed JSON of unknown shape. They accept anything, return what they find, and never throw. */
 

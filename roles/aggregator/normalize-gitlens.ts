@@ -1,5 +1,5 @@
-import { MeshError } from '../../protocols/errors.ts';
-import { KINDS } from '../../protocols/events/event-constants.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { KINDS } from '#protocols/events/event-constants.ts';
 import { buildEvent } from './github/normalize.ts';
 import { getString } from './json.ts';
 import type { Normalizer } from './normalizer.ts';

@@ -1,4 +1,4 @@
-import type { Source } from '../../protocols/names.ts';
+import type { Source } from '#protocols/names.ts';
 import { normalizeAlertmanager, normalizeGrafana } from './alerts/normalize.ts';
 import { normalizeGitea } from './gitea/normalize.ts';
 import { normalizeGithub } from './github/normalize.ts';

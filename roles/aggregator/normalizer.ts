@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../lib/json.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { AlertsState } from '../../protocols/records/record.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
 import type { Webhook } from '../ports/ingest.ts';
 import type { Row } from '../replica/tables/rows.ts';
 

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { LIMITS, WIRE_VERSION } from '../../protocols/names.ts';
-import { encodeRecord } from '../../protocols/records/encode-record.ts';
-import type { EventRecord } from '../../protocols/records/record.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { LIMITS, WIRE_VERSION } from '#protocols/names.ts';
+import { encodeRecord } from '#protocols/records/encode-record.ts';
+import type { EventRecord } from '#protocols/records/record.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest } from '../ports/ingest.ts';
 import { readDelivery } from './delivery.ts';
 

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../lib/json.ts';
-import type { EventId } from '../../protocols/ids.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventId } from '#protocols/ids.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import type { Verification } from './verify.ts';
 

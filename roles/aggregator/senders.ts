@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
-import type { JsonObject } from '../../lib/json.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { Source } from '../../protocols/names.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
 import type { DeliveryRequest } from '../ports/ingest.ts';
 import { hashContent } from './alerts/group.ts';
 import { GITEA_SENDER } from './gitea/sender.ts';

@@ -1,4 +1,4 @@
-import { HOUR_MS } from '../../protocols/time.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 interface HeapEntry {

@@ -1,5 +1,5 @@
-import { asMeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { type QueueRuntime, WorkQueue } from './work-queue.ts';
 
 export interface StandbyOptions {

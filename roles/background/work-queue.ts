@@ -1,4 +1,4 @@
-import { errorMessage, MeshError } from '../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { DelayQueue } from './delay-queue.ts';

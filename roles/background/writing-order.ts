@@ -1,5 +1,5 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import type { Presence } from '../../protocols/presence.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Presence } from '#protocols/presence.ts';
 import { writesToForge } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 

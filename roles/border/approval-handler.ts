@@ -1,7 +1,7 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { toApprovedEventId } from '../../protocols/orgs/lent-work.ts';
-import type { Result } from '../../protocols/work/result.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { toApprovedEventId } from '#protocols/orgs/lent-work.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { type ApprovalQuestion, buildApprovalQuestion, toApprovedEvent } from './lent-event.ts';
 
 /** A person's decision. */

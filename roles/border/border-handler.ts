@@ -1,11 +1,11 @@
-import { asObject } from '../../lib/json.ts';
-import { plural } from '../../lib/plural.ts';
-import { sleep } from '../../lib/sleep.ts';
-import { sumBy } from '../../lib/sum.ts';
-import { computeBlobName } from '../../protocols/blob-name.ts';
-import { hasCode } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { PeerId, SlotId } from '../../protocols/ids.ts';
+import { asObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import { sleep } from '#lib/sleep.ts';
+import { sumBy } from '#lib/sum.ts';
+import { computeBlobName } from '#protocols/blob-name.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { PeerId, SlotId } from '#protocols/ids.ts';
 import {
   BORDER_LIMITS,
   type BorderOffer,
@@ -16,11 +16,11 @@ import {
   OFFER_TYPE,
   OfferClaimsSchema,
   RESULT_TYPE,
-} from '../../protocols/orgs/border.ts';
-import { lentEventId, toApprovedEventId } from '../../protocols/orgs/lent-work.ts';
-import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
-import { DAY_MS, timestamp } from '../../protocols/time.ts';
-import type { Incomplete } from '../../protocols/work/result.ts';
+} from '#protocols/orgs/border.ts';
+import { lentEventId, toApprovedEventId } from '#protocols/orgs/lent-work.ts';
+import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
+import { DAY_MS, timestamp } from '#protocols/time.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { CredentialHolder, Credentials } from '../ports/orgs/credentials.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';

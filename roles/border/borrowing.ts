@@ -1,14 +1,14 @@
 import * as z from 'zod';
-import { exponentialBackoff } from '../../lib/backoff.ts';
-import { sleep } from '../../lib/sleep.ts';
-import { computeBlobName } from '../../protocols/blob-name.ts';
-import { createParser } from '../../protocols/compiled-parser.ts';
-import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind } from '../../protocols/generals.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
+import { sleep } from '#lib/sleep.ts';
+import { computeBlobName } from '#protocols/blob-name.ts';
+import { createParser } from '#protocols/compiled-parser.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
 import {
   type BorderReply,
   type BorderRequest,
@@ -18,18 +18,12 @@ import {
   OFFER_TYPE,
   type OfferClaims,
   RESULT_TYPE,
-} from '../../protocols/orgs/border.ts';
-import { deriveLentTaskId } from '../../protocols/orgs/lent-work.ts';
-import { createAttestation } from '../../protocols/orgs/proof.ts';
-import { DAY_MS, timestamp } from '../../protocols/time.ts';
-import {
-  type Answer,
-  IncompleteSchema,
-  type LentBy,
-  type Result,
-  type ReviewNote,
-} from '../../protocols/work/result.ts';
-import { deriveRunId, type RunId } from '../../protocols/work/run.ts';
+} from '#protocols/orgs/border.ts';
+import { deriveLentTaskId } from '#protocols/orgs/lent-work.ts';
+import { createAttestation } from '#protocols/orgs/proof.ts';
+import { DAY_MS, timestamp } from '#protocols/time.ts';
+import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '#protocols/work/result.ts';
+import { deriveRunId, type RunId } from '#protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
 import { parsePriority } from '../policy/priority.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';

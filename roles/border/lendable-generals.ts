@@ -1,10 +1,10 @@
-import { sumBy } from '../../lib/sum.ts';
-import { errorMessage } from '../../protocols/errors.ts';
-import { findGeneralKind, hasTrait } from '../../protocols/generals.ts';
-import { GENERAL_NAME } from '../../protocols/manifest.ts';
-import { BORDER_LIMITS, type BorderReply } from '../../protocols/orgs/border.ts';
-import { borrowedName } from '../../protocols/orgs/lent-work.ts';
-import type { OfferedGeneral } from '../../protocols/presence.ts';
+import { sumBy } from '#lib/sum.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import { GENERAL_NAME } from '#protocols/manifest.ts';
+import { BORDER_LIMITS, type BorderReply } from '#protocols/orgs/border.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
 import type { Border } from '../ports/orgs/border.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
 import type { Runtime } from '../ports/runtime.ts';

@@ -1,13 +1,8 @@
-import { errorMessage, MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import type { BorderReply } from '../../protocols/orgs/border.ts';
-import {
-  type CodeRequest,
-  decodeCodeRequest,
-  decodeLentReply,
-  encodeLentFrame,
-} from '../../protocols/wire/lent-frames.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { BorderReply } from '#protocols/orgs/border.ts';
+import { type CodeRequest, decodeCodeRequest, decodeLentReply, encodeLentFrame } from '#protocols/wire/lent-frames.ts';
 import { requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';
 import { listBorderNodes, type OfferCounterParts } from './offer-counter.ts';
 

@@ -1,9 +1,9 @@
-import { MAX_HOPS } from '../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { computeDigest, type PeerId } from '../../protocols/ids.ts';
-import { type BorderOffer, digestSharedEvent } from '../../protocols/orgs/border.ts';
-import { lentEventId, toApprovedEventId } from '../../protocols/orgs/lent-work.ts';
-import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest, type PeerId } from '#protocols/ids.ts';
+import { type BorderOffer, digestSharedEvent } from '#protocols/orgs/border.ts';
+import { lentEventId, toApprovedEventId } from '#protocols/orgs/lent-work.ts';
+import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
 import { priorityRank } from '../policy/priority.ts';
 
 export interface OfferAcceptance {

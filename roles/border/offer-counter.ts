@@ -1,13 +1,13 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import type { BorderOffer, BorderReply } from '../../protocols/orgs/border.ts';
-import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { BorderOffer, BorderReply } from '#protocols/orgs/border.ts';
+import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
 import {
   decodeForwardedOffer,
   decodeLentReply,
   encodeLentFrame,
   type ForwardedOffer,
-} from '../../protocols/wire/lent-frames.ts';
+} from '#protocols/wire/lent-frames.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import { requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';

@@ -1,7 +1,7 @@
-import type { BorderReply } from '../../protocols/orgs/border.ts';
-import { borrowedName } from '../../protocols/orgs/lent-work.ts';
-import { isAppliedGeneral } from '../../protocols/presence.ts';
-import { APPROVAL_GENERAL } from '../../protocols/reserved-names.ts';
+import type { BorderReply } from '#protocols/orgs/border.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import { isAppliedGeneral } from '#protocols/presence.ts';
+import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 import type { KnownOrg } from '../ports/orgs/org-policy.ts';
 

@@ -1,5 +1,5 @@
-import { hasCode } from '../../protocols/errors.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
 import type { Border } from '../ports/orgs/border.ts';
 
 interface PartnerTask {

@@ -1,4 +1,4 @@
-import type { QuotaFigures, QuotaState } from '../../protocols/orgs/border.ts';
+import type { QuotaFigures, QuotaState } from '#protocols/orgs/border.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** A partner takes no work because of its quota. Times are wall-clock milliseconds. */

@@ -1,6 +1,6 @@
-import { type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../protocols/ids.ts';
-import { type BorderReply, digestSharedEvent } from '../../protocols/orgs/border.ts';
-import { borrowedName, deriveLentTaskId } from '../../protocols/orgs/lent-work.ts';
+import { type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '#protocols/ids.ts';
+import { type BorderReply, digestSharedEvent } from '#protocols/orgs/border.ts';
+import { borrowedName, deriveLentTaskId } from '#protocols/orgs/lent-work.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '../replica/queries/event-histories.ts';

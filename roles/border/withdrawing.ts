@@ -1,6 +1,6 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { generalOfSlot } from '../../protocols/ids.ts';
-import type { SessionOrderRecord } from '../../protocols/records/agent-records.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import type { SessionOrderRecord } from '#protocols/records/agent-records.ts';
 import type { Border } from '../ports/orgs/border.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';

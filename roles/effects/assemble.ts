@@ -1,4 +1,4 @@
-import type { PeerId } from '../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import type { EffectAdapters, EffectService } from '../ports/effects.ts';
 import type { Meter } from '../ports/runtime.ts';
 import { Convergence, type ConvergenceOptions } from './convergence.ts';

@@ -1,6 +1,6 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { HOUR_MS } from '../../protocols/time.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import { detectOutage } from '../policy/failure.ts';
 import type { EffectAdapters, EffectKind } from '../ports/effects.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';

@@ -9,12 +9,12 @@
 // 5. Write `effect` to disk.
 // A concurrent request may arrive after step 4, so convergence.ts repeats that step later if another attempt is known.
 
-import { sleep } from '../../lib/sleep.ts';
-import { CheckBodySchema } from '../../protocols/effects/effect-bodies.ts';
-import { type EffectRef, effectKey, targetKey } from '../../protocols/effects/effects.ts';
-import type { Marker } from '../../protocols/effects/marker.ts';
-import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { sleep } from '#lib/sleep.ts';
+import { CheckBodySchema } from '#protocols/effects/effect-bodies.ts';
+import { type EffectRef, effectKey, targetKey } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { backoffMs } from '../policy/backoff.ts';
 import { detectOutage } from '../policy/failure.ts';
 import type {

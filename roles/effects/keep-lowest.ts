@@ -1,4 +1,4 @@
-import type { EffectRef } from '../../protocols/effects/effects.ts';
+import type { EffectRef } from '#protocols/effects/effects.ts';
 import type { ConvergingAdapter } from '../ports/effects.ts';
 import type { EffectDescriptor } from './ledger.ts';
 

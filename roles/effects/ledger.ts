@@ -1,7 +1,7 @@
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
-import type { EventId, PeerId, SlotId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { timestamp } from '../../protocols/time.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';

@@ -1,16 +1,16 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { generalOfSlot, type PeerId } from '#protocols/ids.ts';
 import {
   type CircuitStatus,
   type GeneralLoad,
   isAppliedGeneral,
   type NodeCard,
   type OfferedGeneral,
-} from '../../protocols/presence.ts';
-import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '../../protocols/work/dispatch.ts';
-import { REPOSITORY_PAUSED } from '../../protocols/work/pause.ts';
-import type { Result } from '../../protocols/work/result.ts';
+} from '#protocols/presence.ts';
+import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '#protocols/work/dispatch.ts';
+import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { Meter } from '../ports/runtime.ts';

@@ -1,15 +1,15 @@
-import { BoundedMap } from '../../lib/bounded-map.ts';
-import { createThrottler, type Throttler } from '../../lib/throttle.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { TOPICS, WIRE_VERSION } from '../../protocols/names.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { createThrottler, type Throttler } from '#lib/throttle.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { TOPICS, WIRE_VERSION } from '#protocols/names.ts';
 import {
   type GeneralLoad,
   type Health,
   type NodeCard,
   type Presence,
   presenceIntervalMs,
-} from '../../protocols/presence.ts';
-import { MINUTE_MS, timestamp } from '../../protocols/time.ts';
+} from '#protocols/presence.ts';
+import { MINUTE_MS, timestamp } from '#protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';

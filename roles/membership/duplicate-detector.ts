@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import type { Presence } from '../../protocols/presence.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Presence } from '#protocols/presence.ts';
 import type { DuplicateNode } from '../ports/mesh/roster.ts';
 
 interface Boot {

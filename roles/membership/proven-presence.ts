@@ -1,4 +1,4 @@
-import type { NodeCard, Presence } from '../../protocols/presence.ts';
+import type { NodeCard, Presence } from '#protocols/presence.ts';
 import { findCredentialGap, mayOffer, type WriterRights } from '../policy/record-rights.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { getRow } from '../replica/tables/rows.ts';

@@ -1,7 +1,7 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { TOPICS } from '../../protocols/names.ts';
-import { isNewer, type Presence, presenceIntervalMs } from '../../protocols/presence.ts';
-import { DAY_MS } from '../../protocols/time.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { TOPICS } from '#protocols/names.ts';
+import { isNewer, type Presence, presenceIntervalMs } from '#protocols/presence.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { TableOp } from '../ports/store/tables.ts';

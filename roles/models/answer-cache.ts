@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import { parseJson } from '../../lib/json.ts';
-import { orgUsageAccount } from '../../protocols/orgs/lent-work.ts';
+import { parseJson } from '#lib/json.ts';
+import { orgUsageAccount } from '#protocols/orgs/lent-work.ts';
 import type { TurnRequest } from '../ports/models/model.ts';
 import type { ModelCache } from '../ports/models/model-cache.ts';
 import type { UsableReply } from '../ports/models/model-provider.ts';

@@ -1,7 +1,7 @@
-import { resolveGeneralName } from '../../protocols/generals.ts';
-import { orgUsageAccount, parseRequestingOrg } from '../../protocols/orgs/lent-work.ts';
-import { readRepositoryPattern } from '../../protocols/repositories/repository-pattern.ts';
-import { BACKGROUND_SHARE } from '../../protocols/work/dispatch.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import { orgUsageAccount, parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import { readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
+import { BACKGROUND_SHARE } from '#protocols/work/dispatch.ts';
 import type { Spender } from '../ports/models/model.ts';
 import { matchesRepository } from '../text/patterns/glob.ts';
 import { type Amount, ZERO_AMOUNT } from './cost.ts';

@@ -1,5 +1,5 @@
-import { HOUR_MS } from '../../protocols/time.ts';
-import type { AssumedContext } from '../../protocols/work/context-window.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
 import type { ContextOverflow } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';

@@ -1,4 +1,4 @@
-import { sumBy } from '../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { TurnRequest } from '../ports/models/model.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 

@@ -1,7 +1,7 @@
-import { abortable } from '../../lib/timeout.ts';
-import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import type { AssumedContext } from '../../protocols/work/context-window.ts';
+import { abortable } from '#lib/timeout.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
 import { BACKOFF_CAP_MS } from '../policy/backoff.ts';
 import { isTooSlow, isUnusableAnswer } from '../policy/failure.ts';
 import {

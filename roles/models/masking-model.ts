@@ -1,5 +1,5 @@
-import type { ModelClass } from '../../protocols/records/agent-records.ts';
-import type { AssumedContext } from '../../protocols/work/context-window.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
 import type { Message, Model, ModelQuery, RetiringModel, TurnReply, TurnRequest } from '../ports/models/model.ts';
 import { type Redact, redactJsonText } from '../text/secrets/redact.ts';
 

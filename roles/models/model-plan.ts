@@ -1,4 +1,4 @@
-import type { ModelClass } from '../../protocols/records/agent-records.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
 import type { Effort } from '../ports/models/model-provider.ts';
 import type { Prices } from './cost.ts';
 

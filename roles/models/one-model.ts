@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { isUnusableAnswer } from '../policy/failure.ts';
 import type { Message, TurnReply, TurnRequest } from '../ports/models/model.ts';
 import { isPolicyRefusal, type UnusableReply, type UsableReply } from '../ports/models/model-provider.ts';

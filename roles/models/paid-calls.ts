@@ -1,5 +1,5 @@
-import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { ModelClass } from '../../protocols/records/agent-records.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
 import type { Message, TurnRequest } from '../ports/models/model.ts';
 import {
   type Completion,

@@ -1,6 +1,6 @@
-import { abortable } from '../../lib/timeout.ts';
-import { MeshError } from '../../protocols/errors.ts';
-import { MINUTE_MS } from '../../protocols/time.ts';
+import { abortable } from '#lib/timeout.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { limitBackground } from '../policy/priority.ts';
 import type { Runtime } from '../ports/runtime.ts';
 

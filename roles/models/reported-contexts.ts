@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import { errorMessage } from '../../protocols/errors.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { ModelProvider, ReportedContext } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type ModelChoice, modelIdOf } from './model-plan.ts';

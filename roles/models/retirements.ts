@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { RetiringModel } from '../ports/models/model.ts';
 import type { ModelProvider } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';

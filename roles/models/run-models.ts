@@ -1,5 +1,5 @@
-import { asMeshError, hasCode, MeshError } from '../../protocols/errors.ts';
-import { generalOfSlot } from '../../protocols/ids.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
 import type { Spender } from '../ports/models/model.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 import {

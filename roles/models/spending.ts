@@ -1,5 +1,5 @@
-import { abortable } from '../../lib/timeout.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import { abortable } from '#lib/timeout.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Spender } from '../ports/models/model.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import {

@@ -1,4 +1,4 @@
-import type { Usage } from '../../protocols/work/result.ts';
+import type { Usage } from '#protocols/work/result.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 import type { Amount } from './cost.ts';
 

@@ -1,4 +1,4 @@
-import { hasCode, type MeshError } from '../../protocols/errors.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
 import { tooSlowError } from '../policy/failure.ts';
 import { isModelFailure } from '../ports/models/model.ts';
 import { modelIdOf } from './model-plan.ts';

@@ -1,5 +1,5 @@
-import { abortable } from '../../lib/timeout.ts';
-import { MeshError } from '../../protocols/errors.ts';
+import { abortable } from '#lib/timeout.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /**
  * Runs `work` and gives up when the signal aborts, even if the work ignores it.

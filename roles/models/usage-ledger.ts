@@ -1,7 +1,7 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { ModelClass, UsageRecord } from '../../protocols/records/agent-records.ts';
-import { timestamp } from '../../protocols/time.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { ModelClass, UsageRecord } from '#protocols/records/agent-records.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Spender } from '../ports/models/model.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';

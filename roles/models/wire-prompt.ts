@@ -1,5 +1,5 @@
-import { asObject } from '../../lib/json.ts';
-import { sumBy } from '../../lib/sum.ts';
+import { asObject } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { WirePath, WireRequest } from '../ports/models/run-models.ts';
 
 /** Size of a prompt sent by an agent. */

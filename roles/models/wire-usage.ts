@@ -1,5 +1,5 @@
 import { createParser, type EventSourceParser } from 'eventsource-parser';
-import { asObject, type JsonObject, parseJson } from '../../lib/json.ts';
+import { asObject, type JsonObject, parseJson } from '#lib/json.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 import { parseTokenUsage } from '../ports/models/token-usage.ts';
 

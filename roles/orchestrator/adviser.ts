@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
-import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
-import type { RouteRule } from '../../protocols/work/route.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import type { EventStanding } from '../policy/definitions/rule.ts';
 import type { Task } from '../replica/tables/event-history.ts';
 import type { RouteTable } from './routing/definitions/route-table.ts';

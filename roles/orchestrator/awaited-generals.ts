@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
 import { type QueueRuntime, WorkQueue } from '../background/work-queue.ts';
 import { parsePriority } from '../policy/priority.ts';
 import type { ClusterView } from './cluster-view.ts';

@@ -1,4 +1,4 @@
-import type { NodeCard } from '../../protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import type { Follower } from '../background/follower.ts';
 import type { AlertRules } from '../policy/alerts.ts';
 import type { PeopleOptions } from '../policy/approvers.ts';

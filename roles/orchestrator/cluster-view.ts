@@ -1,5 +1,5 @@
-import { type PeerId, SlotIdSchema } from '../../protocols/ids.ts';
-import { borrowedName } from '../../protocols/orgs/lent-work.ts';
+import { type PeerId, SlotIdSchema } from '#protocols/ids.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import {
   type CircuitStatus,
   type Feature,
@@ -7,10 +7,10 @@ import {
   hasFeature,
   type NodeCard,
   type OfferedGeneral,
-} from '../../protocols/presence.ts';
-import type { ReviewLayer } from '../../protocols/repositories/review-defaults.ts';
-import { DAY_MS } from '../../protocols/time.ts';
-import { deriveGeneralFacts, type GeneralFacts } from '../../protocols/work/capabilities.ts';
+} from '#protocols/presence.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { deriveGeneralFacts, type GeneralFacts } from '#protocols/work/capabilities.ts';
 import { serviceName } from '../policy/failure.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
 import type { Member, Roster } from '../ports/mesh/roster.ts';

@@ -1,9 +1,9 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { PeerId } from '../../protocols/ids.ts';
-import { PROTOCOLS } from '../../protocols/names.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import { createFrameDecoder, encodeFrame } from '../../protocols/wire/frames.ts';
-import { RelayedRequestSchema, SOURCE_TIMEOUT_MS, type SourceReply } from '../../protocols/wire/source-frames.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
+import { RelayedRequestSchema, SOURCE_TIMEOUT_MS, type SourceReply } from '#protocols/wire/source-frames.ts';
 import type { Mesh } from '../ports/mesh/links.ts';
 import { type RequestParts, requestOnce, respondOnce } from '../ports/mesh/request-reply.ts';
 import type { Roster } from '../ports/mesh/roster.ts';

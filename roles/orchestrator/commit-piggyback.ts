@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
 import { foldEventHistory } from '../replica/queries/fold-history.ts';
 import { type Fact, getRecordEventId } from '../replica/tables/event-history.ts';

@@ -1,6 +1,6 @@
-import { MeshError } from '../../protocols/errors.ts';
-import type { EventId, PeerId } from '../../protocols/ids.ts';
-import type { DistributionRecord } from '../../protocols/records/record.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
 import type { Runtime } from '../ports/runtime.ts';
 
 /** How long a caller waits for the owner's decision. */

@@ -9,11 +9,11 @@
 //    has read all the subject's open events, because any of them may go first or already be running.
 // In a partition, each side has an owner and a task may run twice. roles/effects/ reduces its writes to one.
 
-import { KeyedLimiter } from '../../lib/keyed-limiter.ts';
-import { asMeshError } from '../../protocols/errors.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '../../protocols/ids.ts';
-import type { DistributionRecord, MeshRecord } from '../../protocols/records/record.ts';
+import { KeyedLimiter } from '#lib/keyed-limiter.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText, type EventId, EventIdSchema, type PeerId, type Position } from '#protocols/ids.ts';
+import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
 import { DelayQueue } from '../background/delay-queue.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import { compareText, type EventId, EventIdSchema } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import { timestamp } from '../../protocols/time.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { compareText, type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
 import { DelayQueue } from '../background/delay-queue.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';

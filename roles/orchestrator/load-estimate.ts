@@ -1,4 +1,4 @@
-import type { PeerId } from '../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 
 interface LoadAccount {
   /** Tasks of this node that the general holds or has an offer for. */

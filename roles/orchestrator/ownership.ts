@@ -1,6 +1,6 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { hasFeature } from '../../protocols/presence.ts';
-import { isQuestionSubject } from '../../protocols/work/question.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { hasFeature } from '#protocols/presence.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
 import { rendezvousOwner } from '../policy/rendezvous.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 

@@ -1,8 +1,8 @@
-import type { ExplainView, GeneralView, PeerView, TaskView } from '../../protocols/api/operator.ts';
-import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { compareText, EventIdSchema, type PeerId } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
+import type { ExplainView, GeneralView, PeerView, TaskView } from '#protocols/api/operator.ts';
+import { NEED_LABELS } from '#protocols/display/capability-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText, EventIdSchema, type PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import {
   deriveEquipment,
   type Equipment,
@@ -14,7 +14,7 @@ import {
   type Need,
   type UsualWork,
   WORK_NEEDS,
-} from '../../protocols/work/capabilities.ts';
+} from '#protocols/work/capabilities.ts';
 import { mayUseNodeTools } from '../policy/allowed-tools.ts';
 import { readEquipment } from '../replica/queries/nodes/capable-nodes.ts';
 import { hasLeft } from '../replica/queries/nodes/current-members.ts';

@@ -1,4 +1,4 @@
-import type { EventId } from '../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { SAME_ACT_RULE } from '../policy/same-act.ts';
 import { type EventHistoryParts, loadEventHistory } from '../replica/queries/event-histories.ts';
 import type { EventHistory } from '../replica/tables/event-history.ts';

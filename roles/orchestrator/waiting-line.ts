@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../lib/get-or-create.ts';
-import type { Priority } from '../../protocols/work/dispatch.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { Priority } from '#protocols/work/dispatch.ts';
 import { comparePriority } from '../policy/priority.ts';
 import type { OpenEvent } from './open-events.ts';
 import { SortedQueue } from './task/sorted-queue.ts';

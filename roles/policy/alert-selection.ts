@@ -1,4 +1,4 @@
-import { type Matcher, parseMatchers } from '../../protocols/settings/matchers.ts';
+import { type Matcher, parseMatchers } from '#protocols/settings/matchers.ts';
 import type { Alert } from './alerts.ts';
 
 /** Compiling an expression costs far more than matching it. */

@@ -1,13 +1,13 @@
-import { asList, parseJson } from '../../lib/json.ts';
-import type { ListedAlert, MeshEvent, Severity } from '../../protocols/events/event.ts';
-import { DEFAULT_CLUSTER_LABEL, SEVERITIES } from '../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../protocols/generals.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import { isMonitoringAlert } from '../../protocols/node-tools.ts';
-import type { AlertOutcome, AlertPlan } from '../../protocols/records/alert-decision.ts';
-import type { AlertsState } from '../../protocols/records/record.ts';
-import { isSingleRepository, readRepositoryName } from '../../protocols/repositories/repository-pattern.ts';
-import { MINUTE_MS } from '../../protocols/time.ts';
+import { asList, parseJson } from '#lib/json.ts';
+import type { ListedAlert, MeshEvent, Severity } from '#protocols/events/event.ts';
+import { DEFAULT_CLUSTER_LABEL, SEVERITIES } from '#protocols/events/event-constants.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import type { AlertOutcome, AlertPlan } from '#protocols/records/alert-decision.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
+import { isSingleRepository, readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { parseSeverity } from './severity-aliases.ts';
 
 /** An alert that fires again within this time is flapping: it is still the same incident. */

@@ -1,13 +1,13 @@
-import type { MeshEvent, Trust } from '../../protocols/events/event.ts';
-import { OUTPUT_KINDS, type OutputKind, type ToolName } from '../../protocols/manifest.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import { OUTPUT_KINDS, type OutputKind, type ToolName } from '#protocols/manifest.ts';
 import {
   GENERAL_QUESTION_TYPE,
   INTERNAL_QUESTION_TYPE,
   isMonitoringAlert,
   OPERATOR_QUESTION_TYPE,
   SCHEDULE_TYPE,
-} from '../../protocols/node-tools.ts';
-import { PROPOSAL_OUTPUTS } from '../../protocols/work/proposal.ts';
+} from '#protocols/node-tools.ts';
+import { PROPOSAL_OUTPUTS } from '#protocols/work/proposal.ts';
 
 /**
  * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node

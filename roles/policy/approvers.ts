@@ -1,7 +1,7 @@
-import { parseHops } from '../../protocols/effects/marker.ts';
-import type { Association, MeshEvent, Trust } from '../../protocols/events/event.ts';
-import type { Permission } from '../../protocols/repositories/permission.ts';
-import { withHostOf } from '../../protocols/repositories/repository-name.ts';
+import { parseHops } from '#protocols/effects/marker.ts';
+import type { Association, MeshEvent, Trust } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import { withHostOf } from '#protocols/repositories/repository-name.ts';
 import { isFromForge } from './forges/forges.ts';
 import { getTrustLevel } from './trust.ts';
 

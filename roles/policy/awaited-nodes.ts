@@ -1,6 +1,6 @@
-import { NEED_LABELS } from '../../protocols/display/capability-text.ts';
-import type { Candidate } from '../../protocols/records/record.ts';
-import { type Equipment, meetsNeed, NeedSchema, WORK_NEEDS } from '../../protocols/work/capabilities.ts';
+import { NEED_LABELS } from '#protocols/display/capability-text.ts';
+import type { Candidate } from '#protocols/records/record.ts';
+import { type Equipment, meetsNeed, NeedSchema, WORK_NEEDS } from '#protocols/work/capabilities.ts';
 
 /**
  * Says that a task waits for the only nodes that can do it, and how to end that (W13). Undefined if no node was excluded

@@ -1,4 +1,4 @@
-import { exponentialBackoff, withEqualJitter } from '../../lib/backoff.ts';
+import { exponentialBackoff, withEqualJitter } from '#lib/backoff.ts';
 
 /** Full jitter, doubling from 1 s to 5 min (W4): callers that failed together retry at different times. */
 const BACKOFF_BASE_MS = 1_000;

@@ -1,6 +1,6 @@
-import { GENERALS, hasTrait, resolveGeneralName } from '../../protocols/generals.ts';
-import { LESSON_ID_DIGITS } from '../../protocols/records/lesson-record.ts';
-import { parseFindingId } from '../../protocols/work/finding-id.ts';
+import { GENERALS, hasTrait, resolveGeneralName } from '#protocols/generals.ts';
+import { LESSON_ID_DIGITS } from '#protocols/records/lesson-record.ts';
+import { parseFindingId } from '#protocols/work/finding-id.ts';
 import { isHashPrefix } from './text-hash.ts';
 
 /** What each command says, by its name. */

@@ -1,4 +1,4 @@
-import type { DevelopmentStep, ReviewStep } from '../../protocols/work/dispatch.ts';
+import type { DevelopmentStep, ReviewStep } from '#protocols/work/dispatch.ts';
 import {
   type CommandArguments,
   parseDeny,

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import type { Permission } from '../../protocols/repositories/permission.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
 import { findCommandLines } from '../text/markdown/command-lines.ts';
 import { type ApproverOptions, canApprove } from './approvers.ts';
 import type { CommandArguments } from './command-arguments.ts';

@@ -1,5 +1,5 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import type { CredentialRejection } from '../../protocols/orgs/credential.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { CredentialRejection } from '#protocols/orgs/credential.ts';
 import {
   CREDENTIAL_TIMES,
   type CredentialRole,
@@ -7,7 +7,7 @@ import {
   type IssuerClaims,
   type NodeClaims,
   type RevocationClaims,
-} from '../../protocols/orgs/credential.ts';
+} from '#protocols/orgs/credential.ts';
 
 /** Claims whose signatures are valid. Times are seconds since 1970. */
 export interface CredentialClaims {

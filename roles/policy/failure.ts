@@ -1,7 +1,7 @@
-import { type ErrorCode, forgeErrorOf, hasCategory, hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Source } from '../../protocols/names.ts';
-import type { Failure } from '../../protocols/records/record.ts';
-import { DAY_MS } from '../../protocols/time.ts';
+import { type ErrorCode, forgeErrorOf, hasCategory, hasCode, MeshError } from '#protocols/errors.ts';
+import type { Source } from '#protocols/names.ts';
+import type { Failure } from '#protocols/records/record.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { FORGES } from './forges/forges.ts';
 
 /**

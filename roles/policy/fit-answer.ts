@@ -1,7 +1,7 @@
-import { omitUndefined } from '../../lib/omit-undefined.ts';
-import { truncate } from '../../lib/truncate.ts';
-import { SEVERITIES } from '../../protocols/events/event-constants.ts';
-import { type Answer, type Finding, isTestSuggestion } from '../../protocols/work/result.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { truncate } from '#lib/truncate.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { type Answer, type Finding, isTestSuggestion } from '#protocols/work/result.ts';
 import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */

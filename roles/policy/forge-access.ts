@@ -1,5 +1,5 @@
-import type { NodeCard } from '../../protocols/presence.ts';
-import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 
 type ForgeAccess = Pick<NodeCard, 'asksGitHub' | 'forges'>;
 

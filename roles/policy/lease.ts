@@ -1,5 +1,5 @@
-import type { PeerId } from '../../protocols/ids.ts';
-import { LEASE_MS } from '../../protocols/work/dispatch.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { LEASE_MS } from '#protocols/work/dispatch.ts';
 
 /** Who works on something, and until when without another heartbeat. Times are monotonic milliseconds of this node. */
 export interface Lease {

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import { findCommandLines } from '../text/markdown/command-lines.ts';
 import { listOwnParagraphs } from '../text/markdown/own-paragraphs.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';

@@ -1,4 +1,4 @@
-import { BACKGROUND_SHARE, PRIORITIES, type Priority, PrioritySchema } from '../../protocols/work/dispatch.ts';
+import { BACKGROUND_SHARE, PRIORITIES, type Priority, PrioritySchema } from '#protocols/work/dispatch.ts';
 
 /** Returns the rank of a priority: 0 comes first. */
 export function priorityRank(priority: Priority): number {

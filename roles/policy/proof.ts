@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { EventIdSchema } from '../../protocols/ids.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
 import { listEventCommands } from './commands.ts';
 
 /** Maximum number of proofs that start on one pull request. */

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { findGeneralKind } from '../../protocols/generals.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
 import { type ApproverOptions, isWrittenByPerson, scopeApprovers } from './approvers.ts';
 import { findCommands, getCommentPlace, isAddressed } from './commands.ts';
 import { listAddressedLogins, removeMentions } from './mentions.ts';

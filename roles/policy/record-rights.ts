@@ -1,10 +1,10 @@
-import { generalOfSlot, type PeerId } from '../../protocols/ids.ts';
-import type { CredentialRole } from '../../protocols/orgs/credential.ts';
-import { borrowedName, isBorrowedName } from '../../protocols/orgs/lent-work.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
-import { PERMISSION_ASKED } from '../../protocols/repositories/permission.ts';
-import { APPROVAL_GENERAL, SHARED_SLOTS } from '../../protocols/reserved-names.ts';
+import { generalOfSlot, type PeerId } from '#protocols/ids.ts';
+import type { CredentialRole } from '#protocols/orgs/credential.ts';
+import { borrowedName, isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
+import { PERMISSION_ASKED } from '#protocols/repositories/permission.ts';
+import { APPROVAL_GENERAL, SHARED_SLOTS } from '#protocols/reserved-names.ts';
 
 /** What a credential allows its node. */
 export interface WriterRights {

@@ -1,4 +1,4 @@
-import { compareText, computeDigest } from '../../protocols/ids.ts';
+import { compareText, computeDigest } from '#protocols/ids.ts';
 
 /**
  * Rendezvous hashing (highest random weight): all callers that know the same nodes pick the same owner of a key without

@@ -1,6 +1,6 @@
-import type { Kind, MeshEvent } from '../../protocols/events/event.ts';
-import type { Permission } from '../../protocols/repositories/permission.ts';
-import type { Result } from '../../protocols/work/result.ts';
+import type { Kind, MeshEvent } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { ApproverOptions } from './approvers.ts';
 import { type CommandOf, canUseCommand, listEventCommands } from './commands.ts';
 import { isNewBase, isNewHead, isPullRequestResumed } from './forges/forges.ts';

@@ -1,5 +1,5 @@
-import { compareText } from '../../protocols/ids.ts';
-import type { RunId } from '../../protocols/work/run.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { RunId } from '#protocols/work/run.ts';
 
 /** An active run, as admission sees it (E3). */
 export interface OpenRun {

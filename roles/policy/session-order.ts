@@ -1,7 +1,7 @@
-import type { EventId, SlotId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
-import type { SessionOrderRecord } from '../../protocols/records/agent-records.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { SessionOrderRecord } from '#protocols/records/agent-records.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 
 /** An order from a person to a session. */
 export interface SessionOrder extends Pick<SessionOrderRecord, 'order' | 'by'> {

@@ -1,4 +1,4 @@
-import type { Severity } from '../../protocols/events/event.ts';
+import type { Severity } from '#protocols/events/event.ts';
 
 /** No standard defines these words; these are the usual ones, as far as public alerting rules agree. */
 const SEVERITY_ALIASES: Readonly<Partial<Record<string, Severity>>> = {

@@ -1,4 +1,4 @@
-import type { MeshEvent, Trust } from '../../protocols/events/event.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
 import { isNewHead } from './forges/forges.ts';
 import { getHeadToReview, type ReviewedHead } from './review.ts';
 import { getTrustLevel } from './trust.ts';

@@ -1,5 +1,5 @@
-import { toLineFeeds } from '../../protocols/effects/description.ts';
-import { computeDigest } from '../../protocols/ids.ts';
+import { toLineFeeds } from '#protocols/effects/description.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 /** Shortest prefix by which a person may name a hash. */
 export const MIN_HASH_PREFIX = 7;

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 
 /** Returns the display title of an event: the title of its subject, or the first line of its text. */
 export function getEventTitle({ data, type }: Pick<MeshEvent, 'data' | 'type'>): string {

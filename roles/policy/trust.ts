@@ -1,6 +1,6 @@
-import type { Association, MeshEvent, Trust } from '../../protocols/events/event.ts';
-import type { Permission } from '../../protocols/repositories/permission.ts';
-import { parseForgeHost } from '../../protocols/repositories/repository-name.ts';
+import type { Association, MeshEvent, Trust } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { isFromForge, requiresWriteAccess } from './forges/forges.ts';
 
 /** The association that write permission stands for. GitHub does not reveal whether the author is also a member. */

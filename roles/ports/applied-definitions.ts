@@ -1,5 +1,5 @@
-import type { DefinitionFile, Definitions } from '../../protocols/definitions/definitions.ts';
-import type { SetStamp } from '../../protocols/definitions/set-stamp.ts';
+import type { DefinitionFile, Definitions } from '#protocols/definitions/definitions.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 
 export interface AppliedSet {
   readonly stamp: SetStamp;

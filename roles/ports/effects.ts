@@ -1,6 +1,6 @@
-import type { EffectKey, EffectRef, EffectTarget } from '../../protocols/effects/effects.ts';
-import type { Marker } from '../../protocols/effects/marker.ts';
-import type { EventId, SlotId } from '../../protocols/ids.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
 
 /**
  * Class of each kind of effect outside the mesh (E1, E2; see docs/delivery.md).

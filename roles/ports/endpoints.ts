@@ -1,4 +1,4 @@
-import type { ServiceRequest } from '../../protocols/api/service.ts';
+import type { ServiceRequest } from '#protocols/api/service.ts';
 
 /** An answer that is not validated yet, or the id of a task that the service is still working on. */
 export type ServiceReply = { readonly answer: unknown } | { readonly remoteId: string };

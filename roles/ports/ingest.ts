@@ -1,9 +1,9 @@
-import type { JsonObject } from '../../lib/json.ts';
-import type { ErrorCode } from '../../protocols/errors.ts';
-import type { Kind, MeshEvent } from '../../protocols/events/event.ts';
-import type { EventId } from '../../protocols/ids.ts';
-import type { Source } from '../../protocols/names.ts';
-import type { AlertsState } from '../../protocols/records/record.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { ErrorCode } from '#protocols/errors.ts';
+import type { Kind, MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
 
 /**
  * A webhook is processed in two steps: `ReadDelivery` verifies, parses and normalises it (pure, may run in a worker

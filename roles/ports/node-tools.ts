@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import type { Listing } from './forge/forge.ts';
 import type { LogReader } from './pod-logs.ts';
 

@@ -1,5 +1,5 @@
-import type { EffectTarget } from '../../protocols/effects/effects.ts';
-import type { Kind } from '../../protocols/events/event.ts';
+import type { EffectTarget } from '#protocols/effects/effects.ts';
+import type { Kind } from '#protocols/events/event.ts';
 import type { EffectKind } from './effects.ts';
 
 /** A chat channel, and the notices that it receives. */

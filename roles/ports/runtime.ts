@@ -1,4 +1,4 @@
-import type { Epoch, PeerId } from '../../protocols/ids.ts';
+import type { Epoch, PeerId } from '#protocols/ids.ts';
 import type { CounterName, HistogramName, MetricLabels } from './metrics.ts';
 import type { Tracer } from './tracer.ts';
 

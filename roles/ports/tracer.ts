@@ -1,4 +1,4 @@
-import type { EventId, SlotId } from '../../protocols/ids.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
 import type { Message, ToolCall } from './models/model.ts';
 import type { TokenCounts } from './models/model-provider.ts';
 

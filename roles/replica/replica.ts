@@ -1,9 +1,9 @@
-import { hasCode, MeshError } from '../../protocols/errors.ts';
-import type { Epoch, EventId, LogId, PeerId, Position } from '../../protocols/ids.ts';
-import type { NodeCard } from '../../protocols/presence.ts';
-import type { SignedHead } from '../../protocols/records/log-chain.ts';
-import type { DecodedRecord, MeshRecord } from '../../protocols/records/record.ts';
-import { DAY_MS } from '../../protocols/time.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { Epoch, EventId, LogId, PeerId, Position } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import type { DecodedRecord, MeshRecord } from '#protocols/records/record.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { WriterCredentials } from '../ports/orgs/writer-credentials.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
 import type { Batch, Disk } from '../ports/store/disk.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { WriteWatch } from '../ports/store/disk.ts';
 

@@ -1,5 +1,5 @@
-import { TEXT_LIMITS } from '../../protocols/events/event-constants.ts';
-import { LIMITS } from '../../protocols/names.ts';
+import { TEXT_LIMITS } from '#protocols/events/event-constants.ts';
+import { LIMITS } from '#protocols/names.ts';
 
 export type TextKind = keyof typeof TEXT_LIMITS;
 

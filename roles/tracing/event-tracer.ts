@@ -1,5 +1,5 @@
-import { errorMessage } from '../../protocols/errors.ts';
-import type { EventId } from '../../protocols/ids.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { isFromOtherOrg } from '../policy/orgs/questions.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { SpanSink, Tracer } from '../ports/tracer.ts';

@@ -1,4 +1,4 @@
-import { truncateWithCount } from '../../lib/truncate.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
 import type { Message } from '../ports/models/model.ts';
 import type { Operation, OperationResult, Span, SpanAttributes } from '../ports/tracer.ts';
 import type { Redact } from '../text/secrets/redact.ts';

@@ -1,7 +1,7 @@
-import { generalOfSlot } from '../../protocols/ids.ts';
-import type { MeshRecord, RecordType } from '../../protocols/records/record.ts';
-import { toDisplayState } from '../../protocols/work/incomplete.ts';
-import { PHASE_BY_OUTCOME } from '../../protocols/work/run.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
+import { toDisplayState } from '#protocols/work/incomplete.ts';
+import { PHASE_BY_OUTCOME } from '#protocols/work/run.ts';
 import type { Span } from '../ports/tracer.ts';
 import { deriveTaskSpanId, listOfSlot, type TraceContext } from './trace-context.ts';
 

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../protocols/events/event.ts';
-import { computeDigest, type EventId, EventIdSchema, type SlotId } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest, type EventId, EventIdSchema, type SlotId } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import { type EventHistoryParts, loadFacts } from '../replica/queries/event-histories.ts';
 
 /** Where the spans of an event belong. Every node derives the same ids, so no frame or record carries them. */

@@ -1,14 +1,14 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { buildRepositoryEventId, GENERALS_INFIX, REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import { buildCronSubject } from '../../../protocols/work/cron.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getConversation } from '../../../roles/replica/queries/conversation.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { getBrief } from '../../../roles/replica/queries/proposals.ts';
-import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
-import type { EventHistory } from '../../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { buildRepositoryEventId, GENERALS_INFIX, REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import { buildCronSubject } from '#protocols/work/cron.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getBrief } from '#roles/replica/queries/proposals.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** Bounds the work for one record. An hourly schedule starts this many in a week. */
 const MAX_UPDATED_CAMPAIGNS = 168;

@@ -1,9 +1,9 @@
-import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import type { ConnectedList, ListConnected } from '../../../roles/replica/queries/connected-repositories.ts';
-import { selectsRepository } from '../../../roles/replica/queries/connected-repositories.ts';
+import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import type { ConnectedList, ListConnected } from '#roles/replica/queries/connected-repositories.ts';
+import { selectsRepository } from '#roles/replica/queries/connected-repositories.ts';
 
 export interface SelectionParts {
   readonly tables: Pick<Tables, 'get'>;

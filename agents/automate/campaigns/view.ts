@@ -1,10 +1,10 @@
-import { CAMPAIGN_ROW_STATES, type CampaignRow, type CampaignView } from '../../../protocols/api/campaign.ts';
-import { listPendingBriefs } from '../../../protocols/display/campaign-text.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { buildRepositoryEventId, type Campaign } from '../../../protocols/work/campaign.ts';
-import { sumCosts } from '../../../protocols/work/cost.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { EventHistory } from '../../../roles/replica/tables/event-history.ts';
+import { CAMPAIGN_ROW_STATES, type CampaignRow, type CampaignView } from '#protocols/api/campaign.ts';
+import { listPendingBriefs } from '#protocols/display/campaign-text.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { buildRepositoryEventId, type Campaign } from '#protocols/work/campaign.ts';
+import { sumCosts } from '#protocols/work/cost.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { loadCampaignRow } from './row.ts';
 
 /** Too many to find two sets of briefs with one code. */

@@ -1,10 +1,10 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { sharedKey } from '../../../protocols/effects/effects.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { Brief } from '../../../protocols/work/proposal.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { getConversation } from '../../../roles/replica/queries/conversation.ts';
-import { getBrief } from '../../../roles/replica/queries/proposals.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { Brief } from '#protocols/work/proposal.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { getBrief } from '#roles/replica/queries/proposals.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { CODE_DIGITS } from '../../develop/routing/approval-code.ts';

@@ -1,9 +1,9 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
-import { detectOutage } from '../../../roles/policy/failure.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import { detectOutage } from '#roles/policy/failure.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import { markUnpublished } from './publish.ts';

@@ -1,10 +1,5 @@
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import {
-  type AgentHandler,
-  firstMatch,
-  type HandlerSelector,
-  toAgentHandler,
-} from '../../../roles/general/workflow/runner.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from '#roles/general/workflow/runner.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { createStepContext } from '../../context/task/step-context.ts';

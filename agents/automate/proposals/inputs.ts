@@ -1,8 +1,8 @@
-import { TOOL_NAMES } from '../../../protocols/manifest.ts';
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import type { PromptDocument } from '../../../roles/general/workflow/workflow.ts';
-import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import type { ToolCall } from '../../../roles/ports/models/model.ts';
+import { TOOL_NAMES } from '#protocols/manifest.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import type { PromptDocument } from '#roles/general/workflow/workflow.ts';
+import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
+import type { ToolCall } from '#roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { EarlierProposal, Survey } from './survey.ts';
 

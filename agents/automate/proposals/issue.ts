@@ -1,9 +1,9 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { withMarker } from '../../../protocols/effects/marker.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { ProposalText } from '../../../protocols/work/proposal.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import { sleep } from '#lib/sleep.ts';
+import { withMarker } from '#protocols/effects/marker.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ProposalText } from '#protocols/work/proposal.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { CODE_DIGITS } from '../../develop/routing/approval-code.ts';
 import { nameNextIssue } from '../../repository/issues/chain.ts';

@@ -1,7 +1,7 @@
-import { sharedKey } from '../../../protocols/effects/effects.ts';
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { getBrief } from '../../../roles/replica/queries/proposals.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import { getBrief } from '#roles/replica/queries/proposals.ts';
 import { renderBlocks } from '../../context/markdown/outgoing.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { commentOnce, recordBrief } from './brief.ts';

@@ -1,7 +1,7 @@
-import { timestamp } from '../../../protocols/time.ts';
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import type { ProposalNote, ProposalText } from '../../../protocols/work/proposal.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import { timestamp } from '#protocols/time.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import type { ProposalNote, ProposalText } from '#protocols/work/proposal.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { formatTruncationCaveat } from '../../repository/briefing/document.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';

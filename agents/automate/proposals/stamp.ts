@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { ManualShareSchema, PROPOSAL_MARKER } from '../../../protocols/work/proposal.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import type { OwnIssue } from '../../../roles/ports/forge/forge.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { ManualShareSchema, PROPOSAL_MARKER } from '#protocols/work/proposal.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import type { OwnIssue } from '#roles/ports/forge/forge.ts';
 
 export const STAMP_DIGITS = 12;
 /** Each takes two digests, and a marker has at most 512 characters. */

@@ -1,15 +1,10 @@
-import { truncate } from '../../../lib/truncate.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import {
-  MANUAL_HEADING,
-  type ManualShare,
-  type ProposalText,
-  splitManualWork,
-} from '../../../protocols/work/proposal.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import { MANUAL_HEADING, type ManualShare, type ProposalText, splitManualWork } from '#protocols/work/proposal.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { linkReferences, renderBlocks } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { stripDirectives } from '../../develop/developer/names.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
-import { type Analysis, createNoteAnalysis, StoredAnalysisSchema } from '../../../roles/general/workflow/analysis.ts';
-import { isWait } from '../../../roles/general/workflow/waits.ts';
-import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import { type Analysis, createNoteAnalysis, StoredAnalysisSchema } from '#roles/general/workflow/analysis.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
 import { renderBlocks } from '../../context/markdown/outgoing.ts';
 import { findUsedCommand } from '../../context/prompts/reply.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';

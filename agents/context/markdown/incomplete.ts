@@ -1,7 +1,7 @@
-import { formatCause, formatUnreadFiles } from '../../../protocols/work/incomplete.ts';
-import type { Incomplete } from '../../../protocols/work/result.ts';
-import { awaitsRepair } from '../../../protocols/work/review-state.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { formatCause, formatUnreadFiles } from '#protocols/work/incomplete.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
+import { awaitsRepair } from '#protocols/work/review-state.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from './outgoing.ts';
 
 const RETRY_HINT = 'A maintainer can comment `/mindmesh review` to retry.';

@@ -8,8 +8,8 @@
  * put whitespace between two results, and truncate them only with `truncateMarkdown`.
  */
 
-import { escapeControls } from '../../../lib/control-characters.ts';
-import { clipMarkdown } from '../../../roles/text/markdown/clip-markdown.ts';
+import { escapeControls } from '#lib/control-characters.ts';
+import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
 import {
   type CodeBlock,
   findCodeBlocks,
@@ -17,8 +17,8 @@ import {
   isSuggestion,
   MAX_SPAN_BACKTICKS,
   splitLines,
-} from '../../../roles/text/markdown/code.ts';
-import { findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
+} from '#roles/text/markdown/code.ts';
+import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 
 /** Renders a text as blocks. The result must start a line, with an empty line before and after it. */
 export function renderBlocks(text: string, redact: Redact): string {

@@ -1,6 +1,6 @@
-import type { Answer, Finding } from '../../../protocols/work/result.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Answer, Finding } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { titleOf } from '../prompts/prompt.ts';
 import { formatIncompleteReason } from './incomplete.ts';
 import { renderBlocks, renderCode, renderIndented, renderInline } from './outgoing.ts';

@@ -1,8 +1,8 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import type { Customisation, PromptFacts, Templates } from '../../../roles/ports/templates.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import type { Customisation, PromptFacts, Templates } from '#roles/ports/templates.ts';
 import { toTopicFlags } from './subject.ts';
 
 export interface CustomisePromptOptions {

@@ -1,7 +1,7 @@
-import { type Definitions, getCommand } from '../../../protocols/definitions/definitions.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Customisation } from '../../../roles/ports/templates.ts';
+import { type Definitions, getCommand } from '#protocols/definitions/definitions.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Customisation } from '#roles/ports/templates.ts';
 
 /** The part of a general that Markdown files define, by the name of the general. */
 interface GeneralSources {

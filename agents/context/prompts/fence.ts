@@ -1,4 +1,4 @@
-import { computeDigest } from '../../../protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 /**
  * Puts untrusted text between two markers whose digest depends on that text, so that its author cannot predict them.

@@ -1,6 +1,6 @@
-import { truncateGraphemes } from '../../../lib/truncate.ts';
-import { presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { truncateGraphemes } from '#lib/truncate.ts';
+import { presentMarkdown } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface RankedComment {
   readonly text: string;

@@ -5,9 +5,9 @@ import {
   type Manifest,
   ManifestSchema,
   TOOL_NAMES,
-} from '../../../protocols/manifest.ts';
-import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import { TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
+} from '#protocols/manifest.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
+import { TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
 import { titleOf } from './prompt.ts';
 
 /** Manifests by the name of their general. */

@@ -1,12 +1,12 @@
-import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
-import type { Answer, Result } from '../../../protocols/work/result.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadFacts } from '../../../roles/replica/queries/event-histories.ts';
-import { getEventRow, loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
+import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import type { Answer, Result } from '#protocols/work/result.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow, loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** An earlier answer of the same general about the same subject. */
 export interface MemoryEntry {

@@ -1,12 +1,12 @@
-import { hasReplyLabels } from '../../../protocols/definitions/build-general.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import { parseCronRoute } from '../../../protocols/work/cron.ts';
-import { isProposalOutput } from '../../../protocols/work/proposal.ts';
-import type { Answer } from '../../../protocols/work/result.ts';
-import { listCommandWords } from '../../../roles/policy/commands.ts';
-import { answersComment } from '../../../roles/policy/definitions/comments.ts';
-import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
+import { hasReplyLabels } from '#protocols/definitions/build-general.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import { parseCronRoute } from '#protocols/work/cron.ts';
+import { isProposalOutput } from '#protocols/work/proposal.ts';
+import type { Answer } from '#protocols/work/result.ts';
+import { listCommandWords } from '#roles/policy/commands.ts';
+import { answersComment } from '#roles/policy/definitions/comments.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
 import { isMarkdownGeneral } from './definitions.ts';
 import { classifyTopic, isAboutOpenPull } from './subject.ts';
 

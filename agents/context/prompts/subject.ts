@@ -1,6 +1,6 @@
-import { truncate } from '../../../lib/truncate.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 /** Topics of events that prompts and rules distinguish. */
 export const EVENT_TOPICS = ['change', 'push', 'issue', 'run', 'release', 'alert', 'other'] as const;

@@ -1,5 +1,5 @@
-import { resolvePath } from '../../../lib/resolve-path.ts';
-import type { ForgeFile } from '../../../roles/ports/forge/forge.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 
 const MAX_LINKS = 5;
 

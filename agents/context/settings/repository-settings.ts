@@ -1,18 +1,18 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import {
   type ParsedRepositorySettings,
   readRepositorySettings,
   unreadableSettings,
   withReviewDefaults,
-} from '../../../protocols/repositories/read-repository-settings.ts';
+} from '#protocols/repositories/read-repository-settings.ts';
 import {
   DEFAULT_REPOSITORY_SETTINGS,
   REPOSITORY_SETTINGS_FILES,
   type RepositorySettings,
-} from '../../../protocols/repositories/repository-settings.ts';
-import { isUnavailable } from '../../../roles/policy/failure.ts';
-import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
-import { type ShareRead, UNSHARED } from '../../../roles/ports/forge/share-read.ts';
+} from '#protocols/repositories/repository-settings.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import { type ShareRead, UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { followLinks } from './follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */

@@ -1,6 +1,6 @@
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import { matchesGlob } from '../../../roles/text/patterns/glob.ts';
-import { isSelected } from '../../../roles/text/patterns/selection.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import { matchesGlob } from '#roles/text/patterns/glob.ts';
+import { isSelected } from '#roles/text/patterns/selection.ts';
 
 /**
  * Describes which pull requests the settings select. A list from another tool can be valid and mean the opposite here,

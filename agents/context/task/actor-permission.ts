@@ -1,7 +1,7 @@
-import type { Permission } from '../../../protocols/repositories/permission.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { canApprove } from '../../../roles/policy/approvers.ts';
-import { getNewCommentOrReview, getPermissionLookup } from '../../../roles/replica/queries/permissions.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { canApprove } from '#roles/policy/approvers.ts';
+import { getNewCommentOrReview, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { unlessRefused } from './unless-refused.ts';
 

@@ -1,5 +1,5 @@
-import { canWrite, isTrustedAssociation, mayBePrivateMember } from '../../../roles/policy/trust.ts';
-import type { Forge, ForgeIssue } from '../../../roles/ports/forge/forge.ts';
+import { canWrite, isTrustedAssociation, mayBePrivateMember } from '#roles/policy/trust.ts';
+import type { Forge, ForgeIssue } from '#roles/ports/forge/forge.ts';
 import { unlessRefused } from './unless-refused.ts';
 
 /**

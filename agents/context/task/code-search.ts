@@ -1,5 +1,5 @@
-import type { SearchHit } from '../../../roles/ports/code/retrieval.ts';
-import type { SourceRef } from '../../../roles/ports/code/sources.ts';
+import type { SearchHit } from '#roles/ports/code/retrieval.ts';
+import type { SourceRef } from '#roles/ports/code/sources.ts';
 import type { ToolRefusal } from './tool-refusal.ts';
 
 export interface SearchTarget extends SourceRef {

@@ -5,8 +5,8 @@ import type {
   LineCommit,
   LineHistoryQuery,
   Revision,
-} from '../../../roles/ports/code/git-reader.ts';
-import type { ChangedFile, Listing } from '../../../roles/ports/forge/forge.ts';
+} from '#roles/ports/code/git-reader.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import type { ToolRefusal } from './tool-refusal.ts';
 
 interface FileText {

@@ -1,9 +1,9 @@
-import { listDirectories } from '../../../lib/list-directories.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
-import { ATTRIBUTES_FILE, MAX_ATTRIBUTES, parseAttributes } from '../../../roles/text/diff/attributes.ts';
-import { hasGeneratedHeader, mayKeepHeader } from '../../../roles/text/diff/generated-header.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+import { listDirectories } from '#lib/list-directories.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { ATTRIBUTES_FILE, MAX_ATTRIBUTES, parseAttributes } from '#roles/text/diff/attributes.ts';
+import { hasGeneratedHeader, mayKeepHeader } from '#roles/text/diff/generated-header.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import { MAX_ATTRIBUTE_FILES } from './named-paths.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';

@@ -1,5 +1,5 @@
-import type { ChangedFile, ForgeFile } from '../../../roles/ports/forge/forge.ts';
-import { classifyUnnamed } from '../../../roles/text/diff/rank.ts';
+import type { ChangedFile, ForgeFile } from '#roles/ports/forge/forge.ts';
+import { classifyUnnamed } from '#roles/text/diff/rank.ts';
 
 /** Each costs a request to the forge. */
 export const MAX_MOVED_FILES = 100;

@@ -1,15 +1,10 @@
-import { listDirectories } from '../../../lib/list-directories.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
-import {
-  ATTRIBUTES_FILE,
-  type Attribute,
-  limitAttributes,
-  parseAttributes,
-} from '../../../roles/text/diff/attributes.ts';
-import { compileNaming, type PatternLists } from '../../../roles/text/diff/naming.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+import { listDirectories } from '#lib/list-directories.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { ATTRIBUTES_FILE, type Attribute, limitAttributes, parseAttributes } from '#roles/text/diff/attributes.ts';
+import { compileNaming, type PatternLists } from '#roles/text/diff/naming.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 

@@ -1,8 +1,8 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { namesMarkedPath } from '../../../roles/text/diff/naming.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
-import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { namesMarkedPath } from '#roles/text/diff/naming.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
+import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import { selectMarkedPaths } from './marked-files.ts';
 import { replaceExcludedOrigins } from './moved-files.ts';
 import { selectNamedPaths } from './named-paths.ts';

@@ -1,6 +1,6 @@
-import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
-import type { CodeRunSpec, RunSource } from '../../../protocols/work/run.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import type { CodeRunSpec, RunSource } from '#protocols/work/run.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 
 /** How coding agents access a repository, whom their commits are attributed to, and which model they use. */
 export type RunTerms = Pick<CodeRunSpec, 'repositoryUrl' | 'githubUser' | 'model'>;

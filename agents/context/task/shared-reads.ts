@@ -1,10 +1,10 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { SingleFlight } from '../../../lib/single-flight.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { ForgeRead, ShareRead } from '../../../roles/ports/forge/share-read.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { SingleFlight } from '#lib/single-flight.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import type { ForgeRead, ShareRead } from '#roles/ports/forge/share-read.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 
 type ReadCause = Pick<MeshEvent, 'id' | 'repository' | 'subject'>;
 

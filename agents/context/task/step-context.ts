@@ -1,14 +1,14 @@
-import type { Trust } from '../../../protocols/events/event.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
-import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '../../../protocols/manifest.ts';
-import { isProposalOutput } from '../../../protocols/work/proposal.ts';
-import type { ReviewNote } from '../../../protocols/work/result.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
-import { getEventAuthor, WRITER_ASSOCIATION } from '../../../roles/policy/trust.ts';
-import type { Forge, ForgePullRequest, IssueRef } from '../../../roles/ports/forge/forge.ts';
-import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
-import { isApprovedWork, resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
+import type { Trust } from '#protocols/events/event.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '#protocols/manifest.ts';
+import { isProposalOutput } from '#protocols/work/proposal.ts';
+import type { ReviewNote } from '#protocols/work/result.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { allowedTools, mayUseNodeTools, TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
+import { getEventAuthor, WRITER_ASSOCIATION } from '#roles/policy/trust.ts';
+import type { Forge, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { isApprovedWork, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
 import {
   loadRepositorySettings,

@@ -1,4 +1,4 @@
-import { isUnavailable } from '../../../roles/policy/failure.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
 
 /**
  * Returns undefined if the forge rejects the request, e.g. for a repository that a token may not read.

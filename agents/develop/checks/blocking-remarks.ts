@@ -1,7 +1,7 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { resolveKnownName } from '../../../roles/replica/tables/repository-names.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';

@@ -1,9 +1,9 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { isMeshStatusUrl, parseEffectKey } from '../../../protocols/effects/marker.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { Finding } from '../../../protocols/work/result.ts';
-import type { ForgeCheck } from '../../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import { isMeshStatusUrl, parseEffectKey } from '#protocols/effects/marker.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Finding } from '#protocols/work/result.ts';
+import type { ForgeCheck } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { toSafeUrl } from '../../context/markdown/web-address.ts';
 

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { truncateWithCount } from '../../../lib/truncate.ts';
-import { classifyFailure, LOG_GAP, MAX_LOG_LINE_CHARS } from '../../../roles/text/ci-log.ts';
+import { sumBy } from '#lib/sum.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { classifyFailure, LOG_GAP, MAX_LOG_LINE_CHARS } from '#roles/text/ci-log.ts';
 import { TASK_PREFIX } from '../../repository/testing/runner-summaries.ts';
 
 /** Lines are chosen by rank, the lowest first. A failure has rank 0, and each line after it one more. */

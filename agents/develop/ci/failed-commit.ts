@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { resolveSubjectName } from '#roles/replica/tables/repository-names.ts';
 import { listOpenPullsAt } from '../../review/queries/commit-pulls.ts';
 
 export interface FailedCommit {

@@ -1,15 +1,11 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
-import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
-import { isWait } from '../../../roles/general/workflow/waits.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { areChecksFinished } from '../../../roles/policy/forges/forges.ts';
-import {
-  type DevelopedPull,
-  lookupDevelopedPull,
-  toPullCandidate,
-} from '../../../roles/replica/tables/developed-pulls.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { type AgentHandler, toAgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { areChecksFinished } from '#roles/policy/forges/forges.ts';
+import { type DevelopedPull, lookupDevelopedPull, toPullCandidate } from '#roles/replica/tables/developed-pulls.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { formatReleaseNotes } from '../../runtime/outputs/release/notes.ts';
 import { recordGeneration, withGenerationStatus } from '../tables/generations.ts';

@@ -1,10 +1,10 @@
-import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import { isWait } from '../../../roles/general/workflow/waits.ts';
-import type { StepResult, Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { canCommentApprove, scopeApprovers } from '../../../roles/policy/approvers.ts';
-import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '../../../roles/ports/forge/forge.ts';
-import { type DevelopedPull, lookupDevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
-import { resolveKnownName } from '../../../roles/replica/tables/repository-names.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
+import { canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
+import type { ForgeCheck, ForgePullRequest, ForgeReview, Listing } from '#roles/ports/forge/forge.ts';
+import { type DevelopedPull, lookupDevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
+import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { createStepContext, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
 import { fetchPermissions } from '../../repository/issues/permissions.ts';

@@ -1,9 +1,9 @@
-import type { BranchBody } from '../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey } from '../../../protocols/effects/effects.ts';
-import { hasCategory } from '../../../protocols/errors.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { BranchBody } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey } from '#protocols/effects/effects.ts';
+import { hasCategory } from '#protocols/errors.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { renderBlocks, renderCode } from '../../context/markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../context/markdown/result-comment.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';

@@ -1,5 +1,5 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { MeshError } from '../../../protocols/errors.ts';
+import { truncate } from '#lib/truncate.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { FileEdit, Replacement } from './form.ts';
 
 const MAX_QUOTE_CHARS = 120;

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
-import type { Message, OutputFormat } from '../../../roles/ports/models/model.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
+import type { Message, OutputFormat } from '#roles/ports/models/model.ts';
 import type { PromptSpace } from '../../runtime/loop/agent.ts';
 import { estimateTokens } from '../../runtime/loop/budget.ts';
 import { type StopReason, think } from '../../runtime/loop/think.ts';

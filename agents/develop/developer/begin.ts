@@ -1,9 +1,9 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
-import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import type { StepResult, TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
-import { isProposalIssue } from '../../../roles/replica/queries/proposals.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { isWaiverEvent } from '#protocols/work/waiver.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { StepResult, TaskContext } from '#roles/general/workflow/workflow.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import { isProposalIssue } from '#roles/replica/queries/proposals.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { isRepairEvent } from '../routing/repair.ts';
 import { findGrant } from '../tables/grant.ts';

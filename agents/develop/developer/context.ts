@@ -1,7 +1,7 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import type { BaseFile, Workspace } from '../../../roles/ports/code/workspace.ts';
-import { detectLanguage } from '../../../roles/text/diff/language.ts';
-import { classifyGenerated } from '../../../roles/text/diff/rank.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
+import { detectLanguage } from '#roles/text/diff/language.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type RepositoryFacts, selectFactFiles } from '../../repository/testing/facts.ts';

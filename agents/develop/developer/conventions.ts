@@ -1,4 +1,4 @@
-import { detectLanguages } from '../../../roles/text/diff/language.ts';
+import { detectLanguages } from '#roles/text/diff/language.ts';
 import type { RepositoryFacts } from '../../repository/testing/facts.ts';
 
 /** How a repository's code is written, as far as its files show: one line per convention, for the prompt. */

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import type { AgentHandler, HandlerSelector } from '../../../roles/general/workflow/runner.ts';
-import { isEventPaused } from '../../../roles/policy/definitions/pause.ts';
-import type { RepositoryNames } from '../../../roles/ports/forge/forge.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { AgentHandler, HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { isEventPaused } from '#roles/policy/definitions/pause.ts';
+import type { RepositoryNames } from '#roles/ports/forge/forge.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { isDevelopmentTrigger } from './handler.ts';
 import { endProgress } from './progress.ts';

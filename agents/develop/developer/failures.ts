@@ -1,4 +1,4 @@
-import { stripTerminalCodes } from '../../../roles/text/terminal-codes.ts';
+import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import { TASK_PREFIX } from '../../repository/testing/runner-summaries.ts';
 
 /**

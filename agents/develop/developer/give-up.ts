@@ -1,7 +1,7 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import type { DeveloperCause, IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { StepResult } from '../../../roles/general/workflow/workflow.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { DeveloperCause, IncompleteCause } from '#protocols/work/incomplete.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import type { StopReason } from '../../runtime/loop/think.ts';
 import { recordGeneration } from '../tables/generations.ts';
 import { postReply } from './answer.ts';

@@ -1,9 +1,9 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import { WORK_NEEDS } from '../../../protocols/work/capabilities.ts';
-import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
-import { type AgentHandler, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { WORK_NEEDS } from '#protocols/work/capabilities.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { type AgentHandler, toAgentHandler } from '#roles/general/workflow/runner.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { createDefaultWorkflow } from '../../review/default-workflow/workflow.ts';
 import { isRepairEvent } from '../routing/repair.ts';

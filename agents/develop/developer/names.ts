@@ -1,4 +1,4 @@
-import { truncate } from '../../../lib/truncate.ts';
+import { truncate } from '#lib/truncate.ts';
 import type { Change, Plan } from './form.ts';
 
 /** Long enough to be distinct, short enough for one line. */

@@ -1,5 +1,5 @@
-import type { RunSource } from '../../../protocols/work/run.ts';
-import type { Workspaces } from '../../../roles/ports/code/workspace.ts';
+import type { RunSource } from '#protocols/work/run.ts';
+import type { Workspaces } from '#roles/ports/code/workspace.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';
 

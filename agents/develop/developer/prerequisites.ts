@@ -1,7 +1,7 @@
-import { MeshError, type MeshErrorOptions } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { deriveEquipment, meetsNeed, type Need, parseForge } from '../../../protocols/work/capabilities.ts';
+import { MeshError, type MeshErrorOptions } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { deriveEquipment, meetsNeed, type Need, parseForge } from '#protocols/work/capabilities.ts';
 import type { DeveloperParts } from './developer.ts';
 import type { DevelopmentParts } from './parts.ts';
 

@@ -1,8 +1,8 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { lookupDevelopedPull, PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
-import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { lookupDevelopedPull, PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import type { AssignedTask } from './publish.ts';
 
 /** What earlier developments of the same issue left behind. */

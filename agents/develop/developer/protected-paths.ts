@@ -1,4 +1,4 @@
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { isRulePath } from '../../repository/briefing/rule-paths.ts';
 

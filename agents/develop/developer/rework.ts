@@ -1,6 +1,6 @@
-import { errorMessage, hasCode } from '../../../protocols/errors.ts';
-import type { Syntax } from '../../../roles/ports/code/syntax.ts';
-import { detectBlockedSecrets, findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
+import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
 import { findProtectionReason } from './protected-paths.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { splitManualWork } from '../../../protocols/work/proposal.ts';
-import { UsageSchema } from '../../../protocols/work/result.ts';
-import { NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
+import { splitManualWork } from '#protocols/work/proposal.ts';
+import { UsageSchema } from '#protocols/work/result.ts';
+import { NO_USAGE } from '#roles/general/workflow/analysis.ts';
 import { TestReportSchema } from '../../repository/testing/report.ts';
 import { DeclineSchema, PlanSchema, StoredChangeSchema } from './form.ts';
 import { type ReviewFeedback, ReviewSchema } from './pull/feedback.ts';

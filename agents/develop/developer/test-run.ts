@@ -1,4 +1,4 @@
-import { plural } from '../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { TestRun } from '../../repository/testing/report.ts';
 import { countNewSkips } from '../../repository/testing/skipped.ts';
 import type { ChangeProblem } from './rework.ts';

@@ -1,6 +1,6 @@
-import type { Syntax } from '../../../roles/ports/code/syntax.ts';
-import type { BaseFile, SandboxResult, Workspace } from '../../../roles/ports/code/workspace.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
+import type { BaseFile, SandboxResult, Workspace } from '#roles/ports/code/workspace.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { TestRun } from '../../repository/testing/report.ts';
 import { evaluateTestRun, type SuiteOutcome, type TestReport } from '../../repository/testing/report.ts';
 import { getOutputLimit, type TestSuite } from '../../repository/testing/suite.ts';

@@ -1,14 +1,14 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { FINDING_REOPENED, FINDING_RESOLVED } from '../../../protocols/work/dismissal.ts';
-import { REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import { Follower } from '../../../roles/background/follower.ts';
-import type { FollowerParts } from '../../../roles/orchestrator/capability.ts';
-import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
-import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { FINDING_REOPENED, FINDING_RESOLVED } from '#protocols/work/dismissal.ts';
+import { REMARKS_JUDGED } from '#protocols/work/verdicts.ts';
+import { Follower } from '#roles/background/follower.ts';
+import type { FollowerParts } from '#roles/orchestrator/capability.ts';
+import type { CommittedRecord } from '#roles/ports/store/journal.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { CHECKS_ENDED, isRepairEvent } from '../routing/repair.ts';
 import { findDueEvents } from './due-events.ts';
 

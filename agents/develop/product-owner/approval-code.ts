@@ -1,4 +1,4 @@
-import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
+import type { IssuePlan } from '#protocols/work/issue-plan.ts';
 import { deriveApprovalCode } from '../routing/approval-code.ts';
 import { computePlanHash } from '../tables/issue-plan.ts';
 import type { IssueScope } from './machine.ts';

@@ -1,5 +1,5 @@
-import type { ToolName } from '../../../protocols/manifest.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import type { ToolName } from '#protocols/manifest.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { loadRepositorySettings, loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { createStepContext, type StepContext } from '../../context/task/step-context.ts';

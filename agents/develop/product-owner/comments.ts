@@ -1,4 +1,4 @@
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { renderBlocks, renderInline } from '../../context/markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../context/markdown/result-comment.ts';
 import { markQuestion } from '../../repository/issues/own-questions.ts';

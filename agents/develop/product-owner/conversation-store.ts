@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
 import {
   CONVERSATION_BYTES,
   type ConversationRecord,
   type ConversationState,
-} from '../../../protocols/records/agent-records.ts';
-import { type IssuePlan, IssuePlanSchema } from '../../../protocols/work/issue-plan.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+} from '#protocols/records/agent-records.ts';
+import { type IssuePlan, IssuePlanSchema } from '#protocols/work/issue-plan.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { type IssueAnalysis, IssueAnalysisSchema } from './form.ts';
 import type { IssueSnapshot } from './issue-snapshot.ts';
 import type { IssueScope, StoredConversation } from './machine.ts';

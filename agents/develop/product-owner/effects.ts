@@ -1,8 +1,8 @@
-import type { LabelBody } from '../../../protocols/effects/effect-bodies.ts';
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import type { Effect } from '../../../roles/ports/effects.ts';
+import type { LabelBody } from '#protocols/effects/effect-bodies.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import type { IssuePlan } from '#protocols/work/issue-plan.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import type { Effect } from '#roles/ports/effects.ts';
 import type { Signature } from '../../context/markdown/result-comment.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { OutputFormat } from '../../../roles/ports/models/model.ts';
+import type { OutputFormat } from '#roles/ports/models/model.ts';
 
 /** A model's answer about an issue. */
 export const IssueAnalysisSchema = z.object({

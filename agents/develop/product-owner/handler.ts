@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
-import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { toAgentHandler } from '#roles/general/workflow/runner.ts';
 import { createDefaultWorkflow } from '../../review/default-workflow/workflow.ts';
 import type { ProductOwnerParts } from './parts.ts';
 import { createProductOwnerWorkflow } from './product-owner.ts';

@@ -1,6 +1,6 @@
-import type { ConversationState } from '../../../protocols/records/agent-records.ts';
-import type { IssuePlan } from '../../../protocols/work/issue-plan.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import type { ConversationState } from '#protocols/records/agent-records.ts';
+import type { IssuePlan } from '#protocols/work/issue-plan.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { normalizeText } from '../../review/remarks/same-problem.ts';
 import { READY_LABEL, UNCLEAR_LABEL } from '../tables/development-rule.ts';
 import type { DevelopmentState } from '../tables/rounds.ts';

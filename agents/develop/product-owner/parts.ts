@@ -1,4 +1,4 @@
-import { mayBuildIssues } from '../../../protocols/work/builders.ts';
+import { mayBuildIssues } from '#protocols/work/builders.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 
 export interface ProductOwnerParts extends AgentParts {

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type ApproverOptions, scopeApprovers } from '../../../roles/policy/approvers.ts';
-import { findCommands } from '../../../roles/policy/commands.ts';
-import { listAddressedLogins } from '../../../roles/policy/mentions.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
+import { findCommands } from '#roles/policy/commands.ts';
+import { listAddressedLogins } from '#roles/policy/mentions.ts';
 import { parseRelayFacts, READY_LABEL } from '../tables/development-rule.ts';
 
 /** Whether the event asks the product owner to read an issue for the first time. */

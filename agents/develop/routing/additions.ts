@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type ApproverOptions, isWrittenByPerson } from '../../../roles/policy/approvers.ts';
-import { isOnlyCommands } from '../../../roles/policy/commands.ts';
-import { isFromForge } from '../../../roles/policy/forges/forges.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { canActorApprove } from '../../../roles/replica/queries/permissions.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type ApproverOptions, isWrittenByPerson } from '#roles/policy/approvers.ts';
+import { isOnlyCommands } from '#roles/policy/commands.ts';
+import { isFromForge } from '#roles/policy/forges/forges.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { canActorApprove } from '#roles/replica/queries/permissions.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { computeEventTextHash } from '../tables/development-rule.ts';
 import { developmentKey } from '../tables/developments.ts';
 

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { parseBrief } from '../../../protocols/work/proposal.ts';
+import { parseBrief } from '#protocols/work/proposal.ts';
 
 /** Enough for `/mindmesh ok`, and short enough to be typed. */
 export const CODE_DIGITS = 12;

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import { findCommands } from '../../../roles/policy/commands.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { canActorUse } from '../../../roles/replica/queries/permissions.ts';
-import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { ApproverOptions } from '#roles/policy/approvers.ts';
+import { findCommands } from '#roles/policy/commands.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { canActorUse } from '#roles/replica/queries/permissions.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import { isForDeveloper } from '../../repository/issues/pull-feedback.ts';
 
 /** Whether a new comment on a pull request says `/mindmesh fix`, whoever wrote it. */

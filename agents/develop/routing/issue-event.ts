@@ -1,5 +1,5 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { EventData, Issue, MeshEvent } from '../../../protocols/events/event.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { EventData, Issue, MeshEvent } from '#protocols/events/event.ts';
 
 /** Returns an event that the mesh itself reports about an issue in the repository of `cause`. */
 export function createIssueEvent(

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { EventIdSchema } from '../../../protocols/ids.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
 
 /** Type of the event with which the owner of a developer's pull request checks whether it needs a repair. */
 export const REPAIR_TYPE = 'dev.mindmesh.development.repair';

@@ -1,12 +1,12 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { generalOfSlot } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { buildOrderRecords } from '../../../roles/policy/session-order.ts';
-import { getConversation } from '../../../roles/replica/queries/conversation.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { selectTasksForOrder } from '../../../roles/replica/queries/session-orders.ts';
-import { loadOpenSubjectEventIds } from '../../../roles/replica/queries/subject-events.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { buildOrderRecords } from '#roles/policy/session-order.ts';
+import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { selectTasksForOrder } from '#roles/replica/queries/session-orders.ts';
+import { loadOpenSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import { parseSplit, withNumber } from '../tables/issue-plan.ts';
 
 /** Who stopped the work on which issue, and when, by the forge's clock. */

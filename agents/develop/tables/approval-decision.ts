@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import type { ConversationRow } from '../../../roles/replica/queries/conversation.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { ConversationRow } from '#roles/replica/queries/conversation.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { computePlanHash, parseSplit } from './issue-plan.ts';
 
 /** What an approval must match, in addition to the text. */

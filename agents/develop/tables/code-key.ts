@@ -1,6 +1,6 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 
 /**
  * Returns the key of the org's approval codes. Each node may have written one, so all use that of the lowest peer id.

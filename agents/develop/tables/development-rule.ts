@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isWaiverEvent } from '#protocols/work/waiver.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
 
 /** The label that marks an issue as ready to build. It authorises nothing on its own. */
 export const READY_LABEL = 'ready-for-dev';

@@ -1,16 +1,10 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { type TableOp, tableKey } from '../../../roles/ports/store/tables.ts';
-import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
-import { isNewerRecord } from '../../../roles/replica/tables/nodes.ts';
-import {
-  byType,
-  type EntryOf,
-  type Projection,
-  put,
-  type RowReader,
-} from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import { compareText } from '#protocols/ids.ts';
+import { type TableOp, tableKey } from '#roles/ports/store/tables.ts';
+import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
+import { isNewerRecord } from '#roles/replica/tables/nodes.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader } from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 /**
  * Issue texts whose development has started. If two owners in a partition both decided, the oldest decision wins. Also

@@ -1,10 +1,10 @@
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { CodeGenerationRecord, GenerationState } from '../../../protocols/records/agent-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import type { DevelopedPull } from '../../../roles/replica/tables/developed-pulls.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { CodeGenerationRecord, GenerationState } from '#protocols/records/agent-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import type { DevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 
 /** Current state of a generation. */

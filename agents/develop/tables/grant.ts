@@ -1,8 +1,8 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { isOwnWork, resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isOwnWork, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 
 /** Permission to begin a development. */
 export interface Grant {

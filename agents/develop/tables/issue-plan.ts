@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { sharedKey } from '../../../protocols/effects/effects.ts';
-import { type Marker, withMarker } from '../../../protocols/effects/marker.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
-import { type IssuePlan, IssuePlanSchema } from '../../../protocols/work/issue-plan.ts';
-import { issueTextHash } from '../../../roles/policy/text-hash.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { type Marker, withMarker } from '#protocols/effects/marker.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
+import { type IssuePlan, IssuePlanSchema } from '#protocols/work/issue-plan.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
 
 const SplitSchema = z.object({
   plan: IssuePlanSchema.optional(),

@@ -1,5 +1,5 @@
-import { buildActionRecord } from '../../../roles/general/workflow/actions.ts';
-import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import { buildActionRecord } from '#roles/general/workflow/actions.ts';
+import type { AuditedAction, TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 
 /** Records an action immediately, for decisions that later tasks depend on. Idempotent. */

@@ -1,10 +1,10 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import type { IssueText } from '../../../roles/replica/queries/proposals.ts';
-import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
-import { isEnded } from '../../../roles/replica/tables/event-history.ts';
-import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import type { IssueText } from '#roles/replica/queries/proposals.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import { isEnded } from '#roles/replica/tables/event-history.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { developmentKey } from './developments.ts';
 import { withNumber } from './issue-plan.ts';
 

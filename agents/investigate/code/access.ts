@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { runWithTimeout } from '../../../lib/timeout.ts';
-import { isCodeTool } from '../../../protocols/manifest.ts';
-import { isSingleRepository } from '../../../protocols/repositories/repository-pattern.ts';
-import { type CodeRead, CodeReadSchema } from '../../../protocols/work/code-read.ts';
-import type { PromptDocument, StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { readAlertLabels, readAlertRepository } from '../../../roles/policy/alerts.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { isCodeTool } from '#protocols/manifest.ts';
+import { isSingleRepository } from '#protocols/repositories/repository-pattern.ts';
+import { type CodeRead, CodeReadSchema } from '#protocols/work/code-read.ts';
+import type { PromptDocument, StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
+import { readAlertLabels, readAlertRepository } from '#roles/policy/alerts.ts';
 import { resolveManifest } from '../../context/prompts/manifests.ts';
 import type { AnalysisState } from '../../review/default-workflow/state.ts';
 import type { InvestigatorParts } from '../parts.ts';

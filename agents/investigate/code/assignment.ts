@@ -1,13 +1,13 @@
-import { sleep } from '../../../lib/sleep.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { SourceRequest } from '../../../protocols/wire/source-frames.ts';
-import { isFiringAlert } from '../../../roles/policy/alerts.ts';
-import { mayUseNodeTools } from '../../../roles/policy/allowed-tools.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { findLastNode, isEnded } from '../../../roles/replica/tables/event-history.ts';
+import { sleep } from '#lib/sleep.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { SourceRequest } from '#protocols/wire/source-frames.ts';
+import { isFiringAlert } from '#roles/policy/alerts.ts';
+import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { findLastNode, isEnded } from '#roles/replica/tables/event-history.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 
 export interface Investigation {

@@ -1,6 +1,6 @@
-import type { CodeChange } from '../../../protocols/work/code-read.ts';
-import type { CommitDifference, LinkedCommit } from '../../../roles/ports/code/own-commits.ts';
-import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { CodeChange } from '#protocols/work/code-read.ts';
+import type { CommitDifference, LinkedCommit } from '#roles/ports/code/own-commits.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 
 /** A commit at which a change may end. */
 export interface Candidate extends LinkedCommit {

@@ -1,8 +1,8 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { isSingleRepository, readRepositoryName } from '../../../protocols/repositories/repository-pattern.ts';
-import { deriveEquipment, meetsNeed, parseForge } from '../../../protocols/work/capabilities.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { isSingleRepository, readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
+import { deriveEquipment, meetsNeed, parseForge } from '#protocols/work/capabilities.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { listForgeHosts, listOrgCards, type MeshView, toMeshName } from '../alert-repository.ts';
 

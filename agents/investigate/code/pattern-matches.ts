@@ -1,12 +1,12 @@
-import { plural } from '../../../lib/plural.ts';
-import { runWithTimeout } from '../../../lib/timeout.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import type { SourceReply } from '../../../protocols/wire/source-frames.ts';
-import { MAX_LISTED_REPOSITORIES } from '../../../roles/ports/forge/platform.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import { plural } from '#lib/plural.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import type { SourceReply } from '#protocols/wire/source-frames.ts';
+import { MAX_LISTED_REPOSITORIES } from '#roles/ports/forge/platform.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import { servesRepository } from './listed.ts';
 import { CODE_READ_TIMEOUT_MS } from './reader.ts';
 

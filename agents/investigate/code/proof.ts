@@ -1,6 +1,6 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { CallerAttestation, SourceRequest } from '../../../protocols/wire/source-frames.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { CallerAttestation, SourceRequest } from '#protocols/wire/source-frames.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 
 /** How far the time of an attestation may be from the server's clock. */
 export const MAX_ATTESTATION_AGE_MS = 5 * 60_000;

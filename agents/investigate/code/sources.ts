@@ -1,16 +1,16 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { createFrameDecoder, encodeFrame } from '../../../protocols/wire/frames.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
 import {
   SOURCE_TIMEOUT_MS,
   type SourceReply,
   SourceReplySchema,
   type SourceRequest,
-} from '../../../protocols/wire/source-frames.ts';
-import { type RequestParts, requestOnce } from '../../../roles/ports/mesh/request-reply.ts';
-import type { Member, Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+} from '#protocols/wire/source-frames.ts';
+import { type RequestParts, requestOnce } from '#roles/ports/mesh/request-reply.ts';
+import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
+import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import { servesPattern, servesRepository } from './listed.ts';
 import { signRequest } from './proof.ts';
 import type { CodeServer } from './server.ts';

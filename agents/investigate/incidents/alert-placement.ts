@@ -1,20 +1,20 @@
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import type { Candidate, SlotPlan } from '../../../protocols/records/record.ts';
-import type { Priority } from '../../../protocols/work/dispatch.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
-import { isRanked, type Placement, planPlacement } from '../../../roles/orchestrator/routing/distribution.ts';
-import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import type { Candidate, SlotPlan } from '#protocols/records/record.ts';
+import type { Priority } from '#protocols/work/dispatch.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
+import { isRanked, type Placement, planPlacement } from '#roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '#roles/orchestrator/routing/mesh-view.ts';
 import {
   findUnavailableReason,
   isLive,
   type Offering,
   preferTools,
   requireModel,
-} from '../../../roles/orchestrator/routing/offering.ts';
-import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
-import { listAlertClusters } from '../../../roles/policy/alerts.ts';
-import { highestPriority } from '../../../roles/policy/priority.ts';
+} from '#roles/orchestrator/routing/offering.ts';
+import type { RoutingResult } from '#roles/orchestrator/routing/routes.ts';
+import { listAlertClusters } from '#roles/policy/alerts.ts';
+import { highestPriority } from '#roles/policy/priority.ts';
 
 export interface AlertRouting {
   readonly rules: readonly RouteRule[];

@@ -9,11 +9,11 @@
 // Three of the six are reserved (`countSpare`). When the others are spent, rules 2 and 3 serve only the first critical
 // alert, and rule 5, unless this is its first use, waits until the incident accepts no more alerts.
 
-import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { AlertDecision, AlertPlan, AlertReason } from '../../../protocols/records/alert-decision.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
-import type { AlertRules } from '../../../roles/policy/alerts.ts';
-import { FLAP_WINDOW_MS, getPlan } from '../../../roles/policy/alerts.ts';
+import { DEFAULT_INVESTIGATIONS_PER_HOUR, isAtLeast } from '#protocols/events/event-constants.ts';
+import type { AlertDecision, AlertPlan, AlertReason } from '#protocols/records/alert-decision.ts';
+import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import type { AlertRules } from '#roles/policy/alerts.ts';
+import { FLAP_WINDOW_MS, getPlan } from '#roles/policy/alerts.ts';
 import { isKind, isSameCluster, listHashes } from './keys.ts';
 import {
   type AlertNotification,

@@ -1,17 +1,17 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
-import type { AlertPlan } from '../../../protocols/records/alert-decision.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { DAY_MS, HOUR_MS, timestamp } from '../../../protocols/time.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
-import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
-import type { RouteSource } from '../../../roles/orchestrator/routing/definitions/route-source.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
-import type { Placement } from '../../../roles/orchestrator/routing/distribution.ts';
-import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
-import { selectsAlert } from '../../../roles/policy/alert-selection.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import type { AlertPlan } from '#protocols/records/alert-decision.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { DAY_MS, HOUR_MS, timestamp } from '#protocols/time.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
+import type { Advice, Adviser, DecisionDraft } from '#roles/orchestrator/adviser.ts';
+import type { RouteSource } from '#roles/orchestrator/routing/definitions/route-source.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
+import type { Placement } from '#roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '#roles/orchestrator/routing/mesh-view.ts';
+import type { RoutingResult } from '#roles/orchestrator/routing/routes.ts';
+import { selectsAlert } from '#roles/policy/alert-selection.ts';
 import {
   type AlertRules,
   answersAlerts,
@@ -19,10 +19,10 @@ import {
   isFiringAlert,
   listStartedAlerts,
   UNKNOWN_SEVERITY,
-} from '../../../roles/policy/alerts.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { eachRow } from '../../../roles/replica/tables/rows.ts';
+} from '#roles/policy/alerts.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 import { narrowAlertBroadcast, planAlertPlacement, rankBySeverity } from './alert-placement.ts';
 import { decideAlert, decideResolution } from './decide.ts';
 import { listAlertKeys } from './keys.ts';

@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
-import { compareText, computeDigest } from '../../../protocols/ids.ts';
-import type { Alert } from '../../../roles/policy/alerts.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
+import { compareText, computeDigest } from '#protocols/ids.ts';
+import type { Alert } from '#roles/policy/alerts.ts';
 import {
   LINK_LABELS,
   listAlertClusters,
@@ -9,7 +9,7 @@ import {
   listStartedAlerts,
   readAlertLabels,
   readSeverity,
-} from '../../../roles/policy/alerts.ts';
+} from '#roles/policy/alerts.ts';
 import { isExporter, OBJECT_LABELS, WORKLOAD_LABELS } from './labels.ts';
 
 /** What related alerts may share, the strongest link first. */

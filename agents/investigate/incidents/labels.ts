@@ -1,5 +1,5 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { AlertLabels } from '../../../roles/policy/alerts.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { AlertLabels } from '#roles/policy/alerts.ts';
 
 /** Prometheus adds the `pod`, `service` and `namespace` of these to metrics that are about something else. */
 const EXPORTER = /kube-state-metrics|exporter|kubelet|cadvisor|pushgateway/;

@@ -1,7 +1,7 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { AlertDecision } from '../../../protocols/records/alert-decision.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { AlertDecision } from '#protocols/records/alert-decision.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { FLAP_WINDOW_MS } from '#roles/policy/alerts.ts';
 import { isKind, isSameCluster, LINKS, listHashes } from './keys.ts';
 
 /** An incident accepts a new alert this long after its latest notification. */

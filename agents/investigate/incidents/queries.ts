@@ -1,8 +1,8 @@
-import { compareText, type EventId } from '../../../protocols/ids.ts';
-import { listFiringIds } from '../../../roles/policy/alerts.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
-import { eachRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { compareText, type EventId } from '#protocols/ids.ts';
+import { listFiringIds } from '#roles/policy/alerts.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { listHashes } from './keys.ts';
 
 /** Undefined until the event is decided, and always for a replay or a decision of an older orchestrator. */

@@ -1,8 +1,8 @@
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { isLowerPosition } from '../../../roles/replica/tables/events.ts';
-import { byType, type Projection, put, remove } from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { isLowerPosition } from '#roles/replica/tables/events.ts';
+import { byType, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** Decisions about alert groups, and an index of them by incident. Of rival decisions, the lowest position counts. */
 export const ALERT_DECISIONS: Projection = {

@@ -1,13 +1,13 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import type { DistributionRecord } from '../../../protocols/records/record.ts';
-import { HOUR_MS } from '../../../protocols/time.ts';
-import { MAX_STARTS_PER_HOUR } from '../../../protocols/work/triggers.ts';
-import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { isFailedRun } from '../../../roles/policy/forges/failed-run.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { isLowerPosition } from '../../../roles/replica/tables/events.ts';
-import { byType, type Projection, put } from '../../../roles/replica/tables/projection.ts';
-import { eachRow } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import { MAX_STARTS_PER_HOUR } from '#protocols/work/triggers.ts';
+import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
+import { isFailedRun } from '#roles/policy/forges/failed-run.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { isLowerPosition } from '#roles/replica/tables/events.ts';
+import { byType, type Projection, put } from '#roles/replica/tables/projection.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 
 type Start = NonNullable<DistributionRecord['counted']> & { readonly at: number };
 

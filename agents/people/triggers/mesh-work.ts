@@ -1,9 +1,9 @@
-import { parseHops } from '../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type ApproverOptions, scopeApprovers } from '../../../roles/policy/approvers.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { byType, type Projection, put, type RowReader, remove } from '../../../roles/replica/tables/projection.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { parseHops } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 
 /** Time from the intent to set a label to the forge's timestamp, which has whole seconds and another clock. */
 const LABEL_DELAY_MS = { min: -2_000, max: 10_000 } as const;

@@ -1,22 +1,22 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import { isProposalOutput, isProposalText } from '../../../protocols/work/proposal.ts';
-import type { DefinedCommand, Withheld } from '../../../protocols/work/triggers.ts';
-import type { Advice, Adviser, DecisionDraft } from '../../../roles/orchestrator/adviser.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
-import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import { isProposalOutput, isProposalText } from '#protocols/work/proposal.ts';
+import type { DefinedCommand, Withheld } from '#protocols/work/triggers.ts';
+import type { Advice, Adviser, DecisionDraft } from '#roles/orchestrator/adviser.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
+import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import {
   isByWriter,
   isCommandComment,
   isOnlyCommands,
   listCommandWords,
   listEventCommands,
-} from '../../../roles/policy/commands.ts';
-import { answersComment } from '../../../roles/policy/definitions/comments.ts';
-import { matchesEvent } from '../../../roles/policy/definitions/rule.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getPermissionLookup } from '../../../roles/replica/queries/permissions.ts';
+} from '#roles/policy/commands.ts';
+import { answersComment } from '#roles/policy/definitions/comments.ts';
+import { matchesEvent } from '#roles/policy/definitions/rule.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import { isAboutOpenPull } from '../../context/prompts/subject.ts';
 import { findShare, HourlyStarts } from './hourly-starts.ts';
 import { isMeshWork } from './mesh-work.ts';

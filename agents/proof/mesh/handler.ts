@@ -1,6 +1,6 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import { type HandlerSelector, toAgentHandler } from '../../../roles/general/workflow/runner.ts';
-import { asksForProofs } from '../../../roles/policy/proof.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { type HandlerSelector, toAgentHandler } from '#roles/general/workflow/runner.ts';
+import { asksForProofs } from '#roles/policy/proof.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { unequippedError } from '../../develop/developer/prerequisites.ts';

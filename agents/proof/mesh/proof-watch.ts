@@ -1,12 +1,12 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { Follower } from '../../../roles/background/follower.ts';
-import { PROOF_TYPE, PROOFS_WANTED } from '../../../roles/policy/proof.ts';
-import type { CommittedRecord } from '../../../roles/ports/store/journal.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { timestamp } from '#protocols/time.ts';
+import { Follower } from '#roles/background/follower.ts';
+import { PROOF_TYPE, PROOFS_WANTED } from '#roles/policy/proof.ts';
+import type { CommittedRecord } from '#roles/ports/store/journal.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { deriveEvent, MAX_CAUSE_AGE_MS } from '../../develop/followers/due-events.ts';
 import { DEBOUNCE_MS, type PullWatchParts, START_WAIT_MS, writeDueEvents } from '../../develop/followers/pull-watch.ts';
 

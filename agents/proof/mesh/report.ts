@@ -1,9 +1,9 @@
-import { plural } from '../../../lib/plural.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import { gradeProof, labelProof } from '../../../protocols/display/proof-text.ts';
-import type { Proof } from '../../../protocols/work/proof.ts';
-import { type Analysis, createNoteAnalysis, NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import { truncate } from '#lib/truncate.ts';
+import { gradeProof, labelProof } from '#protocols/display/proof-text.ts';
+import type { Proof } from '#protocols/work/proof.ts';
+import { type Analysis, createNoteAnalysis, NO_USAGE } from '#roles/general/workflow/analysis.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { addUsage } from '../../runtime/loop/transcript.ts';

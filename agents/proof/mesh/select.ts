@@ -1,7 +1,7 @@
-import { labelProof } from '../../../protocols/display/proof-text.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { parseProofEvent } from '../../../roles/policy/proof.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import { labelProof } from '#protocols/display/proof-text.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { parseProofEvent } from '#roles/policy/proof.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { loadOpenRemarks, loadThreadRemarkId } from '../../develop/developer/fix/remarks.ts';

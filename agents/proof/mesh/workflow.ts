@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { sharedKey } from '../../../protocols/effects/effects.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { StepResult, Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS, PROOF_STARTED, parseProofEvent } from '../../../roles/policy/proof.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import { loadSubjectActions } from '../../../roles/replica/queries/subject-actions.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
+import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS, PROOF_STARTED, parseProofEvent } from '#roles/policy/proof.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
 import { createStepContext, pinToHead } from '../../context/task/step-context.ts';
 import { postAnswer, postReply, RULES_ATTRIBUTION } from '../../develop/developer/answer.ts';
 import { findRunObstacle } from '../../develop/developer/fix/obstacles.ts';

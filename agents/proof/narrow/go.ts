@@ -1,5 +1,5 @@
-import { joinShellWords } from '../../../lib/shell-words.ts';
-import { MAX_WHOLE_SUITE_GO_FILES } from '../../../protocols/work/proof.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { MAX_WHOLE_SUITE_GO_FILES } from '#protocols/work/proof.ts';
 import { folderOf, isWithin } from '../../repository/testing/facts.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
 

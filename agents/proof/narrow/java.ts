@@ -1,4 +1,4 @@
-import { findJavaModule, selectJavaModule } from '../../../protocols/repositories/java-modules.ts';
+import { findJavaModule, selectJavaModule } from '#protocols/repositories/java-modules.ts';
 import { joinPath } from '../../repository/testing/facts.ts';
 import { COMPOUND, type Narrower, toRelative, withArguments } from './narrowing.ts';
 

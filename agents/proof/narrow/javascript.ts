@@ -1,5 +1,5 @@
-import { asObject } from '../../../lib/json.ts';
-import { compileSearchGlob } from '../../../roles/text/patterns/search-glob.ts';
+import { asObject } from '#lib/json.ts';
+import { compileSearchGlob } from '#roles/text/patterns/search-glob.ts';
 import {
   fileNameOf,
   folderOf,

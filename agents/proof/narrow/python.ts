@@ -1,4 +1,4 @@
-import { resolvePath } from '../../../lib/resolve-path.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
 import { fileNameOf, isWithin, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { JUNIT_OPTION } from '../../repository/testing/suite.ts';
 import { IDENTIFIER, type Narrower, toRelative } from './narrowing.ts';

@@ -1,6 +1,6 @@
-import { asObject, type JsonObject } from '../../../lib/json.ts';
-import { resolvePath } from '../../../lib/resolve-path.ts';
-import { readCargoManifest } from '../../../protocols/repositories/cargo-workspace.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { readCargoManifest } from '#protocols/repositories/cargo-workspace.ts';
 import { folderOf, isWithin, joinPath, listAncestors, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { toRelative } from './narrowing.ts';
 

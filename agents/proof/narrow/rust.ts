@@ -1,6 +1,6 @@
-import { joinShellWords } from '../../../lib/shell-words.ts';
-import { readCargoWorkspace } from '../../../protocols/repositories/cargo-workspace.ts';
-import { MAX_WHOLE_SUITE_CRATES } from '../../../protocols/work/proof.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { readCargoWorkspace } from '#protocols/repositories/cargo-workspace.ts';
+import { MAX_WHOLE_SUITE_CRATES } from '#protocols/work/proof.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { isCargoMember } from '../../repository/testing/members.ts';
 import type { TestSuite } from '../../repository/testing/suite.ts';

@@ -1,7 +1,7 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';

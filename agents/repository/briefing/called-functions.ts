@@ -1,6 +1,6 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { listSide, parseHunks } from '../../../roles/text/diff/hunks.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import { type Callee, MAX_CHARS } from '../code/callees.ts';
 import type { BriefingDocument } from './document.ts';
 

@@ -1,8 +1,8 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { truncateGraphemes } from '../../../lib/truncate.ts';
-import type { PromptDocument } from '../../../roles/general/workflow/workflow.ts';
-import { formatUnreadNote, mayBeUnintended } from '../../../roles/text/markdown/removals.ts';
-import { cleanMarkdown } from '../../../roles/text/markdown/untrusted.ts';
+import { sumBy } from '#lib/sum.ts';
+import { truncateGraphemes } from '#lib/truncate.ts';
+import type { PromptDocument } from '#roles/general/workflow/workflow.ts';
+import { formatUnreadNote, mayBeUnintended } from '#roles/text/markdown/removals.ts';
+import { cleanMarkdown } from '#roles/text/markdown/untrusted.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 
 /** One text of a briefing. */

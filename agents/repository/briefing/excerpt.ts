@@ -1,5 +1,5 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { type Section, splitSections } from '../../../roles/text/markdown/sections.ts';
+import { truncate } from '#lib/truncate.ts';
+import { type Section, splitSections } from '#roles/text/markdown/sections.ts';
 import { formatShortList } from '../diff/page-text.ts';
 import { truncateAtLine } from './document.ts';
 

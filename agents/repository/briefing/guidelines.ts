@@ -1,8 +1,8 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { listDirectories } from '../../../lib/list-directories.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeFile } from '../../../roles/ports/forge/forge.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { listDirectories } from '#lib/list-directories.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';

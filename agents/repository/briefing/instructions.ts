@@ -1,7 +1,7 @@
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { BriefingDocument } from './document.ts';
 
 const HEADING =

@@ -1,7 +1,7 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import type { Templates } from '../../../roles/ports/templates.ts';
-import { detectLanguage } from '../../../roles/text/diff/language.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { Templates } from '#roles/ports/templates.ts';
+import { detectLanguage } from '#roles/text/diff/language.ts';
 
 const MAX_LANGUAGES = 4;
 

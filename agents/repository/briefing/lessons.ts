@@ -1,6 +1,6 @@
-import type { Lesson } from '../../../protocols/records/lesson-record.ts';
-import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Lesson } from '#protocols/records/lesson-record.ts';
+import { isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { BriefingDocument } from './document.ts';
 
 const HEADING =

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { findCallees } from '../code/callees.ts';

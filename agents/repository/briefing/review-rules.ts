@@ -1,9 +1,9 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { listDirectories } from '../../../lib/list-directories.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { ForgeFile, Listing } from '../../../roles/ports/forge/forge.ts';
-import { matchesPath } from '../../../roles/text/patterns/path-pattern.ts';
-import { isSelected } from '../../../roles/text/patterns/selection.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { listDirectories } from '#lib/list-directories.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ForgeFile, Listing } from '#roles/ports/forge/forge.ts';
+import { matchesPath } from '#roles/text/patterns/path-pattern.ts';
+import { isSelected } from '#roles/text/patterns/selection.ts';
 import { followLinks } from '../../context/settings/follow-links.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { REASONS, type RuleFiles, readRuleFiles } from './rule-files.ts';

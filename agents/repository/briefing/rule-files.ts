@@ -1,6 +1,6 @@
-import type { ForgeFile } from '../../../roles/ports/forge/forge.ts';
-import { formatRemovalNote } from '../../../roles/text/markdown/removals.ts';
-import { cleanSource, stripCode } from '../../../roles/text/markdown/source.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
+import { formatRemovalNote } from '#roles/text/markdown/removals.ts';
+import { cleanSource, stripCode } from '#roles/text/markdown/source.ts';
 import { followLinks, resolveRelativePath } from '../../context/settings/follow-links.ts';
 
 export interface RuleFiles {

@@ -1,7 +1,7 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
-import type { BaseFile } from '../../../roles/ports/code/workspace.ts';
-import type { Forge, ForgeFile } from '../../../roles/ports/forge/forge.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
+import type { BaseFile } from '#roles/ports/code/workspace.ts';
+import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { CONTRIBUTING_FILE } from './guidelines.ts';

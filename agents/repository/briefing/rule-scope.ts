@@ -1,6 +1,6 @@
-import { splitFrontMatter } from '../../../protocols/definitions/front-matter.ts';
-import { normalizeNewlines } from '../../../protocols/settings/text.ts';
-import { hasTooManyAlternatives } from '../../../roles/text/patterns/search-glob.ts';
+import { splitFrontMatter } from '#protocols/definitions/front-matter.ts';
+import { normalizeNewlines } from '#protocols/settings/text.ts';
+import { hasTooManyAlternatives } from '#roles/text/patterns/search-glob.ts';
 
 /** What the front matter of Copilot, Cursor or Claude Code says about a rule. */
 export interface RuleScope {

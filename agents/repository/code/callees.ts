@@ -1,10 +1,10 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import type { GitReader, LineMatch } from '../../../roles/ports/code/git-reader.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { revertPatch, splitLines } from '../../../roles/text/diff/hunks.ts';
-import { classifyUnnamed, rankFiles } from '../../../roles/text/diff/rank.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import type { GitReader, LineMatch } from '#roles/ports/code/git-reader.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
+import { classifyUnnamed, rankFiles } from '#roles/text/diff/rank.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { createReadableFilter, filterSourceLines } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type Call, listCalls } from './calls.ts';

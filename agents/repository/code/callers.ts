@@ -1,8 +1,8 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { LineMatch } from '../../../roles/ports/code/git-reader.ts';
-import type { Syntax } from '../../../roles/ports/code/syntax.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
 import { filterSourceLines } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type ChangedName, isTestPath, listChangedNames, type NameChange } from './changed-names.ts';

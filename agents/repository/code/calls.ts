@@ -1,5 +1,5 @@
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseHunks } from '../../../roles/text/diff/hunks.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseHunks } from '#roles/text/diff/hunks.ts';
 import { detectLanguage, isCode, type Language, parseDefinition } from './definitions.ts';
 import { stripText } from './rank-uses.ts';
 import { parseQualifier, type Reference } from './resolver.ts';

@@ -1,5 +1,5 @@
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { type Edit, listEdits, listSide, revertPatch } from '../../../roles/text/diff/hunks.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { type Edit, listEdits, listSide, revertPatch } from '#roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import {
   detectLanguage,

@@ -1,7 +1,7 @@
-import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { type Hunk, matchesNewSide, parseHunks, splitLines } from '../../../roles/text/diff/hunks.ts';
-import { classifyUnnamed, rankFiles } from '../../../roles/text/diff/rank.ts';
+import type { GitReader } from '#roles/ports/code/git-reader.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { type Hunk, matchesNewSide, parseHunks, splitLines } from '#roles/text/diff/hunks.ts';
+import { classifyUnnamed, rankFiles } from '#roles/text/diff/rank.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';

@@ -1,4 +1,4 @@
-import type { LineSpan } from '../../../roles/text/diff/hunks.ts';
+import type { LineSpan } from '#roles/text/diff/hunks.ts';
 
 /** Recognises definitions by their first line and their extent by indentation, which needs no grammar to be loaded. */
 

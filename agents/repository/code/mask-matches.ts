@@ -1,7 +1,7 @@
-import { truncateGraphemes } from '../../../lib/truncate.ts';
-import type { GrepResult, LineMatch } from '../../../roles/ports/code/git-reader.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { type Redact, splitAtMasks } from '../../../roles/text/secrets/redact.ts';
+import { truncateGraphemes } from '#lib/truncate.ts';
+import type { GrepResult, LineMatch } from '#roles/ports/code/git-reader.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { type Redact, splitAtMasks } from '#roles/text/secrets/redact.ts';
 
 /** The name of a secret may be this many lines away from its value. */
 const CONTEXT_LINES = 6;

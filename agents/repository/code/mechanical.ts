@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { type Edit, listEdits } from '../../../roles/text/diff/hunks.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { type Edit, listEdits } from '#roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import { isCode, type Language } from './definitions.ts';
 

@@ -1,5 +1,5 @@
-import type { LineMatch } from '../../../roles/ports/code/git-reader.ts';
-import type { Syntax } from '../../../roles/ports/code/syntax.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { type ChangedName, isTestPath } from './changed-names.ts';
 import { toDirectory } from './modules.ts';
 import { parseQualifier, type Reference } from './resolver.ts';

@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { detectLanguage, type Language, type Owner } from './definitions.ts';
 import { type Imports, parseImports } from './imports.ts';
 import { describeModule, FIT, isNamedAfter, type Module, mayReexport, measureFit, toDirectory } from './modules.ts';

@@ -1,4 +1,4 @@
-import type { LineMatch } from '../../../roles/ports/code/git-reader.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
 import type { ChangedName } from './changed-names.ts';
 import { detectLanguage, parseDefinition } from './definitions.ts';
 import { isNamedAfter, listManifests, toDirectory } from './modules.ts';

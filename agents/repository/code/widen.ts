@@ -1,6 +1,6 @@
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import type { LineSpan } from '../../../roles/text/diff/hunks.ts';
-import { addContext, type Edit, formatHunks, listEdits } from '../../../roles/text/diff/hunks.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { LineSpan } from '#roles/text/diff/hunks.ts';
+import { addContext, type Edit, formatHunks, listEdits } from '#roles/text/diff/hunks.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import type { PagedFile } from '../diff/pages.ts';
 import { isTestPath } from './changed-names.ts';

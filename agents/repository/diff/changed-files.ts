@@ -1,6 +1,6 @@
-import type { ReviewNote } from '../../../protocols/work/result.ts';
-import type { ChangedFile, CommitRange, Forge, Listing } from '../../../roles/ports/forge/forge.ts';
-import { classifyUnnamed } from '../../../roles/text/diff/rank.ts';
+import type { ReviewNote } from '#protocols/work/result.ts';
+import type { ChangedFile, CommitRange, Forge, Listing } from '#roles/ports/forge/forge.ts';
+import { classifyUnnamed } from '#roles/text/diff/rank.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { revertPatch, splitLines } from '../../../roles/text/diff/hunks.ts';
-import { parseHunkHeader, splitHunks } from '../../../roles/text/diff/lines.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
+import { parseHunkHeader, splitHunks } from '#roles/text/diff/lines.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 

@@ -1,5 +1,5 @@
-import { formatMode, hasUnknownMode, isPointer } from '../../../protocols/repositories/file-mode.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { formatMode, hasUnknownMode, isPointer } from '#protocols/repositories/file-mode.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { findSkipReason, lacksPatch } from './changed-files.ts';
 import { isIdentical, listHunks, toPlacement } from './hunk-places.ts';
 import type { PagedFile } from './pages.ts';

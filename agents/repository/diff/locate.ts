@@ -1,5 +1,5 @@
-import type { Finding } from '../../../protocols/work/result.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import type { Finding } from '#protocols/work/result.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 
 /** `path:12`, `path:12-14`, `path:12:5`, `path#L12`, `path (line 12)`. */
 const LINE_SUFFIX = /(?::|#L|,? \(?lines? )(\d{1,7})(?:[-–:]L?\d{1,7})?\)?$/;

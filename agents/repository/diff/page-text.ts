@@ -1,6 +1,6 @@
-import { hasUnknownMode } from '../../../protocols/repositories/file-mode.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { hasUnknownMode } from '#protocols/repositories/file-mode.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import {
   type DiffPage,

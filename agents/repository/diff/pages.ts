@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { describeModes } from '../../../protocols/repositories/file-mode.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { rankFiles } from '../../../roles/text/diff/rank.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { describeModes } from '#protocols/repositories/file-mode.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { rankFiles } from '#roles/text/diff/rank.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { findSkipReason, lacksPatch } from './changed-files.ts';
 import { digestPatch, preparePatch } from './prepared-patch.ts';
 

@@ -1,10 +1,10 @@
 import { LRUCache } from 'lru-cache';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
-import { formatRemovals } from '../../../roles/text/markdown/removals.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
+import { formatRemovals } from '#roles/text/markdown/removals.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface PreparedPatch {
   /** With line numbers, sanitized and masked. */

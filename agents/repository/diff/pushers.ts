@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isNewHead } from '../../../roles/policy/forges/forges.ts';
-import type { Forge, IssueRef } from '../../../roles/ports/forge/forge.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isNewHead } from '#roles/policy/forges/forges.ts';
+import type { Forge, IssueRef } from '#roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { isAuthorExcluded, type ReviewSettings, UNKNOWN_PUSHER } from './review-scope.ts';
 

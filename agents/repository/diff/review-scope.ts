@@ -1,11 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import {
-  REPOSITORY_SETTINGS_FILES,
-  type RepositorySettings,
-} from '../../../protocols/repositories/repository-settings.ts';
-import { matchesGlob, matchesName } from '../../../roles/text/patterns/glob.ts';
-import { isSelected } from '../../../roles/text/patterns/selection.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { REPOSITORY_SETTINGS_FILES, type RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import { matchesGlob, matchesName } from '#roles/text/patterns/glob.ts';
+import { isSelected } from '#roles/text/patterns/selection.ts';
 
 export type ReviewSettings = RepositorySettings['reviews'];
 

@@ -1,6 +1,6 @@
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { ChangedFile, CommitRange, Forge } from '../../../roles/ports/forge/forge.ts';
-import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ChangedFile, CommitRange, Forge } from '#roles/ports/forge/forge.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isNewHead } from '../../../roles/policy/forges/forges.ts';
-import { parseReviewCommand } from '../../../roles/policy/review.ts';
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
-import type { ShareableChange } from '../../../roles/ports/forge/shareable-change.ts';
-import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isNewHead } from '#roles/policy/forges/forges.ts';
+import { parseReviewCommand } from '#roles/policy/review.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
+import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import type { ReviewScope } from './scope.ts';
 
 /** Returns the change that another org sent with its event; undefined if it sent none. */

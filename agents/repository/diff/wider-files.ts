@@ -1,5 +1,5 @@
-import { rankFiles } from '../../../roles/text/diff/rank.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { rankFiles } from '#roles/text/diff/rank.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { measureFile, type PagedFile } from './pages.ts';
 
 /**

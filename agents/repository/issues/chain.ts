@@ -1,4 +1,4 @@
-import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
+import { type EffectKey, sharedKey } from '#protocols/effects/effects.ts';
 
 /** Names an issue after its closed predecessor, so that concurrent tasks open the same one (E2). */
 export function nameNextIssue(

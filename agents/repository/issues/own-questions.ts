@@ -1,6 +1,6 @@
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import type { ForgeComment } from '../../../roles/ports/forge/forge.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import type { ApproverOptions } from '#roles/policy/approvers.ts';
+import type { ForgeComment } from '#roles/ports/forge/forge.ts';
 import { parseLegacyQuestion } from './legacy.ts';
 
 // Neither starts with `mindmesh:`, because `withMarker` disables such comments.

@@ -1,5 +1,5 @@
-import type { Permission } from '../../../protocols/repositories/permission.ts';
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
 
 /** Few issues have comments by more people. For the rest, their association with the repository counts. */
 const MAX_LOOKUPS = 30;

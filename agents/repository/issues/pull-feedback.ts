@@ -1,4 +1,4 @@
-import { isAddressed, isOnlyCommands, parseCommands } from '../../../roles/policy/commands.ts';
+import { isAddressed, isOnlyCommands, parseCommands } from '#roles/policy/commands.ts';
 
 /** Words that request nothing. Omits "ok" and "do it", which may answer a question of the developer. */
 const COURTESIES: ReadonlySet<string> = new Set(

@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { Lesson, LessonRecord } from '../../../protocols/records/lesson-record.ts';
-import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { Lesson, LessonRecord } from '#protocols/records/lesson-record.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { lessonKey } from './table.ts';
 
 /**

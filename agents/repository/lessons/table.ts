@@ -1,11 +1,11 @@
-import { isSamePosition } from '../../../protocols/ids.ts';
-import type { Lesson } from '../../../protocols/records/lesson-record.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { isNewerRecord, isRowCut, isValidTime } from '../../../roles/replica/tables/nodes.ts';
-import type { Sweep } from '../../../roles/replica/tables/projection.ts';
-import { byType, type Projection, put, remove } from '../../../roles/replica/tables/projection.ts';
-import { decodeRow, getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { isSamePosition } from '#protocols/ids.ts';
+import type { Lesson } from '#protocols/records/lesson-record.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { isNewerRecord, isRowCut, isValidTime } from '#roles/replica/tables/nodes.ts';
+import type { Sweep } from '#roles/replica/tables/projection.ts';
+import { byType, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
+import { decodeRow, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 
 /** A node that was offline for less than this still receives a lesson's tombstone, and does not restore the lesson. */
 const FORGOTTEN_KEEP_MS = 365 * DAY_MS;

@@ -1,6 +1,6 @@
-import { asObject } from '../../../lib/json.ts';
-import { parseToml } from '../../../lib/toml.ts';
-import { parseXml, selectTexts } from '../../../lib/xml.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
+import { parseXml, selectTexts } from '#lib/xml.ts';
 import { findFoldersWith, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import type { TestSuite } from './suite.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import type { TestCounts } from './runner-summaries.ts';
 
 /** https://pkg.go.dev/cmd/test2json#hdr-Output_Format */

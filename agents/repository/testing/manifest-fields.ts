@@ -1,4 +1,4 @@
-import { asObject, parseJson } from '../../../lib/json.ts';
+import { asObject, parseJson } from '#lib/json.ts';
 
 /**
  * Returns the fields of a JSON manifest, or none if the text is not a JSON object: repositories may hold anything under

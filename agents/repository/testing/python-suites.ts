@@ -1,5 +1,5 @@
-import { joinShellWords } from '../../../lib/shell-words.ts';
-import { readToxEnvironment } from '../../../protocols/repositories/tox.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { readToxEnvironment } from '#protocols/repositories/tox.ts';
 import {
   findFoldersWith,
   folderOf,

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { SandboxResult } from '../../../roles/ports/code/workspace.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { stripTerminalCodes } from '../../../roles/text/terminal-codes.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { SandboxResult } from '#roles/ports/code/workspace.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import { findEnvironmentFailure, MISSING_PROGRAM } from './environment-failures.ts';
 import { findErrorLine } from './error-line.ts';
 import { parseGoOutput } from './go-events.ts';

@@ -1,4 +1,4 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /** Test counts of one run, or the sum of several. */
 export interface TestCounts {

@@ -1,6 +1,6 @@
-import { asObject, type JsonObject } from '../../../lib/json.ts';
-import { resolvePath } from '../../../lib/resolve-path.ts';
-import { findScriptManager } from '../../../protocols/repositories/package-managers.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
 import {
   findFoldersWith,

@@ -1,4 +1,4 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { TestReport, TestRun } from './report.ts';
 
 /** Counts the tests that are skipped only with the change: new ones, or ones that it disables. */

@@ -1,7 +1,7 @@
-import { asObject } from '../../../lib/json.ts';
-import { readCargoWorkspace } from '../../../protocols/repositories/cargo-workspace.ts';
-import { findScriptManager } from '../../../protocols/repositories/package-managers.ts';
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
+import { asObject } from '#lib/json.ts';
+import { readCargoWorkspace } from '#protocols/repositories/cargo-workspace.ts';
+import { findScriptManager } from '#protocols/repositories/package-managers.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
 import {
   findFoldersWith,

@@ -1,5 +1,5 @@
-import { plural } from '../../../lib/plural.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { escapeCell, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import type { TestReport, TestRun } from './report.ts';
 import { countNewSkips, hasRunMoreTests } from './skipped.ts';

@@ -1,6 +1,6 @@
-import { resolvePath } from '../../../lib/resolve-path.ts';
-import { joinShellWords } from '../../../lib/shell-words.ts';
-import { parseToxVariable, TOX_ROOT, TOX_TEMP_DIR, type ToxEnvironment } from '../../../protocols/repositories/tox.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { parseToxVariable, TOX_ROOT, TOX_TEMP_DIR, type ToxEnvironment } from '#protocols/repositories/tox.ts';
 import { withCountOptions } from './suite.ts';
 
 // tox itself would create environments from the network, and the packages are already installed.

@@ -1,4 +1,4 @@
-import { splitLines } from '../../../roles/text/diff/hunks.ts';
+import { splitLines } from '#roles/text/diff/hunks.ts';
 import { detectLanguage, findEnd, parseDefinition } from '../../repository/code/definitions.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { listCitations, listCodeNames, listFileNames } from './mentions.ts';

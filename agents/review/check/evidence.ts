@@ -1,7 +1,7 @@
-import { truncateWithCount } from '../../../lib/truncate.ts';
-import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
-import { cleanJson, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { type Redact, redactTexts } from '../../../roles/text/secrets/redact.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
+import { cleanJson, cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { locateCitedCode, MAX_FINDING_CHARS } from './cited-code.ts';

@@ -1,5 +1,5 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
 import type { RemarkAtForge } from '../publishing/plan.ts';
 import { isFact, isFoundIn, isSeriousRemark, type Review } from '../remarks/remarks.ts';
 

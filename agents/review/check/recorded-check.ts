@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { generalOfSlot } from '../../../protocols/ids.ts';
-import type { Judgement } from '../../../protocols/work/verdicts.ts';
-import type { Model } from '../../../roles/ports/models/model.ts';
-import type { Templates } from '../../../roles/ports/templates.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import type { Judgement } from '#protocols/work/verdicts.ts';
+import type { Model } from '#roles/ports/models/model.ts';
+import type { Templates } from '#roles/ports/templates.ts';
 import type { RemarkAtForge } from '../publishing/plan.ts';
 import type { PullRecords } from '../pull-records.ts';
 import { SUMMARY_SLOT } from '../queries/history.ts';

@@ -1,4 +1,4 @@
-import type { CodePlace, ShownCode } from '../../../protocols/work/code-place.ts';
+import type { CodePlace, ShownCode } from '#protocols/work/code-place.ts';
 
 /** Of each kind. They are part of checkpoints and of the result. */
 export const MAX_SHOWN_PLACES = 60;

@@ -1,7 +1,7 @@
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../roles/text/diff/lines.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { revertChange } from '../../runtime/tools/files/base-file.ts';
 import type { ReadFile } from '../remarks/repeats.ts';
 

@@ -1,7 +1,7 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import { splitLines } from '../../../roles/text/diff/hunks.ts';
-import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import { splitLines } from '#roles/text/diff/hunks.ts';
+import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
 import { isTestPath } from '../../repository/code/changed-names.ts';
 import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../repository/code/definitions.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';

@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { isObject } from '../../../lib/json.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import { compileDataSchema } from '../../../protocols/work/answer-data.ts';
-import { type ProposalText, ProposalTextSchema } from '../../../protocols/work/proposal.ts';
-import { type Answer, AnswerSchema, FindingSchema } from '../../../protocols/work/result.ts';
-import type { SpecialistRequest } from '../../../protocols/work/review-team.ts';
-import { type ChangeClaim, ChangeClaimSchema } from '../../../roles/general/workflow/change-claim.ts';
-import type { OutputFormat } from '../../../roles/ports/models/model.ts';
+import { isObject } from '#lib/json.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import { compileDataSchema } from '#protocols/work/answer-data.ts';
+import { type ProposalText, ProposalTextSchema } from '#protocols/work/proposal.ts';
+import { type Answer, AnswerSchema, FindingSchema } from '#protocols/work/result.ts';
+import type { SpecialistRequest } from '#protocols/work/review-team.ts';
+import { type ChangeClaim, ChangeClaimSchema } from '#roles/general/workflow/change-claim.ts';
+import type { OutputFormat } from '#roles/ports/models/model.ts';
 
 /** An answer as the model writes it. */
 export type ModelAnswer = Answer & {

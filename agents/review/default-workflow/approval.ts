@@ -1,9 +1,9 @@
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { ToolName } from '../../../protocols/manifest.ts';
-import { requireApproval } from '../../../roles/general/workflow/ask-approval.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import type { AuditedAction } from '../../../roles/general/workflow/workflow.ts';
-import type { EffectKind } from '../../../roles/ports/effects.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ToolName } from '#protocols/manifest.ts';
+import { requireApproval } from '#roles/general/workflow/ask-approval.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
+import type { EffectKind } from '#roles/ports/effects.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { PlannedEffect } from '../../runtime/outputs/output.ts';
 import type { Intent } from '../../runtime/tools/tool.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import { type Answer, AnswerSchema, type Incomplete, ROLLOUTS } from '../../../protocols/work/result.ts';
-import { fitAnswer, rankFinding } from '../../../roles/policy/fit-answer.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { IncompleteCause } from '#protocols/work/incomplete.ts';
+import { type Answer, AnswerSchema, type Incomplete, ROLLOUTS } from '#protocols/work/result.ts';
+import { fitAnswer, rankFinding } from '#roles/policy/fit-answer.ts';
 import { findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
 import { locateFinding } from '../../repository/diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../../repository/diff/pages.ts';

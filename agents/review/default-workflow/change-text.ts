@@ -1,6 +1,6 @@
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import {

@@ -1,9 +1,9 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { hasTrait, parseGeneralName } from '../../../protocols/generals.ts';
-import type { SpecialistRequest } from '../../../protocols/work/review-team.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { fitAnswer } from '../../../roles/policy/fit-answer.ts';
+import { truncate } from '#lib/truncate.ts';
+import { hasTrait, parseGeneralName } from '#protocols/generals.ts';
+import type { SpecialistRequest } from '#protocols/work/review-team.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findRuleFindings } from '../../runtime/rules/offline-answer.ts';
 import { type EarlierRemark, isOwnOpen } from '../remarks/earlier-remarks.ts';

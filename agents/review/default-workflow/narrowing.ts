@@ -1,10 +1,10 @@
-import { plural } from '../../../lib/plural.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { hasFeature } from '../../../protocols/presence.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { hasFeature } from '#protocols/presence.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { hasOwnManifest, type StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';

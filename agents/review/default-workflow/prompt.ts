@@ -1,6 +1,6 @@
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import { TOOL_ACCESS } from '../../../roles/policy/allowed-tools.ts';
-import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import { TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
+import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../../context/prompts/prompt.ts';
 import { listCallableTools, type StepContext } from '../../context/task/step-context.ts';

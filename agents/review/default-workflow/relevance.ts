@@ -1,6 +1,6 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '../../../roles/policy/review.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '#roles/policy/review.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';

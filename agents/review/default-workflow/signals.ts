@@ -1,9 +1,9 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { ReviewSignal } from '../../../protocols/manifest.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { changesOnlyComments, isCommentLine } from '../../../roles/text/diff/comments.ts';
-import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { truncate } from '#lib/truncate.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import type { ReviewSignal } from '#protocols/manifest.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { changesOnlyComments, isCommentLine } from '#roles/text/diff/comments.ts';
+import { isPathSelected } from '#roles/text/patterns/selection.ts';
 import { isTrustedAuthor } from '../../context/task/author-trust.ts';
 import { hasOwnManifest, readSharedPull, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';

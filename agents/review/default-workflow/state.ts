@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { EffectKeySchema, EffectTargetSchema } from '../../../protocols/effects/effects.ts';
-import { IncompleteSchema } from '../../../protocols/work/result.ts';
-import { SpecialistRequestSchema } from '../../../protocols/work/review-team.ts';
-import { StoredAnalysisSchema } from '../../../roles/general/workflow/analysis.ts';
-import { EFFECT_CLASSES, type EffectKind } from '../../../roles/ports/effects.ts';
+import { EffectKeySchema, EffectTargetSchema } from '#protocols/effects/effects.ts';
+import { IncompleteSchema } from '#protocols/work/result.ts';
+import { SpecialistRequestSchema } from '#protocols/work/review-team.ts';
+import { StoredAnalysisSchema } from '#roles/general/workflow/analysis.ts';
+import { EFFECT_CLASSES, type EffectKind } from '#roles/ports/effects.ts';
 import { TranscriptSchema } from '../../runtime/loop/transcript.ts';
 import type { PlannedEffect } from '../../runtime/outputs/output.ts';
 import { ReviewSessionSchema } from '../reviewing.ts';

@@ -8,12 +8,12 @@
 // has seen it, and decides what it still needs.
 // The prompt of a campaign only names the repository, so there "nothing to do" without a valid call is not done at all.
 
-import { truncate } from '../../../lib/truncate.ts';
-import { isActivityTool } from '../../../protocols/manifest.ts';
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
-import type { Answer } from '../../../protocols/work/result.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { ToolCall } from '../../../roles/ports/models/model.ts';
+import { truncate } from '#lib/truncate.ts';
+import { isActivityTool } from '#protocols/manifest.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
+import type { Answer } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { ToolCall } from '#roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
 import { findUsedCommand, isNoReply } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';

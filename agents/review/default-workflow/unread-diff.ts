@@ -1,8 +1,8 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { hasForgeAccess } from '../../../roles/policy/forge-access.ts';
-import { listNodesWithForge } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
+import { listNodesWithForge } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { type StepContext, shouldReadDiff } from '../../context/task/step-context.ts';
 import { withRetry } from '../retry.ts';
 import { isReview, type ReviewSession, type ReviewStart } from '../reviewing.ts';

@@ -1,6 +1,6 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import type { Dismissal } from '../../../protocols/work/dismissal.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import type { Dismissal } from '#protocols/work/dismissal.ts';
 
 /** How much a finding weighs. Any defect weighs more than a suggested test. */
 export interface Weight {

@@ -1,6 +1,6 @@
-import type { CarriedDismissal } from '../../../protocols/work/dismissal.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
-import { detectLanguage } from '../../../roles/text/diff/language.ts';
+import type { CarriedDismissal } from '#protocols/work/dismissal.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
+import { detectLanguage } from '#roles/text/diff/language.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { readPublished } from '../publishing/published.ts';
 import { hasAllRecords, loadPullRecords } from '../pull-records.ts';

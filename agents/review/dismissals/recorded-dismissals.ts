@@ -1,6 +1,6 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { Dismissal, ThreadChange } from '../../../protocols/work/dismissal.ts';
-import type { Recorded } from '../../../roles/replica/queries/subject-actions.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Dismissal, ThreadChange } from '#protocols/work/dismissal.ts';
+import type { Recorded } from '#roles/replica/queries/subject-actions.ts';
 import type { FindingOverride } from '../overrides/overrides.ts';
 import type { RecordedReview } from '../queries/history.ts';
 import type { RecordedJudgement } from '../queries/judgements.ts';

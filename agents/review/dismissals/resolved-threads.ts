@@ -1,7 +1,7 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { computeDigest, type EventId, generalOfSlot } from '../../../protocols/ids.ts';
-import { FINDING_REOPENED, FINDING_RESOLVED, type ThreadChange } from '../../../protocols/work/dismissal.ts';
-import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
+import { truncate } from '#lib/truncate.ts';
+import { computeDigest, type EventId, generalOfSlot } from '#protocols/ids.ts';
+import { FINDING_REOPENED, FINDING_RESOLVED, type ThreadChange } from '#protocols/work/dismissal.ts';
+import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
 import { SUMMARY_SLOT } from '../queries/history.ts';
 import { THREAD_CHANGE_ID_PREFIX } from '../queries/thread-changes.ts';
 import { type Decision, hasId, type Remark } from '../remarks/remarks.ts';

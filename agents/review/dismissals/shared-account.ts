@@ -1,5 +1,5 @@
-import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { ReviewThread, ReviewThreads } from '#roles/ports/forge/review-threads.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { PublishedState } from '../publishing/published.ts';
 import { parseDismissedMarker } from '../publishing/summary-marker.ts';
 import { hasAllRecords, type PullRecords } from '../pull-records.ts';

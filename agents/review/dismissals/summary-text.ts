@@ -1,7 +1,7 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { describeDismissal, formatDismissed } from '../../../protocols/display/dismissal-text.ts';
-import { formatFindingId } from '../../../protocols/work/finding-id.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import { describeDismissal, formatDismissed } from '#protocols/display/dismissal-text.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import type { Override } from '../overrides/overrides.ts';
 import type { RemarkAtForge } from '../publishing/plan.ts';

@@ -1,11 +1,11 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { isResumedReview } from '../../../roles/policy/review.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { isPendingDeadLetter } from '../../../roles/replica/tables/ends.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
+import { isResumedReview } from '#roles/policy/review.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { isPendingDeadLetter } from '#roles/replica/tables/ends.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';
 
 /** Drops the dead letters whose work a resumed review has done, so that they need no operator. */

@@ -1,9 +1,9 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import { isNewHead } from '../../../roles/policy/forges/forges.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { loadDecidedEvents } from '../../../roles/replica/queries/subject-events.ts';
-import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isNewHead } from '#roles/policy/forges/forges.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadDecidedEvents } from '#roles/replica/queries/subject-events.ts';
+import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { pickNewestHead } from '../tables/reviews.ts';
 
 export interface ReturnedHead {

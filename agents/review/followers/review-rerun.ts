@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { REVIEW_CHECK } from '../../../protocols/work/review-state.ts';
-import { isFromForge, shortTypeOf } from '../../../roles/policy/forges/forges.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { REVIEW_CHECK } from '#protocols/work/review-state.ts';
+import { isFromForge, shortTypeOf } from '#roles/policy/forges/forges.ts';
 
 /**
  * Returns the commit on whose check `mindmesh`, or on whose whole suite, a person clicked "Re-run". GitHub offers that

@@ -1,9 +1,9 @@
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
-import { isWait } from '../../../roles/general/workflow/waits.ts';
-import { isNewHead } from '../../../roles/policy/forges/forges.ts';
-import { getHeadToReview, parseReviewCommand } from '../../../roles/policy/review.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { AgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import { isNewHead } from '#roles/policy/forges/forges.ts';
+import { getHeadToReview, parseReviewCommand } from '#roles/policy/review.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { isReviewTask } from '../../context/prompts/reply.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';

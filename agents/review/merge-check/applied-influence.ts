@@ -1,6 +1,6 @@
-import { formatSetStamp, type SetStamp } from '../../../protocols/definitions/set-stamp.ts';
-import { formatSet } from '../../../protocols/display/set-text.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
+import { formatSetStamp, type SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { formatSet } from '#protocols/display/set-text.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
 import type { GeneralProgress } from '../queries/general-review.ts';
 import type { HeadReview } from '../queries/review-state.ts';

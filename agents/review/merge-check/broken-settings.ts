@@ -1,6 +1,6 @@
-import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
-import { REPOSITORY_SETTINGS_FILES } from '../../../protocols/repositories/repository-settings.ts';
-import type { ChangedFile, Forge } from '../../../roles/ports/forge/forge.ts';
+import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
+import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
+import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import { changesSettings, fetchSettingsFile } from '../../context/settings/repository-settings.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 

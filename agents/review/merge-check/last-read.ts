@@ -1,11 +1,11 @@
 // With `reviews.once`, a push may be skipped only on the evidence of an earlier commit. Tasks decide by it, and the
 // check judges it again, so that it names no commit that was not read (W12).
-import type { EventId } from '../../../protocols/ids.ts';
-import { hasFeature } from '../../../protocols/presence.ts';
-import { isPullRequestResumed } from '../../../roles/policy/forges/forges.ts';
-import { getHeadToReview, type ReviewedHead } from '../../../roles/policy/review.ts';
-import { listNodesWithForge } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { hasFeature } from '#protocols/presence.ts';
+import { isPullRequestResumed } from '#roles/policy/forges/forges.ts';
+import { getHeadToReview, type ReviewedHead } from '#roles/policy/review.ts';
+import { listNodesWithForge } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { type HeadReview, loadHeadReview, type ReviewStateParts } from '../queries/review-state.ts';

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isFromForge, isNewBase, isNewHead, shortTypeOf } from '../../../roles/policy/forges/forges.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isFromForge, isNewBase, isNewHead, shortTypeOf } from '#roles/policy/forges/forges.ts';
 
 /** A commit that GitHub created to test a pull request in a merge queue. Required checks must pass on it too. */
 export interface QueuedCommit {

@@ -1,6 +1,6 @@
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import type { Dismissal } from '../../../protocols/work/dismissal.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import type { Dismissal } from '#protocols/work/dismissal.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { MIN_CHECK_TIMEOUT_MS } from '../check/check-findings.ts';
 import { computeCheckDeadline } from '../check/recorded-check.ts';

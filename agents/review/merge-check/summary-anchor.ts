@@ -1,6 +1,6 @@
-import type { EffectRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import type { EffectService } from '../../../roles/ports/effects.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { EffectRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { EffectService } from '#roles/ports/effects.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { summaryKey } from '../publishing/summary-coverage.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { SUMMARY_SLOT } from '../queries/history.ts';

@@ -1,9 +1,9 @@
-import { plural } from '../../../lib/plural.ts';
-import { formatSetStamp, type SetStamp } from '../../../protocols/definitions/set-stamp.ts';
-import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../../protocols/repositories/repository-settings.ts';
-import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
-import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '../../../protocols/work/review-state.ts';
+import { plural } from '#lib/plural.ts';
+import { formatSetStamp, type SetStamp } from '#protocols/definitions/set-stamp.ts';
+import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
+import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
+import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
+import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '#protocols/work/review-state.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';

@@ -1,10 +1,10 @@
-import { gradeProof, type ProofGrade } from '../../../protocols/display/proof-text.ts';
-import type { RemarkOutcome, RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { detectLanguage } from '../../../roles/text/diff/language.ts';
+import { gradeProof, type ProofGrade } from '#protocols/display/proof-text.ts';
+import type { RemarkOutcome, RemarkOutcomes } from '#protocols/records/outcome-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { detectLanguage } from '#roles/text/diff/language.ts';
 import type { RemarkAtForge } from '../publishing/plan.ts';
 import { hasId, type Remark, type Review } from '../remarks/remarks.ts';
 import { appendOutcomes } from '../tables/append-outcomes.ts';

@@ -1,8 +1,8 @@
-import type { FindingProof, SubjectFinding } from '../../../protocols/api/results.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { formatFindingId } from '../../../protocols/work/finding-id.ts';
-import type { Proof } from '../../../protocols/work/proof.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { FindingProof, SubjectFinding } from '#protocols/api/results.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import type { Proof } from '#protocols/work/proof.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { isSuggestionTested, selectProof } from '../remarks/proofs.ts';
 import { collectRemarks, hasId, isFoundIn, type Remark } from '../remarks/remarks.ts';

@@ -1,7 +1,7 @@
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Override } from './overrides.ts';
 import { getHeadOverride } from './overrides.ts';
 

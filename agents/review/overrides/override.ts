@@ -1,15 +1,15 @@
-import { truncate } from '../../../lib/truncate.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
-import { OVERRIDE_LIMITS, type OverrideTarget } from '../../../protocols/records/override-record.ts';
-import { parseFindingId } from '../../../protocols/work/finding-id.ts';
-import type { OverrideFacts, OverrideRefusal } from '../../../protocols/work/override.ts';
-import { isWrittenByPerson } from '../../../roles/policy/approvers.ts';
-import { splitWords } from '../../../roles/policy/command-arguments.ts';
-import { type CommandOf, findCommands } from '../../../roles/policy/commands.ts';
-import { hasForgeAccess } from '../../../roles/policy/forge-access.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { OVERRIDE_LIMITS, type OverrideTarget } from '#protocols/records/override-record.ts';
+import { parseFindingId } from '#protocols/work/finding-id.ts';
+import type { OverrideFacts, OverrideRefusal } from '#protocols/work/override.ts';
+import { isWrittenByPerson } from '#roles/policy/approvers.ts';
+import { splitWords } from '#roles/policy/command-arguments.ts';
+import { type CommandOf, findCommands } from '#roles/policy/commands.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 export type OverrideCommand = CommandOf<'override'>;
 

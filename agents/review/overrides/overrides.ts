@@ -1,9 +1,9 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { OverrideRecord } from '../../../protocols/records/override-record.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { ReviewedHead } from '../../../roles/policy/review.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { OverrideRecord } from '#protocols/records/override-record.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import type { ReviewedHead } from '#roles/policy/review.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { REASON_PLACEHOLDER } from './override.ts';
 
 /** Who overrode a head or a finding, and why (W14). */

@@ -1,5 +1,5 @@
-import type { OpenRequest, SpecialistRequest } from '../../../protocols/work/review-team.ts';
-import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
+import type { OpenRequest, SpecialistRequest } from '#protocols/work/review-team.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import type { Review } from '../remarks/remarks.ts';
 
 /** A request stays open for as many pushes as its specialist is unavailable. */

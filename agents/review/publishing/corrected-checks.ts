@@ -1,7 +1,7 @@
-import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
-import type { ForgeCheck } from '../../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
+import { NO_USAGE } from '#roles/general/workflow/analysis.ts';
+import type { ForgeCheck } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { buildCheckBody } from '../../runtime/outputs/check.ts';
 import { toFinding } from '../remarks/earlier-remarks.ts';
 import { isFoundIn, isOpenRemark, type Review } from '../remarks/remarks.ts';

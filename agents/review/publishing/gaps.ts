@@ -1,8 +1,8 @@
-import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
-import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
-import { serviceName } from '../../../roles/policy/failure.ts';
-import { findLastFailure, isEnded } from '../../../roles/replica/tables/event-history.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
+import { serviceName } from '#roles/policy/failure.ts';
+import { findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import {
   formatCancelledNotice,
   formatIncompleteNotice,

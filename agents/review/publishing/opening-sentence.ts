@@ -1,7 +1,7 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { isTestSuggestion } from '../../../protocols/work/result.ts';
-import { takeFirstSentence } from '../../../roles/text/markdown/first-sentence.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { isTestSuggestion } from '#protocols/work/result.ts';
+import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
 import { areFindingsOpen } from '../remarks/advice.ts';
 import { isFoundIn, type Remark, type Review } from '../remarks/remarks.ts';
 import type { ReviewGap } from './gaps.ts';

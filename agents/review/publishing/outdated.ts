@@ -1,17 +1,12 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import {
-  isIssueOnly,
-  isPullRequestResumed,
-  isReconciledState,
-  isThreadChange,
-} from '../../../roles/policy/forges/forges.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
-import { eachRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { sleep } from '#lib/sleep.ts';
+import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { isIssueOnly, isPullRequestResumed, isReconciledState, isThreadChange } from '#roles/policy/forges/forges.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import { eachRow, type Row } from '#roles/replica/tables/rows.ts';
 import { listOverrides } from '../overrides/overrides.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { isUpToDate } from './summary-coverage.ts';

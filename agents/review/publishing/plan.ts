@@ -1,6 +1,6 @@
-import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import type { Proof } from '../../../protocols/work/proof.ts';
+import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import type { Proof } from '#protocols/work/proof.ts';
 import type { Advice } from '../remarks/advice.ts';
 import { type DismissedRemark, isDismissedRemark, isOpenRemark, type Remark } from '../remarks/remarks.ts';
 import type { Suggestion } from './suggestion.ts';

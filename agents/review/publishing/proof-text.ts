@@ -1,7 +1,7 @@
-import { labelProof } from '../../../protocols/display/proof-text.ts';
-import type { Proof } from '../../../protocols/work/proof.ts';
-import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { labelProof } from '#protocols/display/proof-text.ts';
+import type { Proof } from '#protocols/work/proof.ts';
+import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderCodeBlock, renderInline, renderSuggestion } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { isSuggestionTested } from '../remarks/proofs.ts';

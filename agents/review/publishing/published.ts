@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
-import { UNSHARED } from '../../../roles/ports/forge/share-read.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '#roles/ports/forge/review-threads.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { isOpening } from '../pull-records.ts';
 import { summaryKey } from './summary-coverage.ts';

@@ -1,8 +1,8 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { getRecordEventId } from '../../../roles/replica/tables/event-history.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { getRecordEventId } from '#roles/replica/tables/event-history.ts';
 
 export interface RecordDebouncerOptions {
   readonly isRelevant: (record: MeshRecord) => boolean;

@@ -1,9 +1,9 @@
-import { isYaml } from '../../../protocols/settings/is-yaml.ts';
-import type { Syntax } from '../../../roles/ports/code/syntax.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { parseDiffLines, splitHunks } from '../../../roles/text/diff/lines.ts';
-import { cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import { findMasks, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { isYaml } from '#protocols/settings/is-yaml.ts';
+import type { Syntax } from '#roles/ports/code/syntax.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { renderSuggestion } from '../../context/markdown/outgoing.ts';
 import { createLineMapper } from '../remarks/follow-line.ts';
 import type { Remark } from '../remarks/remarks.ts';

@@ -1,4 +1,4 @@
-import { sharedKey } from '../../../protocols/effects/effects.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
 import type { PullRecords } from '../pull-records.ts';
 import type { RecordedEffect } from '../queries/history.ts';
 

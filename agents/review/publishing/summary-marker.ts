@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { escapeControls, unicodeEscape } from '../../../lib/control-characters.ts';
-import { parseJson } from '../../../lib/json.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import { DismissalSchema } from '../../../protocols/work/dismissal.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { escapeControls, unicodeEscape } from '#lib/control-characters.ts';
+import { parseJson } from '#lib/json.ts';
+import { truncate } from '#lib/truncate.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { DismissalSchema } from '#protocols/work/dismissal.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { DismissedRemark, Remark } from '../remarks/remarks.ts';
 
 /** A remark in the hidden line of a summary, from which it is restored after its records have expired. */

@@ -1,10 +1,10 @@
-import { plural } from '../../../lib/plural.ts';
-import { formatDismissed } from '../../../protocols/display/dismissal-text.ts';
-import { countBySeverity, formatSeverityCounts } from '../../../protocols/display/results-text.ts';
-import { formatJoined } from '../../../protocols/display/specialist-text.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { formatFindingId } from '../../../protocols/work/finding-id.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import { formatDismissed } from '#protocols/display/dismissal-text.ts';
+import { countBySeverity, formatSeverityCounts } from '#protocols/display/results-text.ts';
+import { formatJoined } from '#protocols/display/specialist-text.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import {
   indentBlocks,
   renderBlocks,

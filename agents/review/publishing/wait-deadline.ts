@@ -1,5 +1,5 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import { type EventHistory, findLastFailure, isEnded, type Task } from '../../../roles/replica/tables/event-history.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { type EventHistory, findLastFailure, isEnded, type Task } from '#roles/replica/tables/event-history.ts';
 
 export interface WaitDeadlineOptions {
   /** Wall clock. */

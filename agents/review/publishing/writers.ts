@@ -1,7 +1,7 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { writesToForge } from '../../../roles/policy/forge-access.ts';
-import { rendezvousOrder } from '../../../roles/policy/rendezvous.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { writesToForge } from '#roles/policy/forge-access.ts';
+import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 /**
  * Returns the nodes that may publish on a pull request for all generals, in failover order. Nodes that may write more

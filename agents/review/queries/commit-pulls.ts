@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { KEY_SEPARATOR, type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { resolveSubjectName } from '#roles/replica/tables/repository-names.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** Returns the subjects of the open pull requests whose head is a commit, in the repository of an event. */
 export async function listOpenPullsAt(event: MeshEvent, sha: string, tables: Tables): Promise<string[]> {

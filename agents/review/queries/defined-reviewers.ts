@@ -1,6 +1,6 @@
-import type { DefinedReviewer } from '../../../protocols/definitions/defined-review.ts';
-import { REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import type { DefinedReviewer } from '#protocols/definitions/defined-review.ts';
+import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import type { GeneralProgress } from './general-review.ts';
 
 type Commit = Row<'pull_commits'> | undefined;

@@ -1,6 +1,6 @@
-import type { ParsedRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
-import { REPOSITORY_PAUSED } from '../../../protocols/work/pause.ts';
-import type { Roster } from '../../../roles/ports/mesh/roster.ts';
+import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
+import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
 import {
   digestLabels,
   digestPaths,

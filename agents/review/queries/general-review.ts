@@ -1,22 +1,22 @@
-import type { DefinedReviewer } from '../../../protocols/definitions/defined-review.ts';
-import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { HOUR_MS, MINUTE_MS } from '../../../protocols/time.ts';
-import { MAX_REVIEW_RETRIES } from '../../../protocols/work/incomplete.ts';
-import { type GeneralReview, REVIEW_CAUSES } from '../../../protocols/work/review-state.ts';
-import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
-import { serviceName } from '../../../roles/policy/failure.ts';
-import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '../../../roles/policy/review.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { getSessionOrders } from '../../../roles/replica/queries/session-orders.ts';
+import type { DefinedReviewer } from '#protocols/definitions/defined-review.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
+import { type GeneralReview, REVIEW_CAUSES } from '#protocols/work/review-state.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
+import { serviceName } from '#roles/policy/failure.ts';
+import { NOBODY_OFFERS, OUTDATED_REQUEST, type ReviewedHead } from '#roles/policy/review.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getSessionOrders } from '#roles/replica/queries/session-orders.ts';
 import {
   type EventHistory,
   findLastFailure,
   findLastNode,
   isEnded,
   type Task,
-} from '../../../roles/replica/tables/event-history.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+} from '#roles/replica/tables/event-history.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { yieldsToRequest } from '../../repository/diff/review-scope.ts';
 import { deriveReader, type ReviewEnd } from '../tables/review-ends.ts';
 import { deriveRetryId, type RetriedTask } from './review-retry.ts';

@@ -1,7 +1,7 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '../../../protocols/work/verdicts.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadRecordedActions, type Recorded } from '../../../roles/replica/queries/subject-actions.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { type Judgement, JudgementSchema, REMARKS_JUDGED } from '#protocols/work/verdicts.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadRecordedActions, type Recorded } from '#roles/replica/queries/subject-actions.ts';
 
 export const JUDGEMENT_ID_PREFIX = 'verdict-';
 

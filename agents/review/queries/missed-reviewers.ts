@@ -1,15 +1,15 @@
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
-import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait, resolveGeneralName } from '../../../protocols/generals.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import { matchesRule, toOpening } from '../../../roles/policy/definitions/rule.ts';
-import { getTrustLevel } from '../../../roles/policy/trust.ts';
-import type { SetHistory } from '../../../roles/ports/applied-definitions.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import type { Definitions } from '#protocols/definitions/definitions.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait, resolveGeneralName } from '#protocols/generals.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import { matchesRule, toOpening } from '#roles/policy/definitions/rule.ts';
+import { getTrustLevel } from '#roles/policy/trust.ts';
+import type { SetHistory } from '#roles/ports/applied-definitions.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { isPathSelected } from '#roles/text/patterns/selection.ts';
 import { loadFirstEvent } from './history.ts';
 import type { HeadReview } from './review-state.ts';
 

@@ -1,7 +1,7 @@
-import { EventIdSchema } from '../../../protocols/ids.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { isEnded } from '../../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { isEnded } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { pickNewestHead } from '../tables/reviews.ts';
 import { loadHeadReview, type ReviewStateParts } from './review-state.ts';
 

@@ -1,6 +1,6 @@
-import { type Proof, ProofSchema, REMARK_PROVED } from '../../../protocols/work/proof.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadRecordedActions, type Recorded } from '../../../roles/replica/queries/subject-actions.ts';
+import { type Proof, ProofSchema, REMARK_PROVED } from '#protocols/work/proof.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadRecordedActions, type Recorded } from '#roles/replica/queries/subject-actions.ts';
 
 export const PROOF_ID_PREFIX = 'proof-';
 

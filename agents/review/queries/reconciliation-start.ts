@@ -1,6 +1,6 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 
 /**
  * Returns when a node of the org first ran a version that reconciles, in wall-clock milliseconds. Older heads are

@@ -1,8 +1,8 @@
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { withCurrentName } from '../../../roles/replica/tables/connections.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { withCurrentName } from '#roles/replica/tables/connections.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
 import type { GeneralProgress } from './general-review.ts';
 import { createRetryEvent, type RetriedTask } from './review-retry.ts';

@@ -1,9 +1,9 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { RETRY_ID_PREFIX } from '../../../protocols/events/event-id.ts';
-import { buildEventId, computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import type { ReviewTeam, SpecialistRequest } from '../../../protocols/work/review-team.ts';
-import { parseCommands } from '../../../roles/policy/commands.ts';
-import { parseReviewRetry } from '../../../roles/policy/review.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { RETRY_ID_PREFIX } from '#protocols/events/event-id.ts';
+import { buildEventId, computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import type { ReviewTeam, SpecialistRequest } from '#protocols/work/review-team.ts';
+import { parseCommands } from '#roles/policy/commands.ts';
+import { parseReviewRetry } from '#roles/policy/review.ts';
 
 /** A task that did not complete the review of a head. */
 export interface RetriedTask {

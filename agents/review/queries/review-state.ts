@@ -1,15 +1,15 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { compareText, type PeerId } from '../../../protocols/ids.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { compareText, type PeerId } from '#protocols/ids.ts';
 import {
   GeneralReviewSchema,
   REVIEW_CAUSES,
   type ReviewProgress,
   type ReviewState,
-} from '../../../protocols/work/review-state.ts';
-import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
-import { hasRecordedModel, listEquippedNodes } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
+} from '#protocols/work/review-state.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { hasRecordedModel, listEquippedNodes } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
 import { findDefinedReviewer, isWithdrawn, omitAbsent } from './defined-reviewers.ts';
 import {

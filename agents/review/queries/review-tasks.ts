@@ -1,21 +1,16 @@
-import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
-import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
-import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { OpenRequest } from '../../../protocols/work/review-team.ts';
-import { hasSkippedFiles } from '../../../protocols/work/review-team.ts';
-import {
-  listNamedSpecialists,
-  parseReviewCommand,
-  parseReviewRetry,
-  type ReviewedHead,
-} from '../../../roles/policy/review.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { getEventRow, loadDecidedEventIds } from '../../../roles/replica/queries/subject-events.ts';
-import type { EventHistory } from '../../../roles/replica/tables/event-history.ts';
-import { countEventRecords } from '../../../roles/replica/tables/record-positions.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
+import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import type { OpenRequest } from '#protocols/work/review-team.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
+import { listNamedSpecialists, parseReviewCommand, parseReviewRetry, type ReviewedHead } from '#roles/policy/review.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow, loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
+import { countEventRecords } from '#roles/replica/tables/record-positions.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { pullCommitKey } from '../tables/pulls.ts';
 import type { ReviewEnd } from '../tables/review-ends.ts';
 import { deriveRetryId } from './review-retry.ts';

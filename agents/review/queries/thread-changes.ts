@@ -1,13 +1,13 @@
-import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import {
   FINDING_REOPENED,
   FINDING_RESOLVED,
   type ThreadChange,
   ThreadChangeSchema,
-} from '../../../protocols/work/dismissal.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadRecordedActions, type Recorded } from '../../../roles/replica/queries/subject-actions.ts';
+} from '#protocols/work/dismissal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadRecordedActions, type Recorded } from '#roles/replica/queries/subject-actions.ts';
 
 export const THREAD_CHANGE_ID_PREFIX = 'thread-';
 

@@ -1,12 +1,12 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { parseCursor } from '../../../roles/aggregator/poll/cursor.ts';
-import { hasForgeAccess } from '../../../roles/policy/forge-access.ts';
-import { rendezvousOwner } from '../../../roles/policy/rendezvous.ts';
-import type { CursorStore } from '../../../roles/ports/forge/feed.ts';
-import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { listConnections } from '../../../roles/replica/tables/connections.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { parseCursor } from '#roles/aggregator/poll/cursor.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
+import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
+import type { CursorStore } from '#roles/ports/forge/feed.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { listConnections } from '#roles/replica/tables/connections.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 export interface ConnectedRepository {
   readonly name: string;

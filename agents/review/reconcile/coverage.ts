@@ -1,8 +1,8 @@
-import { DAY_MS, MINUTE_MS } from '../../../protocols/time.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { COMPARED, COMPLETE_SINCE, type TableOp, type Tables } from '../../../roles/ports/store/tables.ts';
-import { put, remove } from '../../../roles/replica/tables/projection.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { DAY_MS, MINUTE_MS } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { COMPARED, COMPLETE_SINCE, type TableOp, type Tables } from '#roles/ports/store/tables.ts';
+import { put, remove } from '#roles/replica/tables/projection.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { REVIEW_TTL_MS } from '../tables/expire-reviews.ts';
 
 export interface CoverageParts {

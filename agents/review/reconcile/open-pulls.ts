@@ -1,6 +1,6 @@
-import { HOUR_MS } from '../../../protocols/time.ts';
-import { OVERLAP_MS, SETTLE_MS } from '../../../roles/aggregator/poll/thread-poll.ts';
-import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '../../../roles/ports/forge/feed.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import { OVERLAP_MS, SETTLE_MS } from '#roles/aggregator/poll/thread-poll.ts';
+import type { DatedListing, Feed, ThreadState, ThreadUpdate } from '#roles/ports/forge/feed.ts';
 
 /** Maximum age of the cached list, in case a change did not update the time of its pull request. */
 const MAX_AGE_MS = HOUR_MS;

@@ -1,5 +1,5 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import { hasId, isSeriousRemark, listRemarkIds, type Remark, type Review } from './remarks.ts';
 
 /** What a general says about a change as a whole, such as that it must not ship yet. */

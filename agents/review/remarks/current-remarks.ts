@@ -1,5 +1,5 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { EventHistoryParts } from '../../../roles/replica/queries/event-histories.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { recordThreadChanges } from '../dismissals/resolved-threads.ts';
 import type { PublishedState } from '../publishing/published.ts';
 import { parseDismissedMarker } from '../publishing/summary-marker.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { Finding } from '../../../protocols/work/result.ts';
-import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { Finding } from '#protocols/work/result.ts';
+import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
 import { withCurrentTitle } from '../../runtime/rules/legacy.ts';
 import { hasId, type Remark } from './remarks.ts';
 

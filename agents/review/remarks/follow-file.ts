@@ -1,4 +1,4 @@
-import type { ChangedFile, CommitRange } from '../../../roles/ports/forge/forge.ts';
+import type { ChangedFile, CommitRange } from '#roles/ports/forge/forge.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { fetchChangedFiles } from '../../repository/diff/changed-files.ts';

@@ -1,8 +1,8 @@
 // compat: 0.2.0 and earlier posted summaries without a marker that lists the remarks, so their text is parsed.
-import type { Severity } from '../../../protocols/events/event.ts';
-import { isAtLeast, SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { withCurrentTitle } from '../../runtime/rules/legacy.ts';
 import { RULES_SUFFIX, SUGGESTED_TEST_PREFIX } from '../publishing/summary.ts';

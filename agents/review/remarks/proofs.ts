@@ -1,9 +1,9 @@
-import { truncateWithCount } from '../../../lib/truncate.ts';
-import { showsBehaviour } from '../../../protocols/display/proof-text.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { ACTION_PAYLOAD_BYTES } from '../../../protocols/records/agent-records.ts';
-import { MAX_PROOF_TEST_BYTES, type Proof, REMARK_PROVED } from '../../../protocols/work/proof.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { showsBehaviour } from '#protocols/display/proof-text.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { ACTION_PAYLOAD_BYTES } from '#protocols/records/agent-records.ts';
+import { MAX_PROOF_TEST_BYTES, type Proof, REMARK_PROVED } from '#protocols/work/proof.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { splitReplacement } from '../publishing/suggestion.ts';
 import { PROOF_ID_PREFIX } from '../queries/proofs.ts';
 import { hasId, type Remark } from './remarks.ts';

@@ -1,7 +1,7 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import type { Dismissal } from '../../../protocols/work/dismissal.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import type { Dismissal } from '#protocols/work/dismissal.ts';
 import {
   type Answer,
   type Finding,
@@ -9,8 +9,8 @@ import {
   isTestSuggestion,
   type Result,
   type ReviewNote,
-} from '../../../protocols/work/result.ts';
-import type { Verdict } from '../../../protocols/work/verdicts.ts';
+} from '#protocols/work/result.ts';
+import type { Verdict } from '#protocols/work/verdicts.ts';
 import { withCurrentTitle } from '../../runtime/rules/legacy.ts';
 import { type Dismissed, exceedsDismissal, findDismissal } from '../dismissals/dismissed.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';

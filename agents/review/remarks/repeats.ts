@@ -1,5 +1,5 @@
-import { computeDigest } from '../../../protocols/ids.ts';
-import { type Answer, type Finding, isTestSuggestion } from '../../../protocols/work/result.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { type Answer, type Finding, isTestSuggestion } from '#protocols/work/result.ts';
 import { isWorse } from '../dismissals/dismissed.ts';
 import type { EarlierRemark } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';

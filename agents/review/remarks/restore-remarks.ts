@@ -1,7 +1,7 @@
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { GENERALS } from '../../../protocols/generals.ts';
-import type { ReviewThread } from '../../../roles/ports/forge/review-threads.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { GENERALS } from '#protocols/generals.ts';
+import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { withCurrentTitle } from '../../runtime/rules/legacy.ts';
 import { type Dismissed, isWorse, type Weight } from '../dismissals/dismissed.ts';
 import { withResolvedThreads } from '../dismissals/resolved-threads.ts';

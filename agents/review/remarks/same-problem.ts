@@ -1,4 +1,4 @@
-import type { Finding } from '../../../protocols/work/result.ts';
+import type { Finding } from '#protocols/work/result.ts';
 
 type FindingText = Pick<Finding, 'title' | 'detail'>;
 

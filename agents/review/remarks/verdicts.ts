@@ -1,11 +1,11 @@
-import { computeDigest, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { type Judgement, REMARKS_JUDGED, type Verdict } from '../../../protocols/work/verdicts.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import { type Judgement, REMARKS_JUDGED, type Verdict } from '#protocols/work/verdicts.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { JUDGEMENT_ID_PREFIX } from '../queries/judgements.ts';
 import type { Decision } from './remarks.ts';
 

@@ -1,8 +1,8 @@
-import type { DistributionRecord } from '../../../protocols/records/record.ts';
-import type { Advice, DecisionDraft, Standing } from '../../../roles/orchestrator/adviser.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
-import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import type { RoutingResult } from '../../../roles/orchestrator/routing/routes.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import type { Advice, DecisionDraft, Standing } from '#roles/orchestrator/adviser.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
+import type { MeshView } from '#roles/orchestrator/routing/mesh-view.ts';
+import type { RoutingResult } from '#roles/orchestrator/routing/routes.ts';
 import {
   getHeadToReview,
   hasReviewableChange,
@@ -10,9 +10,9 @@ import {
   listNamedSpecialists,
   parseReviewCommand,
   type ReviewedHead,
-} from '../../../roles/policy/review.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+} from '#roles/policy/review.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { digestLabels } from '../../repository/diff/review-scope.ts';
 import { pullCommitKey } from '../tables/pulls.ts';
 import { describeDefinedReview } from './defined-review.ts';

@@ -1,6 +1,6 @@
-import type { DefinedReview } from '../../../protocols/definitions/defined-review.ts';
-import type { RouteTable } from '../../../roles/orchestrator/routing/definitions/route-table.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
+import type { DefinedReview } from '#protocols/definitions/defined-review.ts';
+import type { RouteTable } from '#roles/orchestrator/routing/definitions/route-table.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
 
 /**
  * Describes what definitions did to a review, for the check.

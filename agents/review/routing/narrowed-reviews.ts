@@ -1,16 +1,12 @@
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
-import { formatPause } from '../../../protocols/display/pause.ts';
-import { findGeneralKind, hasTrait } from '../../../protocols/generals.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Patterns, RouteMatch } from '../../../protocols/work/route.ts';
-import { mayMatchReview } from '../../../roles/orchestrator/routing/definitions/review-routes.ts';
-import {
-  buildRouteTable,
-  isReviewing,
-  type RouteTable,
-} from '../../../roles/orchestrator/routing/definitions/route-table.ts';
-import { listVariants } from '../../../roles/orchestrator/routing/learning/variants.ts';
-import type { Route } from '../../../roles/orchestrator/routing/routes.ts';
+import type { Definitions } from '#protocols/definitions/definitions.ts';
+import { formatPause } from '#protocols/display/pause.ts';
+import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Patterns, RouteMatch } from '#protocols/work/route.ts';
+import { mayMatchReview } from '#roles/orchestrator/routing/definitions/review-routes.ts';
+import { buildRouteTable, isReviewing, type RouteTable } from '#roles/orchestrator/routing/definitions/route-table.ts';
+import { listVariants } from '#roles/orchestrator/routing/learning/variants.ts';
+import type { Route } from '#roles/orchestrator/routing/routes.ts';
 
 const NO_STAMP = { id: '', version: 1, by: '', at: 0 };
 

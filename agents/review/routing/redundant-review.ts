@@ -1,17 +1,17 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '../../../protocols/ids.ts';
-import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Result } from '../../../protocols/work/result.ts';
-import type { InboxTask } from '../../../roles/general/tasks/inbox.ts';
-import type { RedundancyRule } from '../../../roles/general/tasks/successor.ts';
-import { coversHead, getHeadToReview, isResumedReview } from '../../../roles/policy/review.ts';
-import { getReviewHeadState, outdates } from '../../../roles/policy/supersede.ts';
-import { KEY_SEPARATOR } from '../../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadFacts } from '../../../roles/replica/queries/event-histories.ts';
-import { filterByType } from '../../../roles/replica/tables/event-history.ts';
-import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { comparePositions, type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '#protocols/ids.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
+import type { Result } from '#protocols/work/result.ts';
+import type { InboxTask } from '#roles/general/tasks/inbox.ts';
+import type { RedundancyRule } from '#roles/general/tasks/successor.ts';
+import { coversHead, getHeadToReview, isResumedReview } from '#roles/policy/review.ts';
+import { getReviewHeadState, outdates } from '#roles/policy/supersede.ts';
+import { KEY_SEPARATOR } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { filterByType } from '#roles/replica/tables/event-history.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { pickNewestHead } from '../tables/reviews.ts';
 
 /** The part of a task that matters here. */

@@ -1,10 +1,10 @@
-import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
-import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
-import { findHolder } from '../../../roles/orchestrator/task/holders.ts';
-import { coversHead, type ReviewedHead } from '../../../roles/policy/review.ts';
-import { type HeadState, outdates } from '../../../roles/policy/supersede.ts';
-import { type EventHistory, isEnded, type Task } from '../../../roles/replica/tables/event-history.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
+import { isSlotOfReviewer } from '#protocols/orgs/lent-work.ts';
+import { findHolder } from '#roles/orchestrator/task/holders.ts';
+import { coversHead, type ReviewedHead } from '#roles/policy/review.ts';
+import { type HeadState, outdates } from '#roles/policy/supersede.ts';
+import { type EventHistory, isEnded, type Task } from '#roles/replica/tables/event-history.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import { isTaskOf } from '../queries/review-tasks.ts';
 import type { ReviewEnd } from '../tables/review-ends.ts';
 

@@ -1,16 +1,16 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import type { MeshEvent, PullRequest } from '../../../protocols/events/event.ts';
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import { isSlotOfReviewer } from '../../../protocols/orgs/lent-work.ts';
-import type { DistributionRecord, MeshRecord } from '../../../protocols/records/record.ts';
-import type { ReviewStep } from '../../../protocols/work/dispatch.ts';
-import type { Advice, Adviser, DecisionDraft, Standing, SupersededSlot } from '../../../roles/orchestrator/adviser.ts';
-import type { Demand } from '../../../roles/orchestrator/routing/demand.ts';
-import { type Placement, planPlacement } from '../../../roles/orchestrator/routing/distribution.ts';
-import type { MeshView } from '../../../roles/orchestrator/routing/mesh-view.ts';
-import type { ApproverOptions } from '../../../roles/policy/approvers.ts';
-import { findLooseCommand } from '../../../roles/policy/loose-commands.ts';
-import { parseQuestion } from '../../../roles/policy/question.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { MeshEvent, PullRequest } from '#protocols/events/event.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import { isSlotOfReviewer } from '#protocols/orgs/lent-work.ts';
+import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { ReviewStep } from '#protocols/work/dispatch.ts';
+import type { Advice, Adviser, DecisionDraft, Standing, SupersededSlot } from '#roles/orchestrator/adviser.ts';
+import type { Demand } from '#roles/orchestrator/routing/demand.ts';
+import { type Placement, planPlacement } from '#roles/orchestrator/routing/distribution.ts';
+import type { MeshView } from '#roles/orchestrator/routing/mesh-view.ts';
+import type { ApproverOptions } from '#roles/policy/approvers.ts';
+import { findLooseCommand } from '#roles/policy/loose-commands.ts';
+import { parseQuestion } from '#roles/policy/question.ts';
 import {
   canRequestReview,
   getHeadToReview,
@@ -21,13 +21,13 @@ import {
   parseReviewCommand,
   parseReviewRetry,
   type ReviewedHead,
-} from '../../../roles/policy/review.ts';
-import { getReviewHeadState } from '../../../roles/policy/supersede.ts';
-import { type EventHistoryParts, loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { getPermissionLookup } from '../../../roles/replica/queries/permissions.ts';
-import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
-import type { EventHistory, Task } from '../../../roles/replica/tables/event-history.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+} from '#roles/policy/review.ts';
+import { getReviewHeadState } from '#roles/policy/supersede.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getPermissionLookup } from '#roles/replica/queries/permissions.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
+import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { pickNewestHead } from '../tables/reviews.ts';
 import { decideReview, unpinIfUnfit } from './decide-review.ts';
 import {

@@ -1,7 +1,7 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '#protocols/records/outcome-records.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 
 /** Appends as many records as these remarks need. */
 export async function appendOutcomes(

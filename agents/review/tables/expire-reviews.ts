@@ -1,11 +1,11 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { COMPARED, type TableOp } from '../../../roles/ports/store/tables.ts';
-import { isEventKnown } from '../../../roles/replica/tables/closed.ts';
-import type { ExpireParts, Sweep } from '../../../roles/replica/tables/projection.ts';
-import { put, remove } from '../../../roles/replica/tables/projection.ts';
-import { decodeRows, eachPage, getRow, type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { COMPARED, type TableOp } from '#roles/ports/store/tables.ts';
+import { isEventKnown } from '#roles/replica/tables/closed.ts';
+import type { ExpireParts, Sweep } from '#roles/replica/tables/projection.ts';
+import { put, remove } from '#roles/replica/tables/projection.ts';
+import { decodeRows, eachPage, getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { isAboutReview } from './review-ends.ts';
 
 /** How long reviewed heads are remembered: longer than most pull requests stay open. */

@@ -1,4 +1,4 @@
-import { compareText } from '../../../protocols/ids.ts';
+import { compareText } from '#protocols/ids.ts';
 import {
   buildOutcomeCounts,
   findProofResult,
@@ -6,11 +6,11 @@ import {
   type OutcomesRecord,
   REMARK_OUTCOMES,
   type RemarkOutcomes,
-} from '../../../protocols/records/outcome-records.ts';
-import { type TableOp, type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { byType, type Projection, put, type RowReader, remove } from '../../../roles/replica/tables/projection.ts';
-import { type Row, rangeRows } from '../../../roles/replica/tables/rows.ts';
-import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
+} from '#protocols/records/outcome-records.ts';
+import { type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
+import { type Row, rangeRows } from '#roles/replica/tables/rows.ts';
+import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
 
 /**

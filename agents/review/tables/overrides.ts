@@ -1,8 +1,8 @@
-import { compareText, isSamePosition } from '../../../protocols/ids.ts';
-import { OVERRIDE_LIMITS } from '../../../protocols/records/override-record.ts';
-import { isNewerRecord, isRowCut } from '../../../roles/replica/tables/nodes.ts';
-import { byType, type Projection, put } from '../../../roles/replica/tables/projection.ts';
-import { decodeRow, getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { compareText, isSamePosition } from '#protocols/ids.ts';
+import { OVERRIDE_LIMITS } from '#protocols/records/override-record.ts';
+import { isNewerRecord, isRowCut } from '#roles/replica/tables/nodes.ts';
+import { byType, type Projection, put } from '#roles/replica/tables/projection.ts';
+import { decodeRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 
 type StoredOverride = Row<'overrides'>[number];
 

@@ -1,7 +1,7 @@
-import { comparePositions } from '../../../protocols/ids.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { byType, type EntryOf, type Projection, put, remove } from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { comparePositions } from '#protocols/ids.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { byType, type EntryOf, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 /** Incomplete reviews that are to be retried (W10). A row is deleted with its record. */
 export const PENDING_REVIEWS: Projection = {

@@ -1,11 +1,11 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
-import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
-import { isPullRequestChange } from '../../../roles/policy/forges/forges.ts';
-import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '../../../roles/policy/review.ts';
-import { type TableOp, tableKey } from '../../../roles/ports/store/tables.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText } from '#protocols/ids.ts';
+import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
+import { isPullRequestChange } from '#roles/policy/forges/forges.ts';
+import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '#roles/policy/review.ts';
+import { type TableOp, tableKey } from '#roles/ports/store/tables.ts';
 import {
   byType,
   type EntryOf,
@@ -13,8 +13,8 @@ import {
   put,
   type RowReader,
   remove,
-} from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+} from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 /** Maximum number of stored review requests per head. */
 const MAX_REQUESTS = 50;

@@ -1,11 +1,11 @@
-import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '../../../protocols/records/outcome-records.ts';
-import type { TableOp } from '../../../roles/ports/store/tables.ts';
-import { computeFirstKeptDay } from '../../../roles/replica/retention/expire-usage.ts';
-import type { Sweep } from '../../../roles/replica/tables/projection.ts';
-import { remove } from '../../../roles/replica/tables/projection.ts';
-import { eachRow, getRow } from '../../../roles/replica/tables/rows.ts';
-import { markSubjects } from '../../../roles/replica/tables/summaries.ts';
-import { toUtcDay } from '../../../roles/replica/tables/usage.ts';
+import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '#protocols/records/outcome-records.ts';
+import type { TableOp } from '#roles/ports/store/tables.ts';
+import { computeFirstKeptDay } from '#roles/replica/retention/expire-usage.ts';
+import type { Sweep } from '#roles/replica/tables/projection.ts';
+import { remove } from '#roles/replica/tables/projection.ts';
+import { eachRow, getRow } from '#roles/replica/tables/rows.ts';
+import { markSubjects } from '#roles/replica/tables/summaries.ts';
+import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { appendOutcomes } from './append-outcomes.ts';
 
 const PAGE_SIZE = 512;

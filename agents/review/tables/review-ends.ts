@@ -1,17 +1,11 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { compareText, type EventId, type SlotId } from '../../../protocols/ids.ts';
-import { isTestSuggestion, type Result } from '../../../protocols/work/result.ts';
-import { NOBODY_OFFERS } from '../../../roles/policy/review.ts';
-import type { TableOp } from '../../../roles/ports/store/tables.ts';
-import {
-  byType,
-  type EntryOf,
-  type Projection,
-  put,
-  type RowReader,
-} from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { compareText, type EventId, type SlotId } from '#protocols/ids.ts';
+import { isTestSuggestion, type Result } from '#protocols/work/result.ts';
+import { NOBODY_OFFERS } from '#roles/policy/review.ts';
+import type { TableOp } from '#roles/ports/store/tables.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader } from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
 

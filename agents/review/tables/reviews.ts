@@ -1,14 +1,8 @@
-import { compareText } from '../../../protocols/ids.ts';
-import { isPullRequestChange } from '../../../roles/policy/forges/forges.ts';
-import type { TableOp } from '../../../roles/ports/store/tables.ts';
-import {
-  byType,
-  type EntryOf,
-  type Projection,
-  put,
-  type RowReader,
-} from '../../../roles/replica/tables/projection.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { compareText } from '#protocols/ids.ts';
+import { isPullRequestChange } from '#roles/policy/forges/forges.ts';
+import type { TableOp } from '#roles/ports/store/tables.ts';
+import { byType, type EntryOf, type Projection, put, type RowReader } from '#roles/replica/tables/projection.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import { expireReviews } from './expire-reviews.ts';
 
 /** Maximum number of events of one pull request whose review requests are stored. */

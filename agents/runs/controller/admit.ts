@@ -1,5 +1,5 @@
-import type { RunId } from '../../../protocols/work/run.ts';
-import { branchLockKeys, compareLockOrder, type OpenRun } from '../../../roles/policy/run-order.ts';
+import type { RunId } from '#protocols/work/run.ts';
+import { branchLockKeys, compareLockOrder, type OpenRun } from '#roles/policy/run-order.ts';
 
 /**
  * - holds: the run was admitted and has not ended

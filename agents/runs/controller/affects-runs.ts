@@ -1,4 +1,4 @@
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 
 /**
  * Whether a record may cause the next step of a run: records of runs, and orders of people to the session behind one.

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import { type AgentAction, readActions } from './agent-actions.ts';
 
 /** Progress of an agent, read from its output so far. */

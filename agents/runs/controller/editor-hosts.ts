@@ -1,9 +1,9 @@
-import type { RunLine } from '../../../protocols/api/run.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { RunPhase } from '../../../protocols/work/run.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
+import type { RunLine } from '#protocols/api/run.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { RunPhase } from '#protocols/work/run.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 interface NoEditorReason {
   readonly problem: string;

@@ -1,6 +1,6 @@
-import { compareText } from '../../../protocols/ids.ts';
-import { rendezvousOwner } from '../../../roles/policy/rendezvous.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import { compareText } from '#protocols/ids.ts';
+import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 
 /** Assigns a repository to a cluster, whatever is live: two clusters must never both consider it theirs. */
 export interface HomeRule {

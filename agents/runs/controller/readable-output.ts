@@ -1,6 +1,6 @@
-import { plural } from '../../../lib/plural.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { AgentAction } from './agent-actions.ts';
 import { AgentOutput } from './agent-output.ts';
 

@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** Table rows of received records may appear a little later than their commit is reported. */
 export const POLL_MS = 5_000;

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { RunOutcome } from '../../../protocols/work/run.ts';
-import type { JobName, ObservedJob } from '../../../roles/ports/runs/jobs.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { RunOutcome } from '#protocols/work/run.ts';
+import type { JobName, ObservedJob } from '#roles/ports/runs/jobs.ts';
 import type { RunStages } from './status.ts';
 
 /**

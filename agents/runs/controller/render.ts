@@ -1,9 +1,9 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { deriveAgentSessionId } from '../../../protocols/work/agent-session.ts';
-import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '../../../protocols/work/run.ts';
-import { JOB_PATHS, type JobSpec } from '../../../roles/ports/runs/jobs.ts';
-import type { Templates } from '../../../roles/ports/templates.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { deriveAgentSessionId } from '#protocols/work/agent-session.ts';
+import type { CodeRunSpec, DocsRunSpec, RunId, RunTask } from '#protocols/work/run.ts';
+import { JOB_PATHS, type JobSpec } from '#roles/ports/runs/jobs.ts';
+import type { Templates } from '#roles/ports/templates.ts';
 import { formatTagPrefix, formatTaskName } from '../run-branch.ts';
 import { buildModelSecretEnv, buildModelUrlEnv } from './model-access.ts';
 import { renderRunFiles } from './run-files.ts';

@@ -1,13 +1,13 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import { type QueueRuntime, WorkQueue } from '../../../roles/background/work-queue.ts';
-import type { Blobs } from '../../../roles/ports/store/blobs.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import { positionKey } from '../../../roles/replica/tables/projection.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { RunEndedRecord, RunRequestedRecord } from '#protocols/records/run-records.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import { type QueueRuntime, WorkQueue } from '#roles/background/work-queue.ts';
+import type { Blobs } from '#roles/ports/store/blobs.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { positionKey } from '#roles/replica/tables/projection.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 export interface ReplicateArtifactsParts {
   readonly journal: Pick<Journal, 'onCommit' | 'read'>;

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { RunTask } from '../../../protocols/work/run.ts';
-import type { GitAccess } from '../../../roles/ports/forge/platform.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { RunTask } from '#protocols/work/run.ts';
+import type { GitAccess } from '#roles/ports/forge/platform.ts';
 import { parseRepositoryUrl } from '../run-branch.ts';
 
 /** A repository that a run may access with its token. */

@@ -1,8 +1,8 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { deriveRunId, type RunId } from '../../../protocols/work/run.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadOpenRunRows } from '../../../roles/replica/queries/open-runs.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { deriveRunId, type RunId } from '#protocols/work/run.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadOpenRunRows } from '#roles/replica/queries/open-runs.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /**
  * Whether `mindmesh task` requested a run from this node. Agents without a sandbox do nothing else: neither a webhook

@@ -1,7 +1,7 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { backoffMs } from '../../../roles/policy/backoff.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { sleep } from '#lib/sleep.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { backoffMs } from '#roles/policy/backoff.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface RetryParts {
   readonly runtime: Pick<Runtime, 'after' | 'random' | 'log'>;

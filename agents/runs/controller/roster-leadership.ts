@@ -1,8 +1,8 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { rendezvousOwner } from '../../../roles/policy/rendezvous.ts';
-import type { Member, Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
+import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
+import type { Leadership } from '#roles/ports/runs/leadership.ts';
 
 /** Elects the leader from the roster: nodes with the same roster name the same one. Needs nothing but the mesh. */
 export class RosterLeadership implements Leadership {

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { RunKind } from '../../../protocols/work/run.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
-import type { Templates } from '../../../roles/ports/templates.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { RunKind } from '#protocols/work/run.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { Templates } from '#roles/ports/templates.ts';
 
 const COMMON_FILES = [
   'branch.sh',

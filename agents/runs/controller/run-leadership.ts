@@ -1,9 +1,9 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Roster } from '../../../roles/ports/mesh/roster.ts';
-import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { Leadership } from '#roles/ports/runs/leadership.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { canControl } from './roster-leadership.ts';
 
 export interface RunLeadershipParts {

@@ -1,17 +1,17 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { RecordType } from '../../../protocols/records/record.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import type { JobName, Jobs } from '../../../roles/ports/runs/jobs.ts';
-import type { Blobs } from '../../../roles/ports/store/blobs.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { isSuspended } from '../../../roles/replica/queries/session-orders.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
-import { findMaskableLength } from '../../../roles/text/secrets/mask-parts.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { RecordType } from '#protocols/records/record.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import type { JobName, Jobs } from '#roles/ports/runs/jobs.ts';
+import type { Blobs } from '#roles/ports/store/blobs.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isSuspended } from '#roles/replica/queries/session-orders.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { findMaskableLength } from '#roles/text/secrets/mask-parts.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { isPatch } from './output-patch.ts';
 
 /** Records that change which job is read. */

@@ -1,12 +1,12 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import { deriveRunId, type RunId } from '../../../protocols/work/run.ts';
-import type { ObservedJob } from '../../../roles/ports/runs/jobs.ts';
-import type { ObservedRunResource, RunResourceStatus } from '../../../roles/ports/runs/run-resources.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { isSuspended } from '../../../roles/replica/queries/session-orders.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import { deriveRunId, type RunId } from '#protocols/work/run.ts';
+import type { ObservedJob } from '#roles/ports/runs/jobs.ts';
+import type { ObservedRunResource, RunResourceStatus } from '#roles/ports/runs/run-resources.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isSuspended } from '#roles/replica/queries/session-orders.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { computeRunStatus } from './status.ts';
 
 export interface RunViewParts {

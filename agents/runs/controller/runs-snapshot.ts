@@ -1,10 +1,10 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { deriveRunId, type RunId } from '../../../protocols/work/run.ts';
-import type { JobName, Jobs, ObservedJob } from '../../../roles/ports/runs/jobs.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { loadOpenRuns, type OpenRunDetails } from '../../../roles/replica/queries/open-runs.ts';
-import { isSuspended } from '../../../roles/replica/queries/session-orders.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { deriveRunId, type RunId } from '#protocols/work/run.ts';
+import type { JobName, Jobs, ObservedJob } from '#roles/ports/runs/jobs.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadOpenRuns, type OpenRunDetails } from '#roles/replica/queries/open-runs.ts';
+import { isSuspended } from '#roles/replica/queries/session-orders.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import { admit } from './admit.ts';
 import { jobNameOf } from './start-job.ts';
 import { computeRunStatus, type RunStatus } from './status.ts';

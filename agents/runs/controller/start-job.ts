@@ -1,14 +1,14 @@
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import { buildRunToken, hashRunToken } from '../../../roles/policy/run-token.ts';
-import type { JobName, JobSpec, Jobs } from '../../../roles/ports/runs/jobs.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import type { OpenRunRow } from '../../../roles/replica/queries/open-runs.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { RunRequestedRecord } from '#protocols/records/run-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import { buildRunToken, hashRunToken } from '#roles/policy/run-token.ts';
+import type { JobName, JobSpec, Jobs } from '#roles/ports/runs/jobs.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { OpenRunRow } from '#roles/replica/queries/open-runs.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { loadRunRequest } from '../queries/run-request.ts';
 import { retryTransient } from './retry-transient.ts';
 

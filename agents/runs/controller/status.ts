@@ -1,14 +1,8 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import {
-  RUN_CONDITIONS,
-  type RunCondition,
-  type RunId,
-  type RunOutcome,
-  type RunPhase,
-} from '../../../protocols/work/run.ts';
-import type { ObservedJob } from '../../../roles/ports/runs/jobs.ts';
-import type { RunResourceCondition } from '../../../roles/ports/runs/run-resources.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { RUN_CONDITIONS, type RunCondition, type RunId, type RunOutcome, type RunPhase } from '#protocols/work/run.ts';
+import type { ObservedJob } from '#roles/ports/runs/jobs.ts';
+import type { RunResourceCondition } from '#roles/ports/runs/run-resources.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 /** Status of a run for people, shown at its object in the cluster. No decision depends on it. */
 export interface RunStatus {

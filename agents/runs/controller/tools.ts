@@ -1,5 +1,5 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { CodeRunSpec, RunKind } from '../../../protocols/work/run.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { CodeRunSpec, RunKind } from '#protocols/work/run.ts';
 
 /** An MCP server that runs beside the agent, as `.mcp.json` describes it. */
 interface LocalServer {

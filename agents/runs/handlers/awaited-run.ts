@@ -1,14 +1,14 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { RunEndedRecord, RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import { type Analysis, createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import type { StepResult, TaskContext, Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import { getRow, type Row } from '../../../roles/replica/tables/rows.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { RunEndedRecord, RunRequestedRecord } from '#protocols/records/run-records.ts';
+import { timestamp } from '#protocols/time.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildNextRequest } from '../queries/run-request.ts';
 

@@ -1,9 +1,9 @@
-import type { LastPr } from '../../../protocols/work/run.ts';
-import { createNoteAnalysis } from '../../../roles/general/workflow/analysis.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import type { Workflow } from '../../../roles/general/workflow/workflow.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import type { LastPr } from '#protocols/work/run.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { Workflow } from '#roles/general/workflow/workflow.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { endProgress, reportProgress, withAttempt } from '../../develop/developer/progress.ts';
 import { deriveRunBranch } from '../run-branch.ts';

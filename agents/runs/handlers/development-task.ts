@@ -1,11 +1,11 @@
 import type * as z from 'zod';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
-import type { Wait } from '../../../roles/general/workflow/waits.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { cleanPlain, presentMarkdown } from '../../../roles/text/markdown/untrusted.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { Wait } from '#roles/general/workflow/waits.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
+import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import type { RunTerms } from '../../context/task/run-terms.ts';

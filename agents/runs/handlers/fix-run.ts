@@ -1,5 +1,5 @@
-import { RunBranchSchema } from '../../../protocols/work/run.ts';
-import { isAboutProposal } from '../../../roles/replica/queries/proposals.ts';
+import { RunBranchSchema } from '#protocols/work/run.ts';
+import { isAboutProposal } from '#roles/replica/queries/proposals.ts';
 import type { FixAgents } from '../../develop/developer/fix/agents.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import type { DelegatedWork } from './awaited-run.ts';

@@ -1,5 +1,5 @@
-import type { GenerationState } from '../../../protocols/records/agent-records.ts';
-import { lookupDevelopedPull, type PullCandidate } from '../../../roles/replica/tables/developed-pulls.ts';
+import type { GenerationState } from '#protocols/records/agent-records.ts';
+import { lookupDevelopedPull, type PullCandidate } from '#roles/replica/tables/developed-pulls.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { buildGeneration } from '../../develop/developer/publish.ts';
 import { createDeveloperState } from '../../develop/developer/state.ts';

@@ -1,5 +1,5 @@
-import type { HandlerSelector } from '../../../roles/general/workflow/runner.ts';
-import { toAgentHandler } from '../../../roles/general/workflow/runner.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { toAgentHandler } from '#roles/general/workflow/runner.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { createCodingRun } from './coding-run.ts';
 import { selectTaskFinder } from './coding-task.ts';

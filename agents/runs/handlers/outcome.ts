@@ -1,5 +1,5 @@
-import type { LastPr, RunTask } from '../../../protocols/work/run.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
+import type { LastPr, RunTask } from '#protocols/work/run.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 
 export type RunTaskContext = TaskContext & { readonly assignment: NonNullable<TaskContext['assignment']> };
 

@@ -1,12 +1,12 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import type { Wait } from '../../../roles/general/workflow/waits.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import type { Wait } from '#roles/general/workflow/waits.ts';
 import {
   lookupDevelopedPull,
   PULL_REQUEST_EFFECT,
   type PullCandidate,
   toPullCandidate,
-} from '../../../roles/replica/tables/developed-pulls.ts';
+} from '#roles/replica/tables/developed-pulls.ts';
 import { renderBlocks, renderCode } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { postAnswer } from '../../develop/developer/answer.ts';

@@ -1,8 +1,8 @@
-import { formatDetailsHint } from '../../../protocols/display/details-hint.ts';
-import type { PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { RunTask } from '../../../protocols/work/run.ts';
-import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
+import { formatDetailsHint } from '#protocols/display/details-hint.ts';
+import type { PullRequestBody } from '#protocols/effects/effect-bodies.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { RunTask } from '#protocols/work/run.ts';
+import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { listReviewers } from '../../develop/developer/conventions/approver.ts';
 import {

@@ -1,7 +1,7 @@
-import type { Trust } from '../../../protocols/events/event.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { canAgentWrite } from '../../../roles/policy/allowed-tools.ts';
-import { lookupEventPull } from '../../../roles/replica/tables/developed-pulls.ts';
+import type { Trust } from '#protocols/events/event.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
+import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import { isByApprover } from '../../context/task/actor-permission.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { isRepairEvent } from '../../develop/routing/repair.ts';

@@ -1,6 +1,6 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
-import type { BaseFile, Workspace, WorkspaceSpec } from '../../../roles/ports/code/workspace.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
+import type { BaseFile, Workspace, WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { loadRepositoryFacts } from '../../develop/developer/context.ts';

@@ -1,12 +1,12 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { SlotId } from '../../../protocols/ids.ts';
-import { type LentRunEnd, LentRunEndSchema } from '../../../protocols/records/run-records.ts';
-import type { Blobs } from '../../../roles/ports/store/blobs.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import type { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
-import { readRecord } from '../../../roles/replica/queries/stored-records.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { SlotId } from '#protocols/ids.ts';
+import { type LentRunEnd, LentRunEndSchema } from '#protocols/records/run-records.ts';
+import type { Blobs } from '#roles/ports/store/blobs.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import type { LentTexts } from '#roles/replica/queries/lent-texts.ts';
+import { readRecord } from '#roles/replica/queries/stored-records.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 export interface LentRunEndParts {
   readonly journal: Pick<Journal, 'read'>;

@@ -1,8 +1,8 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { RunRequestedRecord } from '#protocols/records/run-records.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 interface RequestParts {
   readonly journal: Pick<Journal, 'read'>;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { isObject } from '../../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 import {
   AssociationSchema,
   EventDataSchema,
@@ -7,8 +7,8 @@ import {
   type MeshEvent,
   MeshEventSchema,
   SeveritySchema,
-} from '../../../protocols/events/event.ts';
-import { DEFAULT_FORGE } from '../../../roles/policy/forges/forges.ts';
+} from '#protocols/events/event.ts';
+import { DEFAULT_FORGE } from '#roles/policy/forges/forges.ts';
 
 /** The event of a test case. Omitted fields get neutral defaults. */
 export const EvalEventSchema = z.strictObject({

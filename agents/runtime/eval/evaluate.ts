@@ -1,8 +1,8 @@
-import type { EvalCaseView, EvalView } from '../../../protocols/api/eval.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { EvalCaseView, EvalView } from '#protocols/api/eval.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { buildEvalEvent, type EvalEvent, type EvalSet } from './cases.ts';
 import { judgeAnswer } from './judge.ts';
 

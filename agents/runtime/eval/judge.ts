@@ -1,7 +1,7 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Answer } from '../../../protocols/work/result.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Answer } from '#protocols/work/result.ts';
 import { hasFindingAtLeast } from '../outputs/output.ts';
 import type { Expectation } from './cases.ts';
 

@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Customisation, Templates } from '../../../roles/ports/templates.ts';
-import { LANGUAGE_NAMES } from '../../../roles/text/diff/language.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Customisation, Templates } from '#roles/ports/templates.ts';
+import { LANGUAGE_NAMES } from '#roles/text/diff/language.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { buildPromptFacts } from '../../context/prompts/customised.ts';
 import { buildPromptContext } from '../../context/prompts/prompt.ts';
 import type { EventTopic } from '../../context/prompts/subject.ts';

@@ -1,9 +1,9 @@
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { TOOL_NAMES } from '../../../protocols/manifest.ts';
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
-import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import { TOOL_NAMES } from '#protocols/manifest.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { AuditedAction, TaskContext } from '#roles/general/workflow/workflow.ts';
+import type { Message, ToolCall } from '#roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { ReadOutcome } from '../../context/task/tool-refusal.ts';
 import { isAskCall } from '../tools/ask-general.ts';

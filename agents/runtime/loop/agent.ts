@@ -1,5 +1,5 @@
-import type { Budget } from '../../../protocols/manifest.ts';
-import type { Message, OutputFormat, ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { Budget } from '#protocols/manifest.ts';
+import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
 
 /** What one agent contributes to the loop: its tools, its first prompt and the schema of its answer. */
 export interface Agent<T, P extends Prompt = Prompt> {

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { Budget } from '../../../protocols/manifest.ts';
-import type { Message } from '../../../roles/ports/models/model.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Budget } from '#protocols/manifest.ts';
+import type { Message } from '#roles/ports/models/model.ts';
 import { countUsedTokens, type Transcript } from './transcript.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
 import { BYTES_PER_TOKEN, countBytes } from './budget.ts';
 import { type CallResult, listCallResults } from './transcript.ts';
 

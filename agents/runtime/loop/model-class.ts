@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { TurnRequest } from '../../../roles/ports/models/model.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { TurnRequest } from '#roles/ports/models/model.ts';
 import { countChangedLines, measureChange } from '../rules/size.ts';
 
 /** A small model sees only parts of changes this large, not how they fit together. */

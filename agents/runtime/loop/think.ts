@@ -1,10 +1,10 @@
-import { runWithTimeout } from '../../../lib/timeout.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { buildSlotId } from '../../../protocols/ids.ts';
-import { orgUsageAccount } from '../../../protocols/orgs/lent-work.ts';
-import { type AssumedContext, CONTEXT_FULL, type ContextFull } from '../../../protocols/work/context-window.ts';
-import type { AuditedAction, TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { shutdownError } from '../../../roles/policy/failure.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { buildSlotId } from '#protocols/ids.ts';
+import { orgUsageAccount } from '#protocols/orgs/lent-work.ts';
+import { type AssumedContext, CONTEXT_FULL, type ContextFull } from '#protocols/work/context-window.ts';
+import type { AuditedAction, TaskContext } from '#roles/general/workflow/workflow.ts';
+import { shutdownError } from '#roles/policy/failure.ts';
 import {
   isContextOverflow,
   isModelFailure,
@@ -13,7 +13,7 @@ import {
   type Spender,
   type ToolSpec,
   type TurnReply,
-} from '../../../roles/ports/models/model.ts';
+} from '#roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { describeModelFailure, type FallbackReason } from '../rules/offline-rules.ts';
 import type { Agent, Prompt } from './agent.ts';

@@ -1,7 +1,7 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { ToolName } from '../../../protocols/manifest.ts';
-import { isWait, type Wait } from '../../../roles/general/workflow/waits.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ToolName } from '#protocols/manifest.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { listMcpTools } from '../tools/node/mcp-calls.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { type Usage, UsageSchema } from '../../../protocols/work/result.ts';
-import { NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
-import type { Message, ToolCall } from '../../../roles/ports/models/model.ts';
+import { type Usage, UsageSchema } from '#protocols/work/result.ts';
+import { NO_USAGE } from '#roles/general/workflow/analysis.ts';
+import type { Message, ToolCall } from '#roles/ports/models/model.ts';
 
 const count = z.int().nonnegative();
 const CallSchema = z.object({ id: z.string(), name: z.string(), arguments: z.string() });

@@ -1,6 +1,6 @@
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { AgentHandler } from '../../../roles/general/workflow/runner.ts';
-import { isWait } from '../../../roles/general/workflow/waits.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { AgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
 import { isForChat, isNoReply } from '../../context/prompts/reply.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { hasFindingAtLeast } from './output.ts';

@@ -1,9 +1,9 @@
-import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
-import { isTestSuggestion } from '../../../protocols/work/result.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { rankFinding } from '../../../roles/policy/fit-answer.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import { isTestSuggestion } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { rankFinding } from '#roles/policy/fit-answer.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import {
   formatIncompleteNotice,
   formatIncompleteReason,

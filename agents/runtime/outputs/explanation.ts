@@ -1,9 +1,9 @@
-import type { CheckBody } from '../../../protocols/effects/effect-bodies.ts';
-import { type EffectKey, sharedKey } from '../../../protocols/effects/effects.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { resolveSubjectName } from '../../../roles/replica/tables/repository-names.ts';
-import { takeFirstSentence } from '../../../roles/text/markdown/first-sentence.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
+import { type EffectKey, sharedKey } from '#protocols/effects/effects.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { resolveSubjectName } from '#roles/replica/tables/repository-names.ts';
+import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';

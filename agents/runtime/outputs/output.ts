@@ -1,8 +1,8 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import { isTestSuggestion } from '../../../protocols/work/result.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import type { Effect } from '../../../roles/ports/effects.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { isTestSuggestion } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { Effect } from '#roles/ports/effects.ts';
 import type { Signature } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { Intent } from '../tools/tool.ts';

@@ -1,7 +1,7 @@
-import type { LabelBody } from '../../../protocols/effects/effect-bodies.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { OutputKind } from '../../../protocols/manifest.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
+import type { LabelBody } from '#protocols/effects/effect-bodies.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { OutputKind } from '#protocols/manifest.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { formatComment } from '../../context/markdown/result-comment.ts';
 import { isLabelling } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';

@@ -1,7 +1,7 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import type { Answer, Finding } from '../../../protocols/work/result.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import type { Answer, Finding } from '#protocols/work/result.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import { type CurrentTask, type MemoryParts, readEarlierAnswers } from '../../context/prompts/memory.ts';
 import { withCurrentTitle } from '../rules/legacy.ts';
 

@@ -1,5 +1,5 @@
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { getCommentPlace } from '../../../roles/policy/commands.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { getCommentPlace } from '#roles/policy/commands.ts';
 import { linkReferences } from '../../context/markdown/outgoing.ts';
 import { formatComment } from '../../context/markdown/result-comment.ts';
 import { findUsedCommand, isNoReply } from '../../context/prompts/reply.ts';

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Answer, Finding } from '../../../protocols/work/result.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Answer, Finding } from '#protocols/work/result.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { describeSubject } from '../../context/prompts/subject.ts';
 import { type EventSignals, readSignals } from './event-signals.ts';
 import { bySeverityDesc, lowerFirst, SIGNALS, type Signal, type SignalId, shiftSeverity } from './signal.ts';

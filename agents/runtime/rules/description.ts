@@ -1,5 +1,5 @@
-import { plural } from '../../../lib/plural.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { plural } from '#lib/plural.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import { formatList, type Signal, signal } from './signal.ts';
 import { shortSha } from './texts.ts';
 

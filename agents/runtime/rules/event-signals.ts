@@ -1,7 +1,7 @@
-import { plural } from '../../../lib/plural.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { formatRemovals } from '../../../roles/text/markdown/removals.ts';
-import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
+import { plural } from '#lib/plural.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { formatRemovals } from '#roles/text/markdown/removals.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { classifyTopic, type EventTopic, shortRef } from '../../context/prompts/subject.ts';
 import { detectDescriptionSignals } from './description.ts';
 import { detectKeywordSignals } from './keywords.ts';

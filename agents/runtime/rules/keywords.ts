@@ -1,5 +1,5 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { detectSecretKinds } from '../../../roles/text/secrets/redact.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { detectSecretKinds } from '#roles/text/secrets/redact.ts';
 import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 import type { TextPart } from './texts.ts';
 

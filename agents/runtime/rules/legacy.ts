@@ -1,6 +1,6 @@
 // compat: 0.2.0 and earlier posted findings of rules under these titles. A title identifies its remark, so an
 // unmapped one would be settled and posted again.
-import type { Finding } from '../../../protocols/work/result.ts';
+import type { Finding } from '#protocols/work/result.ts';
 import { formatInjectionTitle } from './facts/workflows.ts';
 
 /** Released title → current title. */

@@ -1,9 +1,9 @@
-import { plural } from '../../../lib/plural.ts';
-import { formatCause, type IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { fitAnswer } from '../../../roles/policy/fit-answer.ts';
-import type { Listing } from '../../../roles/ports/forge/forge.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import { formatCause, type IncompleteCause } from '#protocols/work/incomplete.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { fitAnswer } from '#roles/policy/fit-answer.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';

@@ -1,11 +1,11 @@
-import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import { findReachedLimit, type IncompleteCause } from '../../../protocols/work/incomplete.ts';
-import { type Analysis, NO_USAGE } from '../../../roles/general/workflow/analysis.ts';
-import type { TaskContext } from '../../../roles/general/workflow/workflow.ts';
-import { isUnavailable, isUnusableAnswer, shutdownError } from '../../../roles/policy/failure.ts';
-import { isContextOverflow, isModelFailure } from '../../../roles/ports/models/model.ts';
-import { isPolicyRefusal } from '../../../roles/ports/models/model-provider.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import { findReachedLimit, type IncompleteCause } from '#protocols/work/incomplete.ts';
+import { type Analysis, NO_USAGE } from '#roles/general/workflow/analysis.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { isUnavailable, isUnusableAnswer, shutdownError } from '#roles/policy/failure.ts';
+import { isContextOverflow, isModelFailure } from '#roles/ports/models/model.ts';
+import { isPolicyRefusal } from '#roles/ports/models/model-provider.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { answerByRules } from './answer.ts';
 import { profileOf } from './profiles/profiles.ts';
 

@@ -1,4 +1,4 @@
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import { quote } from '../../context/prompts/subject.ts';
 import { type Signal, signal } from './signal.ts';
 

@@ -1,5 +1,5 @@
-import { plural } from '../../../lib/plural.ts';
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import { plural } from '#lib/plural.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 
 type PathChange = 'added' | 'modified' | 'removed';

@@ -1,6 +1,6 @@
-import type { Severity } from '../../../protocols/events/event.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { Finding } from '../../../protocols/work/result.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { Finding } from '#protocols/work/result.ts';
 
 /** All signals that the rules can detect, with their default advice. Generals may override it. */
 export const SIGNALS = {

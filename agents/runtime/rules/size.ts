@@ -1,5 +1,5 @@
-import { plural } from '../../../lib/plural.ts';
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import { plural } from '#lib/plural.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import { countTopFolders, type TouchedPath } from './paths.ts';
 import { formatList, isWorse, type Signal, signal } from './signal.ts';
 

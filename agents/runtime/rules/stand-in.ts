@@ -1,10 +1,10 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
-import { getQuestionText } from '../../../protocols/work/question.ts';
-import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
-import { isUnusableAnswer } from '../../../roles/policy/failure.ts';
-import { isFromOtherOrg } from '../../../roles/policy/orgs/questions.ts';
-import { isContextOverflow } from '../../../roles/ports/models/model.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { SCHEDULE_TYPE } from '#protocols/node-tools.ts';
+import { getQuestionText } from '#protocols/work/question.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import { isUnusableAnswer } from '#roles/policy/failure.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
+import { isContextOverflow } from '#roles/ports/models/model.ts';
 import { findUsedCommand } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 

@@ -1,5 +1,5 @@
-import { plural } from '../../../lib/plural.ts';
-import type { Association, MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import { plural } from '#lib/plural.ts';
+import type { Association, MeshEvent, Severity } from '#protocols/events/event.ts';
 import { formatList, type Signal, signal } from './signal.ts';
 
 const NEWCOMERS: ReadonlySet<Association> = new Set<Association>(['FIRST_TIMER', 'FIRST_TIME_CONTRIBUTOR', 'NONE']);

@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 
 export interface TextPart {
   /** Field of the text, as findings name it. */

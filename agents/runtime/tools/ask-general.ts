@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { ALL_CLUSTERS, MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
-import type { ToolCall } from '../../../roles/ports/models/model.ts';
+import { ALL_CLUSTERS, MAX_QUESTION_CHARS } from '#protocols/work/question.ts';
+import type { ToolCall } from '#roles/ports/models/model.ts';
 import { defineTool } from './tool.ts';
 
 /** Models send null or an empty string for an omitted argument. */

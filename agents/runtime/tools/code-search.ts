@@ -1,8 +1,8 @@
-import { runWithTimeout, withTimeout } from '../../../lib/timeout.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { Retrieval, SearchHit } from '../../../roles/ports/code/retrieval.ts';
-import type { SourceRef, Sources } from '../../../roles/ports/code/sources.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { runWithTimeout, withTimeout } from '#lib/timeout.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Retrieval, SearchHit } from '#roles/ports/code/retrieval.ts';
+import type { SourceRef, Sources } from '#roles/ports/code/sources.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { CodeSearch, SearchQuery, SearchTarget } from '../../context/task/code-search.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 

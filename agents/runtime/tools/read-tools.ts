@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { truncate } from '../../../lib/truncate.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { Forge, ForgeCheck, IssueRef } from '../../../roles/ports/forge/forge.ts';
-import { cleanJson } from '../../../roles/text/markdown/untrusted.ts';
+import { truncate } from '#lib/truncate.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Forge, ForgeCheck, IssueRef } from '#roles/ports/forge/forge.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from './tool.ts';

@@ -1,7 +1,7 @@
-import type { ReviewBody } from '../../../protocols/effects/effect-bodies.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { findCommentableLines } from '../../../roles/text/diff/lines.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { ReviewBody } from '#protocols/effects/effect-bodies.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { findCommentableLines } from '#roles/text/diff/lines.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderBlocks, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 
 /** A remark on a line in the new version of a file. */

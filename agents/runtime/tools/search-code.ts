@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { SearchHit, Snippet } from '../../../roles/ports/code/retrieval.ts';
+import type { SearchHit, Snippet } from '#roles/ports/code/retrieval.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { defineFileTool, type FileContext, refuseGitFailure } from './files/file-tool.ts';
 import { searchLines } from './files/grep.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { truncateWithCount } from '../../../lib/truncate.ts';
-import { LOG_GAP, MAX_LOG_LINE_CHARS } from '../../../roles/text/ci-log.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { LOG_GAP, MAX_LOG_LINE_CHARS } from '#roles/text/ci-log.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { defineTool, type Tool } from './tool.ts';
 import { countFitting, formatTextResult, MAX_LINES } from './tool-result.ts';

@@ -1,8 +1,8 @@
-import { truncateGraphemes, truncateWithCount } from '../../../lib/truncate.ts';
-import { formatRemovalNote, type RemovalCounts } from '../../../roles/text/markdown/removals.ts';
-import { cleanJson, cleanPlain } from '../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
-import { redactJson } from '../../../roles/text/secrets/redact.ts';
+import { truncateGraphemes, truncateWithCount } from '#lib/truncate.ts';
+import { formatRemovalNote, type RemovalCounts } from '#roles/text/markdown/removals.ts';
+import { cleanJson, cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { redactJson } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { ShownLines } from '../../context/task/file-view.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { isObject, type JsonObject, parseJson } from '../../../lib/json.ts';
-import { omitNulls } from '../../../protocols/omit-nulls.ts';
-import type { CodePlace } from '../../../protocols/work/code-place.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
-import type { Effect } from '../../../roles/ports/effects.ts';
-import type { ToolSpec } from '../../../roles/ports/models/model.ts';
+import { isObject, type JsonObject, parseJson } from '#lib/json.ts';
+import { omitNulls } from '#protocols/omit-nulls.ts';
+import type { CodePlace } from '#protocols/work/code-place.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { Effect } from '#roles/ports/effects.ts';
+import type { ToolSpec } from '#roles/ports/models/model.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import type { ReadOutcome, ToolRefusal } from '../../context/task/tool-refusal.ts';
 

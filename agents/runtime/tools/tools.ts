@@ -1,5 +1,5 @@
-import type { ToolName } from '../../../protocols/manifest.ts';
-import type { ToolSpec } from '../../../roles/ports/models/model.ts';
+import type { ToolName } from '#protocols/manifest.ts';
+import type { ToolSpec } from '#roles/ports/models/model.ts';
 import { LIST_COMMITS } from './activity/list-commits.ts';
 import { LIST_ISSUES, LIST_PULLS } from './activity/list-threads.ts';
 import { ASK_GENERAL } from './ask-general.ts';

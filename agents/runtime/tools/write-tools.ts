@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { CheckBody, LabelBody } from '../../../protocols/effects/effect-bodies.ts';
-import { RESERVED_LABELS } from '../../../protocols/manifest.ts';
+import type { CheckBody, LabelBody } from '#protocols/effects/effect-bodies.ts';
+import { RESERVED_LABELS } from '#protocols/manifest.ts';
 import { renderBlocks, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { type ToolContext, toEffectTarget, toIssueRef } from '../../context/task/tool-context.ts';
 import { PathSchema } from './files/file-tool.ts';

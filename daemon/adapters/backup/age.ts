@@ -1,4 +1,4 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 /** Encrypted backups use the age format (https://age-encryption.org/v1), so `age -d` can decrypt them too. */
 export const AGE_MAGIC = Buffer.from('age-encryption.org/');

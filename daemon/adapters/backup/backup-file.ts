@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { Transform, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { syncDirectory } from '../../node/config/write-file.ts';
 import type { EncryptStream } from './age.ts';
 

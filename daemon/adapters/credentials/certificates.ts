@@ -1,4 +1,4 @@
-import { CREDENTIAL_TIMES, CREDENTIAL_TYPES, type IssuerClaims } from '../../../protocols/orgs/credential.ts';
+import { CREDENTIAL_TIMES, CREDENTIAL_TYPES, type IssuerClaims } from '#protocols/orgs/credential.ts';
 import { signJws } from './jws.ts';
 import type { IssuerFile, RootFile } from './org-files.ts';
 import type { OrgKey } from './org-key.ts';

@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import {
   CREDENTIAL_TIMES,
   type Credential,
@@ -8,7 +8,7 @@ import {
   CredentialSchema,
   computeKeyId,
   type SignedRevocations,
-} from '../../../protocols/orgs/credential.ts';
+} from '#protocols/orgs/credential.ts';
 import {
   type CredentialClaims,
   type CredentialExpectations,
@@ -17,9 +17,9 @@ import {
   findIssuerProblem,
   findValidityProblem,
   toValidity,
-} from '../../../roles/policy/credential.ts';
-import type { CredentialHolder, Credentials } from '../../../roles/ports/orgs/credentials.ts';
-import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+} from '#roles/policy/credential.ts';
+import type { CredentialHolder, Credentials } from '#roles/ports/orgs/credentials.ts';
+import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import { readJws, signJwsWith } from './jws.ts';
 import type { CredentialRecord } from './record.ts';
 import {

@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import {
   ENROLMENT_TYPE,
   type EnrolmentClaims,
   type EnrolmentReply,
   EnrolmentReplySchema,
   type EnrolmentRequest,
-} from '../../../protocols/orgs/enrolment.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+} from '#protocols/orgs/enrolment.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { signJwsWith } from './jws.ts';
 
 /** An issuer normally responds within milliseconds. */

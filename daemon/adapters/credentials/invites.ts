@@ -2,19 +2,14 @@ import { createHmac, hash, randomBytes, timingSafeEqual } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { type PeerId, PeerIdSchema } from '../../../protocols/ids.ts';
-import {
-  CREDENTIAL_ROLES,
-  type Credential,
-  CredentialSchema,
-  KeyIdSchema,
-} from '../../../protocols/orgs/credential.ts';
+import { type PeerId, PeerIdSchema } from '#protocols/ids.ts';
+import { CREDENTIAL_ROLES, type Credential, CredentialSchema, KeyIdSchema } from '#protocols/orgs/credential.ts';
 import {
   type EnrolmentClaims,
   type JoinRefusalReason,
   type Welcome,
   WelcomeSchema,
-} from '../../../protocols/orgs/enrolment.ts';
+} from '#protocols/orgs/enrolment.ts';
 import { createFileAtomic, writeFileAtomic } from '../../node/config/write-file.ts';
 import type { CredentialGrant } from './issue.ts';
 import { readJson } from './read-json.ts';

@@ -4,7 +4,7 @@ import {
   CREDENTIAL_TYPES,
   type NodeClaims,
   type RevocationClaims,
-} from '../../../protocols/orgs/credential.ts';
+} from '#protocols/orgs/credential.ts';
 import { signJws } from './jws.ts';
 import type { OrgKey } from './org-key.ts';
 

@@ -1,13 +1,8 @@
-import { ThrottledLog } from '../../../lib/throttled-log.ts';
-import type { AskResult } from '../../../protocols/api/ask.ts';
-import { ERRORS, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import {
-  CREDENTIAL_TIMES,
-  CREDENTIAL_TYPES,
-  type Credential,
-  computeKeyId,
-} from '../../../protocols/orgs/credential.ts';
+import { ThrottledLog } from '#lib/throttled-log.ts';
+import type { AskResult } from '#protocols/api/ask.ts';
+import { ERRORS, errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { CREDENTIAL_TIMES, CREDENTIAL_TYPES, type Credential, computeKeyId } from '#protocols/orgs/credential.ts';
 import {
   ENROLMENT_TYPE,
   EnrolmentClaimsSchema,
@@ -15,9 +10,9 @@ import {
   type EnrolmentRequest,
   type JoinRefusalReason,
   type Welcome,
-} from '../../../protocols/orgs/enrolment.ts';
-import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+} from '#protocols/orgs/enrolment.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { readIssuerExpiry } from './certificates.ts';
 import type { SignedCredentials } from './credentials.ts';
 import {

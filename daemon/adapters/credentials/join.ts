@@ -1,13 +1,13 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import {
   CREDENTIAL_TIMES,
   type Credential,
   computeKeyId,
   type IssuerClaims,
   type NodeClaims,
-} from '../../../protocols/orgs/credential.ts';
-import type { Welcome } from '../../../protocols/orgs/enrolment.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+} from '#protocols/orgs/credential.ts';
+import type { Welcome } from '#protocols/orgs/enrolment.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { enrol } from './enrol.ts';
 import { claimInvite, deriveInviteId, type InviteLink, openWelcome } from './invites.ts';
 import type { MemberFile } from './org-files.ts';

@@ -1,8 +1,8 @@
 import { createPublicKey, type KeyObject } from 'node:crypto';
 import { base64url, CompactSign, compactVerify } from 'jose';
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
-import { KeyIdSchema } from '../../../protocols/orgs/credential.ts';
+import { parseJson } from '#lib/json.ts';
+import { KeyIdSchema } from '#protocols/orgs/credential.ts';
 
 /** The only algorithm: EdDSA with Ed25519 (RFC 8037). */
 const ALGORITHM = 'EdDSA';

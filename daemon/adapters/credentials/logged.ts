@@ -1,17 +1,8 @@
 import { createPublicKey, verify } from 'node:crypto';
 import type * as z from 'zod';
-import type { PeerId } from '../../../protocols/ids.ts';
-import {
-  CREDENTIAL_TYPES,
-  computeKeyId,
-  IssuerClaimsSchema,
-  NodeClaimsSchema,
-} from '../../../protocols/orgs/credential.ts';
-import type {
-  LoggedCredential,
-  LoggedRights,
-  WriterCredentials,
-} from '../../../roles/ports/orgs/writer-credentials.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { CREDENTIAL_TYPES, computeKeyId, IssuerClaimsSchema, NodeClaimsSchema } from '#protocols/orgs/credential.ts';
+import type { LoggedCredential, LoggedRights, WriterCredentials } from '#roles/ports/orgs/writer-credentials.ts';
 import { readJws } from './jws.ts';
 import type { MemberFile } from './org-files.ts';
 

@@ -1,13 +1,8 @@
 import { dirname, join } from 'node:path';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import {
-  CREDENTIAL_TIMES,
-  type Credential,
-  type CredentialRole,
-  type NodeClaims,
-} from '../../../protocols/orgs/credential.ts';
-import type { EnrolmentClaims } from '../../../protocols/orgs/enrolment.ts';
-import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { CREDENTIAL_TIMES, type Credential, type CredentialRole, type NodeClaims } from '#protocols/orgs/credential.ts';
+import type { EnrolmentClaims } from '#protocols/orgs/enrolment.ts';
+import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import { cacheByStamp, computeFileStamp } from '../../node/config/file-stamp.ts';
 import { readIssuerExpiry, selectCertificate } from './certificates.ts';
 import { SignedCredentials } from './credentials.ts';

@@ -1,14 +1,9 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import {
-  CREDENTIAL_TIMES,
-  KeyIdSchema,
-  OrgNameSchema,
-  SignedRevocationsSchema,
-} from '../../../protocols/orgs/credential.ts';
-import { MembershipSchema } from '../../../protocols/orgs/enrolment.ts';
+import { parseJson } from '#lib/json.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { CREDENTIAL_TIMES, KeyIdSchema, OrgNameSchema, SignedRevocationsSchema } from '#protocols/orgs/credential.ts';
+import { MembershipSchema } from '#protocols/orgs/enrolment.ts';
 import { REAL_FILE_SYSTEM } from '../../node/config/files.ts';
 import { readSecretFile, wrapFileError } from '../../node/config/read-secret.ts';
 import { writeFileAtomic } from '../../node/config/write-file.ts';

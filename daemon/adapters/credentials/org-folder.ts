@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { MeshError } from '../../../protocols/errors.ts';
-import { PeerIdSchema } from '../../../protocols/ids.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
 import {
   CREDENTIAL_TIMES,
   KeyIdSchema,
@@ -8,7 +8,7 @@ import {
   type RevocationClaims,
   RevocationClaimsSchema,
   type SetRulings,
-} from '../../../protocols/orgs/credential.ts';
+} from '#protocols/orgs/credential.ts';
 import { createFileAtomic } from '../../node/config/write-file.ts';
 import { certifyLifetime, readIssuerExpiry, selectCertificate } from './certificates.ts';
 import { type CredentialGrant, issueCredential, signRevocations } from './issue.ts';

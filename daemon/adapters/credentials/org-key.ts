@@ -1,5 +1,5 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { computeKeyId } from '../../../protocols/orgs/credential.ts';
+import { computeKeyId } from '#protocols/orgs/credential.ts';
 import type { SigningKey } from './jws.ts';
 
 /** A root or issuing key of an org. */

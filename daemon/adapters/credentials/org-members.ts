@@ -1,9 +1,9 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '../../../protocols/orgs/credential.ts';
-import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
-import type { MemberCheck } from '../../../roles/ports/orgs/member-check.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { CREDENTIAL_TIMES, type Credential, type SignedRevocations } from '#protocols/orgs/credential.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { MemberCheck } from '#roles/ports/orgs/member-check.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord } from './record.ts';
 import type { RevokedNodes } from './revoked-nodes.ts';

@@ -1,17 +1,17 @@
-import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../protocols/names.ts';
-import type { EnrolmentReply, EnrolmentRequest, NodeHistory } from '../../../protocols/orgs/enrolment.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { EnrolmentReply, EnrolmentRequest, NodeHistory } from '#protocols/orgs/enrolment.ts';
 import {
   decodeOrgReply,
   decodeOrgRequest,
   encodeOrgFrame,
   type OrgReply,
   type OrgRequest,
-} from '../../../protocols/wire/org-frames.ts';
-import type { Mesh } from '../../../roles/ports/mesh/links.ts';
-import { requestOnce, respondOnce } from '../../../roles/ports/mesh/request-reply.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+} from '#protocols/wire/org-frames.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import { requestOnce, respondOnce } from '#roles/ports/mesh/request-reply.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import type { CredentialRecord, RevocationListRow } from './record.ts';
 

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { type PeerId, PeerIdSchema } from '../../../protocols/ids.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type PeerId, PeerIdSchema } from '#protocols/ids.ts';
 import { seal, unseal } from './sealed.ts';
 
 /**

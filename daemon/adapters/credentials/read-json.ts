@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type * as z from 'zod';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 /** Reads and validates a JSON file; undefined if it does not exist. @throws MeshError `file-unusable` */
 export async function readJson<T extends z.ZodType>(file: string, schema: T): Promise<z.output<T> | undefined> {

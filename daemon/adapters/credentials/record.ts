@@ -1,12 +1,12 @@
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import {
   CREDENTIAL_TIMES,
   KeyIdSchema,
   RevocationClaimsSchema,
   SignedRevocationsSchema,
-} from '../../../protocols/orgs/credential.ts';
-import { mergeRevocations, type RevocationList, type RevokedSet } from '../../../roles/policy/credential.ts';
+} from '#protocols/orgs/credential.ts';
+import { mergeRevocations, type RevocationList, type RevokedSet } from '#roles/policy/credential.ts';
 import { writeFileAtomic } from '../../node/config/write-file.ts';
 import { readJson } from './read-json.ts';
 

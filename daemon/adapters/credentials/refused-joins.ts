@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import * as z from 'zod';
-import { ThrottledLog } from '../../../lib/throttled-log.ts';
-import type { ForgottenNode } from '../../../protocols/api/operator.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import { type PeerId, PeerIdSchema } from '../../../protocols/ids.ts';
-import { CREDENTIAL_ROLES } from '../../../protocols/orgs/credential.ts';
-import { JoinRefusalReasonSchema } from '../../../protocols/orgs/enrolment.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { ThrottledLog } from '#lib/throttled-log.ts';
+import type { ForgottenNode } from '#protocols/api/operator.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type PeerId, PeerIdSchema } from '#protocols/ids.ts';
+import { CREDENTIAL_ROLES } from '#protocols/orgs/credential.ts';
+import { JoinRefusalReasonSchema } from '#protocols/orgs/enrolment.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { writeFileAtomic } from '../../node/config/write-file.ts';
 import { readJson } from './read-json.ts';
 

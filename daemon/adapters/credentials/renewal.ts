@@ -1,8 +1,8 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '../../../protocols/orgs/credential.ts';
-import type { NodeHistory } from '../../../protocols/orgs/enrolment.ts';
-import { type CredentialClaims, toValidity } from '../../../roles/policy/credential.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { CREDENTIAL_TIMES, type Credential, type NodeClaims } from '#protocols/orgs/credential.ts';
+import type { NodeHistory } from '#protocols/orgs/enrolment.ts';
+import { type CredentialClaims, toValidity } from '#roles/policy/credential.ts';
 import type { SignedCredentials } from './credentials.ts';
 import { readUnverifiedCertificate, readUnverifiedClaims } from './signatures.ts';
 

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { SignedCredentials } from './credentials.ts';
 import { isRevocationsFile, readRevocations } from './org-files.ts';
 

@@ -1,7 +1,7 @@
-import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
-import type { NodeClaims, SetRulings, SignedRevocations } from '../../../protocols/orgs/credential.ts';
-import type { SetRevocations, SetWriter } from '../../../roles/ports/orgs/set-revocations.ts';
-import type { LoggedCredential } from '../../../roles/ports/orgs/writer-credentials.ts';
+import { computeDigest, type PeerId } from '#protocols/ids.ts';
+import type { NodeClaims, SetRulings, SignedRevocations } from '#protocols/orgs/credential.ts';
+import type { SetRevocations, SetWriter } from '#roles/ports/orgs/set-revocations.ts';
+import type { LoggedCredential } from '#roles/ports/orgs/writer-credentials.ts';
 import type { CredentialRecord } from './record.ts';
 import { readUnverifiedCertificate, readUnverifiedClaims } from './signatures.ts';
 

@@ -9,7 +9,7 @@ import {
   type RevocationClaims,
   RevocationClaimsSchema,
   type SignedRevocations,
-} from '../../../protocols/orgs/credential.ts';
+} from '#protocols/orgs/credential.ts';
 import { isSignedBy, readJws } from './jws.ts';
 
 /** Returns the public root keys of an org; none if the org is unknown. */

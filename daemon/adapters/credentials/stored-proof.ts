@@ -1,7 +1,7 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Attestation } from '../../../protocols/orgs/proof.ts';
-import { findCredentialProblem, mergeRevocations, type RevokedSet } from '../../../roles/policy/credential.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Attestation } from '#protocols/orgs/proof.ts';
+import { findCredentialProblem, mergeRevocations, type RevokedSet } from '#roles/policy/credential.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { readJws } from './jws.ts';
 import { type RootKeyLookup, verifyCertificate, verifyCredential } from './signatures.ts';
 

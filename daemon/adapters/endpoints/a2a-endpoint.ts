@@ -6,10 +6,10 @@ import {
   JsonRpcTransportFactory,
   RestTransportFactory,
 } from '@a2a-js/sdk/client';
-import { isObject, parseJson } from '../../../lib/json.ts';
-import type { ServiceRequest } from '../../../protocols/api/service.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { Endpoint, ServiceReply } from '../../../roles/ports/endpoints.ts';
+import { isObject, parseJson } from '#lib/json.ts';
+import type { ServiceRequest } from '#protocols/api/service.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Endpoint, ServiceReply } from '#roles/ports/endpoints.ts';
 import { deadlineSignal } from '../network/timers.ts';
 import { type EndpointOptions, failed, fetchService, quote } from './service-fetch.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { parseJson } from '../../../lib/json.ts';
-import type { Endpoint } from '../../../roles/ports/endpoints.ts';
+import { parseJson } from '#lib/json.ts';
+import type { Endpoint } from '#roles/ports/endpoints.ts';
 import { resolveProxy } from '../network/process-wide.ts';
 import { type EndpointOptions, failed, fetchService, quote, unavailable } from './service-fetch.ts';
 

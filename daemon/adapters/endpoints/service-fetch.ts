@@ -1,6 +1,6 @@
-import { asObject } from '../../../lib/json.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { asObject } from '#lib/json.ts';
+import { truncate } from '#lib/truncate.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { Config } from '../../node/config/config.ts';
 import { NO_TIMEOUT_DISPATCHER } from '../network/no-timeout.ts';
 

@@ -1,5 +1,5 @@
-import type { IndexedFile } from '../../../roles/ports/code/retrieval.ts';
-import type { SourceRef, Sources } from '../../../roles/ports/code/sources.ts';
+import type { IndexedFile } from '#roles/ports/code/retrieval.ts';
+import type { SourceRef, Sources } from '#roles/ports/code/sources.ts';
 import { readBlobs } from './reader/blobs.ts';
 import type { GitDirectories } from './reader/git-directories.ts';
 import { listCommitFiles, type TreeFile } from './shallow-clone.ts';

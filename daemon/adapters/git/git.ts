@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
-import { MeshError } from '../../../protocols/errors.ts';
-import { gitTimeoutError } from '../../../roles/policy/failure.ts';
-import type { GitLogin } from '../../../roles/ports/forge/platform.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { gitTimeoutError } from '#roles/policy/failure.ts';
+import type { GitLogin } from '#roles/ports/forge/platform.ts';
 import { buildProxyVariables, writeCaBundle } from '../network/child-variables.ts';
 import { CERTIFICATE_FIX, DIRECT_FIX, suggestProxyFix } from '../network/connection-fix.ts';
 import { resolveProxy } from '../network/process-wide.ts';

@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /** Returns the total size of a directory's files. Files that git renames or deletes meanwhile count as empty. */
 export async function measureBytes(dir: string): Promise<number> {

@@ -1,5 +1,5 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
 
 /** `owner/name` as forges allow it: never an option or a path that leads elsewhere. */
 const REPOSITORY = /^[A-Za-z0-9][\w.-]*\/[A-Za-z0-9._][A-Za-z0-9._-]*$/;

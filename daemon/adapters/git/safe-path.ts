@@ -1,4 +1,4 @@
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /** Below the maximum length of a path in Linux (4 096). */
 const MAX_PATH_CHARS = 1_024;

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sumBy } from '../../../lib/sum.ts';
-import { MeshError } from '../../../protocols/errors.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 

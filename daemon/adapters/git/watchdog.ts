@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 const DISK_POLL_MS = 500;
 

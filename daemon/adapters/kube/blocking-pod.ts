@@ -1,4 +1,4 @@
-import type { JobSpec } from '../../../roles/ports/runs/jobs.ts';
+import type { JobSpec } from '#roles/ports/runs/jobs.ts';
 import { parseJobLabels } from './job-manifest.ts';
 import type { KubePod } from './object-schemas.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
-import type { ClusterKind, ClusterLocation } from '../../../roles/ports/node-tools.ts';
+import type { ClusterKind, ClusterLocation } from '#roles/ports/node-tools.ts';
 import { deadlineSignal } from '../network/timers.ts';
 import type { PodProcess } from '../sandbox/shared/pods.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';

@@ -1,6 +1,6 @@
-import { ignoreError } from '../../../lib/ignore-error.ts';
-import { asObject, parseJson } from '../../../lib/json.ts';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { asObject, parseJson } from '#lib/json.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
 
 /**

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { asList, asObject, type JsonObject } from '../../../lib/json.ts';
-import { SingleFlight } from '../../../lib/single-flight.ts';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { Listing } from '../../../roles/ports/forge/forge.ts';
+import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import { SingleFlight } from '#lib/single-flight.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import {
   type ClusterKind,
   type ClusterLocation,
@@ -13,8 +13,8 @@ import {
   type ListQuery,
   type ObjectQuery,
   type ValueRule,
-} from '../../../roles/ports/node-tools.ts';
-import type { LogReader } from '../../../roles/ports/pod-logs.ts';
+} from '#roles/ports/node-tools.ts';
+import type { LogReader } from '#roles/ports/pod-logs.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { discoverKinds, isReadable } from './discovery.ts';
 import { streamLog } from './log-stream.ts';

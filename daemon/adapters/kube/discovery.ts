@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type ClusterKind, type Discovery, formatKind, namesSecrets } from '../../../roles/ports/node-tools.ts';
+import { type ClusterKind, type Discovery, formatKind, namesSecrets } from '#roles/ports/node-tools.ts';
 import type { KubeClient } from './client.ts';
 import { formatApiPath } from './client.ts';
 

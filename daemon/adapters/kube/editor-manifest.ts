@@ -1,4 +1,4 @@
-import { JOB_PATHS, type JobName } from '../../../roles/ports/runs/jobs.ts';
+import { JOB_PATHS, type JobName } from '#roles/ports/runs/jobs.ts';
 
 /** The settings of the editor that runs beside an agent. */
 export interface EditorSettings {

@@ -2,7 +2,7 @@ import { Readable, Writable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { type ClientOptions, WebSocket } from 'ws';
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import type { PodProcess, PodProcessEnd } from '../sandbox/shared/pods.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { delimiter } from 'node:path';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { KubeConfig } from './package.js';
 
 /** Context that the library falls back to when it finds no configuration: an unencrypted server on this machine. */

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { exponentialBackoff } from '../../../lib/backoff.ts';
-import { sleep } from '../../../lib/sleep.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
+import { sleep } from '#lib/sleep.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient, Resource } from './client.ts';
 import { toClusterError } from './cluster-errors.ts';

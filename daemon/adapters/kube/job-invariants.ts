@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
-import type { JobSpec } from '../../../roles/ports/runs/jobs.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { JobSpec } from '#roles/ports/runs/jobs.ts';
 import { EDITOR, EDITOR_DIRS, EDITOR_PORT } from './editor-manifest.ts';
 import { type JobSettings, resolvePlacement, resolvePriorityClass } from './job-manifest.ts';
 import { COPY_AGENT, COPY_COMMAND, ENTER_COMMAND } from './repository-image.ts';

@@ -1,7 +1,7 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { RunIdSchema } from '../../../protocols/work/run.ts';
-import { JOB_PATHS, type JobSpec, type ObservedJob } from '../../../roles/ports/runs/jobs.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { RunIdSchema } from '#protocols/work/run.ts';
+import { JOB_PATHS, type JobSpec, type ObservedJob } from '#roles/ports/runs/jobs.ts';
 import { buildCaVariables, CA_BUNDLE_FILE } from '../network/child-variables.ts';
 import { buildEditorContainer, EDITOR_DIRS, type EditorSettings } from './editor-manifest.ts';
 import {

@@ -1,4 +1,4 @@
-import type { JobProblem, ObservedJob } from '../../../roles/ports/runs/jobs.ts';
+import type { JobProblem, ObservedJob } from '#roles/ports/runs/jobs.ts';
 import { findRemedy } from './cluster-errors.ts';
 import { type JobSettings, parseJobLabels } from './job-manifest.ts';
 import type { KubeCondition, KubeContainerStatus, KubeJob, KubePod } from './object-schemas.ts';

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { JobName, JobSpec, Jobs, ObservedJob } from '../../../roles/ports/runs/jobs.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '#roles/ports/runs/jobs.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { getClaimNames, isBlockingPod, isInGracePeriod, isPodActive } from './blocking-pod.ts';
 import type { KubeClient, Resource } from './client.ts';
 import { ignoreKubeStatus } from './cluster-errors.ts';

@@ -1,7 +1,7 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { Leadership } from '../../../roles/ports/runs/leadership.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { sleep } from '#lib/sleep.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Leadership } from '#roles/ports/runs/leadership.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus, ignoreKubeStatus } from './cluster-errors.ts';

@@ -1,8 +1,8 @@
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { hasCode } from '../../../protocols/errors.ts';
-import { type LogConsumer, type LogEnd, type LogQuery, MAX_LOG_BYTES } from '../../../roles/ports/pod-logs.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { type LogConsumer, type LogEnd, type LogQuery, MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
 import type { KubeRequest } from './client.ts';
 
 /** A consumer gets at most this much in one turn of the event loop. */

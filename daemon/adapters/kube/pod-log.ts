@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';
 import { AGENT } from './job-manifest.ts';

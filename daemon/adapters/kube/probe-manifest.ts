@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import * as z from 'zod';
-import { JOB_PATHS } from '../../../roles/ports/runs/jobs.ts';
+import { JOB_PATHS } from '#roles/ports/runs/jobs.ts';
 import {
   AGENT,
   APP_LABELS,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
 import { ignoreKubeStatus } from './cluster-errors.ts';
 import type { JobSettings } from './job-manifest.ts';

@@ -1,4 +1,4 @@
-import { JOB_PATHS, type JobSpec } from '../../../roles/ports/runs/jobs.ts';
+import { JOB_PATHS, type JobSpec } from '#roles/ports/runs/jobs.ts';
 
 // The parts of a Pod whose agent works in a repository's image, which contains neither the agent nor its Node.
 

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { buildEventId, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { deriveAgentSessionId } from '../../../protocols/work/agent-session.ts';
-import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '../../../protocols/work/run.ts';
-import type { ObservedRunResource, RunResourceStatus } from '../../../roles/ports/runs/run-resources.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { buildEventId, type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { deriveAgentSessionId } from '#protocols/work/agent-session.ts';
+import { type CodeRunSpec, RUN_KINDS, type RunKind, RunTaskSchema } from '#protocols/work/run.ts';
+import type { ObservedRunResource, RunResourceStatus } from '#roles/ports/runs/run-resources.ts';
 import { RUN_LABEL } from './job-manifest.ts';
 import { RUN_GROUP, RUN_RESOURCES, RUN_VERSION, type RunStatus, RunStatusSchema } from './run-resource.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { RUN_CONDITIONS, RUN_PHASES, type RunKind } from '../../../protocols/work/run.ts';
+import { RUN_CONDITIONS, RUN_PHASES, type RunKind } from '#protocols/work/run.ts';
 
 /**
  * The custom resources that show runs in a cluster and through which people request runs there.

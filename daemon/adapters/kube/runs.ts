@@ -1,8 +1,8 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { RUN_KINDS } from '../../../protocols/work/run.ts';
-import type { ObservedRunResource, RunResourceStatus, RunResources } from '../../../roles/ports/runs/run-resources.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { RUN_KINDS } from '#protocols/work/run.ts';
+import type { ObservedRunResource, RunResourceStatus, RunResources } from '#roles/ports/runs/run-resources.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
 import { ignoreKubeStatus } from './cluster-errors.ts';
 import { Informer } from './informer.ts';

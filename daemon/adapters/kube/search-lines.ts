@@ -1,5 +1,5 @@
 import { createContext, Script } from 'node:vm';
-import { asObject } from '../../../lib/json.ts';
+import { asObject } from '#lib/json.ts';
 
 /** The longest that a pattern blocks the event loop. An ordinary one needs a hundredth of it for a batch of lines. */
 const TIMEOUT_MS = 200;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { KubeClient } from './client.ts';
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/ */

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { errorMessage } from '../../../protocols/errors.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { KubeClient } from './client.ts';
 import { hasKubeStatus } from './cluster-errors.ts';
 import type { buildClaimManifest } from './job-manifest.ts';

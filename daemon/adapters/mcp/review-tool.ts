@@ -1,6 +1,6 @@
 import type { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import type { LocalReviewProgress, LocalReviewView } from '../../../protocols/api/review.ts';
+import type { LocalReviewProgress, LocalReviewView } from '#protocols/api/review.ts';
 import { toToolResult } from './tools.ts';
 
 const ReviewShape = z.object({

@@ -1,14 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { McpServer } from '@modelcontextprotocol/server';
 import * as z from 'zod';
-import { type AnswersView, buildAnswersView } from '../../../protocols/api/answers.ts';
-import { type AskRequest, AskRequestSchema, type AskResult } from '../../../protocols/api/ask.ts';
-import { explainEventOrSubject } from '../../../protocols/api/explain-any.ts';
-import type { ExplainView, RoutingView } from '../../../protocols/api/operator.ts';
-import { SearchQuerySchema } from '../../../protocols/api/operator.ts';
-import { type Page, type PageQuery, pageFields } from '../../../protocols/api/page.ts';
-import { asMeshError } from '../../../protocols/errors.ts';
-import { KindSchema } from '../../../protocols/events/event.ts';
+import { type AnswersView, buildAnswersView } from '#protocols/api/answers.ts';
+import { type AskRequest, AskRequestSchema, type AskResult } from '#protocols/api/ask.ts';
+import { explainEventOrSubject } from '#protocols/api/explain-any.ts';
+import type { ExplainView, RoutingView } from '#protocols/api/operator.ts';
+import { SearchQuerySchema } from '#protocols/api/operator.ts';
+import { type Page, type PageQuery, pageFields } from '#protocols/api/page.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import { KindSchema } from '#protocols/events/event.ts';
 
 /** The API behind the tools: this node, or a remote daemon. */
 export interface McpBackend extends AskBackend {

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { createNetworks } from './networks.ts';
 
 const LOOPBACK = createNetworks(['127.0.0.0/8', '::1/128']);

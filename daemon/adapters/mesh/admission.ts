@@ -1,9 +1,9 @@
 import type { ConnectionGater, PeerId as Libp2pPeerId } from '@libp2p/interface';
 import type { Multiaddr } from '@multiformats/multiaddr';
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { type PeerId, PeerIdSchema, parsePeerId } from '../../../protocols/ids.ts';
-import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { type PeerId, PeerIdSchema, parsePeerId } from '#protocols/ids.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import type { Discovery } from './discovery/discovery.ts';
 import type { Networks } from './networks.ts';
 

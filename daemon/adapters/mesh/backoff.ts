@@ -1,4 +1,4 @@
-import { exponentialBackoff, withEqualJitter } from '../../../lib/backoff.ts';
+import { exponentialBackoff, withEqualJitter } from '#lib/backoff.ts';
 
 const INITIAL_BACKOFF_MS = 100;
 /** A listed peer that comes back is dialled within this time, even if it does not dial this node. */

@@ -1,7 +1,7 @@
 import type { Connection, Libp2p } from '@libp2p/interface';
-import { errorMessage } from '../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { type PeerOrgs, parseAgentOrg } from './peer-orgs.ts';
 import { type ConnectionCandidate, findSurplusConnections, pickPreferredConnection } from './prefer-connection.ts';
 

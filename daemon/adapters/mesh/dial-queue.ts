@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /**
  * Concurrent handshakes share the processor. If the nodes of a busy host dialled all their peers at once, every

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { parseHostPort, toMultiaddr, withoutPeer } from './addresses.ts';
 import type { Contact } from './discovery/contacts.ts';
 

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { presenceIntervalMs } from '../../../protocols/presence.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { presenceIntervalMs } from '#protocols/presence.ts';
 
 /**
  * Slightly more than the presence interval. If a connection stalls, forwarding resumes with the second presence, before

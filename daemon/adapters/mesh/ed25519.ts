@@ -1,9 +1,9 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id';
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 
 /** Larger than any mesh, but bounded so that forged peer ids cannot exhaust memory. */
 const MAX_CACHED_KEYS = 1_024;

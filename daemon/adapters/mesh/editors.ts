@@ -1,11 +1,11 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../protocols/names.ts';
-import type { EditorFrame } from '../../../protocols/wire/editor.ts';
-import type { Mesh } from '../../../roles/ports/mesh/links.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { EditorFrame } from '#protocols/wire/editor.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { type EditorControlFrame, LinkStream } from './link-stream.ts';
 
 /** One connection to the editor of a run. */

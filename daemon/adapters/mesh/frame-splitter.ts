@@ -1,5 +1,5 @@
 import type { StreamMessageEvent } from '@libp2p/interface';
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /**
  * Each frame is preceded by its length, big-endian. The prefix has a fixed size: with libp2p's varint, eleven bytes of

@@ -1,7 +1,7 @@
 import type { MessageStream, StreamMuxerFactory } from '@libp2p/interface';
 import { yamux } from '@libp2p/yamux';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { coalesceWrites } from './coalesce-writes.ts';
 import { mergeWindowUpdates } from './merged-windows.ts';
 

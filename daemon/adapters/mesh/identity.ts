@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
 import { peerIdFromPrivateKey } from '@libp2p/peer-id';
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { createFileAtomic } from '../../node/config/write-file.ts';
 import { createIdentity, isConsistentKeyPair } from './ed25519.ts';
 

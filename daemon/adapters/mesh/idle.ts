@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 import type { Contacts } from './discovery/contacts.ts';
 

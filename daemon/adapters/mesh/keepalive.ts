@@ -1,7 +1,7 @@
 import type { Connection } from '@libp2p/interface';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 
 const CHECK_INTERVAL_MS = 10_000;

@@ -1,7 +1,7 @@
 import { Duplex } from 'node:stream';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '../../../protocols/wire/editor.ts';
-import type { Link, LinkHandler } from '../../../roles/ports/mesh/links.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { decodeEditorFrame, type EditorFrame, encodeEditorFrame } from '#protocols/wire/editor.ts';
+import type { Link, LinkHandler } from '#roles/ports/mesh/links.ts';
 
 /** All frames except data and end-of-stream. */
 export type EditorControlFrame = Exclude<EditorFrame, { readonly type: 'bytes' | 'end' }>;

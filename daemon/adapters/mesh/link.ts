@@ -1,9 +1,9 @@
 import type { Stream, StreamMessageEvent } from '@libp2p/interface';
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
-import type { Link, LinkHandler } from '../../../roles/ports/mesh/links.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
+import type { Link, LinkHandler } from '#roles/ports/mesh/links.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { type FrameLimits, FrameSplitter, joinFrames } from './frame-splitter.ts';
 
 /** Maximum buffer size: an unfinished frame plus one read, which after a pause can be a whole receive window. */

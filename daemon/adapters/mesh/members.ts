@@ -1,18 +1,18 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface';
-import { NODE_REVOKED } from '../../../protocols/api/operator.ts';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
-import type { SignedRevocations } from '../../../protocols/orgs/credential.ts';
+import { NODE_REVOKED } from '#protocols/api/operator.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import type { SignedRevocations } from '#protocols/orgs/credential.ts';
 import {
   decodeMemberFrame,
   encodeMemberFrame,
   MEMBER_FRAME_BYTES,
   MEMBER_PROTOCOL,
   type MemberFrame,
-} from '../../../protocols/wire/member-frames.ts';
-import type { CredentialHolder } from '../../../roles/ports/orgs/credentials.ts';
-import type { MemberCheck } from '../../../roles/ports/orgs/member-check.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+} from '#protocols/wire/member-frames.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { MemberCheck } from '#roles/ports/orgs/member-check.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 import { StreamLink } from './link.ts';
 

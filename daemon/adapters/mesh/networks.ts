@@ -1,5 +1,5 @@
 import { BlockList, isIP } from 'node:net';
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /**
  * Loopback, private networks (RFC 1918, RFC 4193) and the block that Tailscale and Headscale overlays use (RFC 6598).

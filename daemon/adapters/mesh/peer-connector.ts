@@ -1,6 +1,6 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import type { Admission } from './admission.ts';
 import { computeDialBackoffMs, LEARNT_MAX_BACKOFF_MS, LISTED_MAX_BACKOFF_MS } from './backoff.ts';
 import type { ConnectionEvent, Connections } from './connections.ts';

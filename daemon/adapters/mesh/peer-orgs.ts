@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { PeerId } from '#protocols/ids.ts';
 
 export interface PeerOrgsOptions {
   /** Org of this node. If undefined, every peer is treated as a member of it. */

@@ -1,9 +1,9 @@
 import type { Connection } from '@libp2p/interface';
 import { PING_PROTOCOL } from '@libp2p/ping';
 import { byteStream } from '@libp2p/utils';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 const PING_BYTES = 32;
 const PING_DEADLINE_MS = 5_000;

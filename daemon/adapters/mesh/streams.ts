@@ -1,9 +1,9 @@
 import type { Libp2p, Stream } from '@libp2p/interface';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS, type ProtocolId } from '../../../protocols/names.ts';
-import type { Link, LinkHandler } from '../../../roles/ports/mesh/links.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import { PROTOCOLS, type ProtocolId } from '#protocols/names.ts';
+import type { Link, LinkHandler } from '#roles/ports/mesh/links.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import type { Connections } from './connections.ts';
 import { StreamLink } from './link.ts';
 

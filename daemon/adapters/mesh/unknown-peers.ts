@@ -1,8 +1,8 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { TOPICS } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { validateGossip } from '../../../protocols/wire/gossip-validation.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { TOPICS } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { validateGossip } from '#protocols/wire/gossip-validation.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { unpackGossip } from './gossip/encoding.ts';
 
 const MAX_STRANGERS = 32;

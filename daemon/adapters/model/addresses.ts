@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import type { Config } from '../../node/config/config.ts';
 
 type Server = Pick<Config['model'], 'provider' | 'baseUrl'>;

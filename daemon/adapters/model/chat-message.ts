@@ -1,7 +1,7 @@
 import type { ChatCompletionMessageParam } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import { asList, asObject, type JsonObject } from '../../../lib/json.ts';
-import type { Message } from '../../../roles/ports/models/model.ts';
+import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import type { Message } from '#roles/ports/models/model.ts';
 import { ensureObjectArguments, type ModelOutput, normalizeToolCalls } from './model-output.ts';
 
 /**

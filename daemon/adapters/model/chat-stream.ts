@@ -1,5 +1,5 @@
-import { asList, asObject, isObject, type JsonObject } from '../../../lib/json.ts';
-import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
+import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
 import type { Assembler } from './protocol.ts';
 
 /** Fields that identify something instead of continuing it. Servers repeat them in every delta. */

@@ -1,9 +1,9 @@
 import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
 import * as z from 'zod';
-import { asList, asObject } from '../../../lib/json.ts';
-import type { Message, OutputFormat, ToolSpec } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
-import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
+import { asList, asObject } from '#lib/json.ts';
+import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
 import { buildCacheOptions, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
 import { needsCacheMarks, toMarkedMessages } from './caching/chat-marks.ts';
 import { readChatMessage, toMessageParam } from './chat-message.ts';

@@ -1,5 +1,5 @@
-import { asList, asObject, type JsonObject, parseJson } from '../../../lib/json.ts';
-import type { ReportedContext } from '../../../roles/ports/models/model-provider.ts';
+import { asList, asObject, type JsonObject, parseJson } from '#lib/json.ts';
+import type { ReportedContext } from '#roles/ports/models/model-provider.ts';
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';

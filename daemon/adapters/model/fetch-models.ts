@@ -1,4 +1,4 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { buildProviderUrl } from './addresses.ts';
 import { isWorkspaceProblem, WORKSPACE_FIX } from './errors/workspace.ts';
 import { MAX_LISTED_MODELS, ModelListSchema } from './model-list.ts';

@@ -1,4 +1,4 @@
-import { asObject, type JsonObject, parseJson } from '../../../lib/json.ts';
+import { asObject, type JsonObject, parseJson } from '#lib/json.ts';
 import type { Assembler } from './protocol.ts';
 
 /** Fields of a delta that continue the field of that name in its block. */

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { asObject, parseJson } from '../../../lib/json.ts';
-import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
-import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
+import { asObject, parseJson } from '#lib/json.ts';
+import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
 import { CACHE_MARK, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findMessagesRefusal } from './errors/policy-refusals.ts';

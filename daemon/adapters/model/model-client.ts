@@ -1,16 +1,16 @@
 import { APIError, OpenAI } from 'openai';
-import { parseJson } from '../../../lib/json.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { Message } from '../../../roles/ports/models/model.ts';
-import type { TokenCounts } from '../../../roles/ports/models/model-provider.ts';
+import { parseJson } from '#lib/json.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Message } from '#roles/ports/models/model.ts';
+import type { TokenCounts } from '#roles/ports/models/model-provider.ts';
 import {
   type Completion,
   contextOverflowError,
   idleTimeoutError,
   type ModelCall,
   policyRefusalError,
-} from '../../../roles/ports/models/model-provider.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+} from '#roles/ports/models/model-provider.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
 import { buildProviderUrl } from './addresses.ts';

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { isObject, parseJson } from '../../../lib/json.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import type { OutputFormat, ToolCall } from '../../../roles/ports/models/model.ts';
-import type { ParsedReply } from '../../../roles/ports/models/model-provider.ts';
+import { isObject, parseJson } from '#lib/json.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { OutputFormat, ToolCall } from '#roles/ports/models/model.ts';
+import type { ParsedReply } from '#roles/ports/models/model-provider.ts';
 import { parseStructuredOutput } from './structured-output.ts';
 
 /** The output of a model, independent of the protocol. */

@@ -1,12 +1,12 @@
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import {
   type Completion,
   isKeyRefused,
   type ModelCall,
   type ModelProvider,
   type ReportedContext,
-} from '../../../roles/ports/models/model-provider.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+} from '#roles/ports/models/model-provider.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { fetchContextWindow } from './context-window.ts';
 import { ModelClient, type ModelClientOptions } from './model-client.ts';
 

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { Completion, ModelCall } from '../../../roles/ports/models/model-provider.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { Completion, ModelCall } from '#roles/ports/models/model-provider.ts';
 import type { Config } from '../../node/config/config.ts';
 import type { PolicyRefusal } from './errors/policy-refusals.ts';
 

@@ -1,16 +1,16 @@
 import { Readable } from 'node:stream';
 import type { ReadableStream } from 'node:stream/web';
-import type { JsonObject } from '../../../lib/json.ts';
-import { asObject } from '../../../lib/json.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { idleTimeoutError } from '../../../roles/ports/models/model-provider.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { asObject } from '#lib/json.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { idleTimeoutError } from '#roles/ports/models/model-provider.ts';
 import {
   type ModelWire,
   type ProviderRequest,
   WIRE_PATHS,
   type WirePath,
   type WireReply,
-} from '../../../roles/ports/models/run-models.ts';
+} from '#roles/ports/models/run-models.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
 import { buildProviderUrl, withDeployment } from './addresses.ts';
 import { withProviderRetryAfter } from './errors/server-errors.ts';

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { JsonObject } from '../../../lib/json.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { HOUR_MS } from '../../../protocols/time.ts';
-import type { Message, ToolSpec } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
-import { MCP_TOOL_PREFIX } from '../../../roles/ports/node-tools.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
+import { MCP_TOOL_PREFIX } from '#roles/ports/node-tools.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
 import { withDeployment } from './addresses.ts';

@@ -1,6 +1,6 @@
-import { asList, asObject, isObject, parseJson } from '../../../lib/json.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import type { ModelCall, TokenCounts } from '../../../roles/ports/models/model-provider.ts';
+import { asList, asObject, isObject, parseJson } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { ModelCall, TokenCounts } from '#roles/ports/models/model-provider.ts';
 import { extractServerError } from './errors/server-errors.ts';
 import type { Assembler, Protocol, ServerCompletion } from './protocol.ts';
 import { readEventsOrBody } from './server-events.ts';

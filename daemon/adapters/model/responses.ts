@@ -1,9 +1,9 @@
 import type { FunctionTool, ResponseCreateParamsBase, ResponseInputItem } from 'openai/resources/responses/responses';
 import * as z from 'zod';
-import { asList, asObject, type JsonObject } from '../../../lib/json.ts';
-import type { Message, OutputFormat, ToolSpec } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
-import { parseTokenUsage } from '../../../roles/ports/models/token-usage.ts';
+import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
+import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
 import { buildCacheOptions, type CachePlan, planCache } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findResponsesRefusal } from './errors/policy-refusals.ts';

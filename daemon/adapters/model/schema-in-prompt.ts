@@ -1,5 +1,5 @@
-import type { Message, OutputFormat } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
+import type { Message, OutputFormat } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { toStrictSchema } from './strict-schema.ts';
 import { parseStructuredOutput } from './structured-output.ts';
 

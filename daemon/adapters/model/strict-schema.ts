@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { isObject } from '../../../lib/json.ts';
-import { sumBy } from '../../../lib/sum.ts';
+import { isObject } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /**
  * Keywords that servers refuse in strict schemas. Bounds go into the description. An answer that exceeds one is returned

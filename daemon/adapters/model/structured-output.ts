@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import { asList, asObject, parseJson } from '../../../lib/json.ts';
-import { omitNulls } from '../../../protocols/omit-nulls.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
+import { asList, asObject, parseJson } from '#lib/json.ts';
+import { omitNulls } from '#protocols/omit-nulls.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 
 export type ParsedOutput<T> =
   | { readonly value: T; readonly problem?: undefined }

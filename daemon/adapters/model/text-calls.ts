@@ -1,6 +1,6 @@
-import { asObject, isObject, type JsonObject, parseJson } from '../../../lib/json.ts';
-import type { ToolCall, ToolSpec } from '../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../roles/ports/models/model-provider.ts';
+import { asObject, isObject, type JsonObject, parseJson } from '#lib/json.ts';
+import type { ToolCall, ToolSpec } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { normalizeToolCalls } from './model-output.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { BlockList, isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
-import { BoundedMap } from '../../../lib/bounded-map.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
 import type { NetworkSettings } from './settings.ts';
 
 /** Loopback, private networks, tailnets (RFC 6598) and link-local addresses. */

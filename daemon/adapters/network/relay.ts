@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import http, { type IncomingMessage } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
-import { errorMessage, hasCode } from '../../../protocols/errors.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import { trustCaCertificates } from './authorities.ts';
 import { suggestProxyFix } from './connection-fix.ts';
 import { decodeCredentials } from './settings.ts';

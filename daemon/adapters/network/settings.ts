@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import http from 'node:http';
 import { resolve } from 'node:path';
-import { errorMessage } from '../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,4 +1,4 @@
-import type { Timers } from '../../../lib/clock.ts';
+import type { Timers } from '#lib/clock.ts';
 
 /** The process's timers, for adapters that have no runtime. */
 export const SYSTEM_TIMERS: Timers = {

@@ -1,11 +1,11 @@
-import { resolveGeneralName } from '../../../protocols/generals.ts';
-import type { SharedEvent } from '../../../protocols/orgs/border.ts';
-import { acceptOffer, decideShare } from '../../../roles/policy/orgs/decide.ts';
-import type { ShareQuestion } from '../../../roles/policy/orgs/questions.ts';
-import { createSampleEvent } from '../../../roles/policy/orgs/sample-event.ts';
-import type { Policy } from '../../../roles/policy/orgs/schema.ts';
-import { toSharedEvent } from '../../../roles/policy/orgs/shared-event.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import type { SharedEvent } from '#protocols/orgs/border.ts';
+import { acceptOffer, decideShare } from '#roles/policy/orgs/decide.ts';
+import type { ShareQuestion } from '#roles/policy/orgs/questions.ts';
+import { createSampleEvent } from '#roles/policy/orgs/sample-event.ts';
+import type { Policy } from '#roles/policy/orgs/schema.ts';
+import { toSharedEvent } from '#roles/policy/orgs/shared-event.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 export interface PolicyExplanation {
   readonly allowed: boolean;

@@ -1,18 +1,12 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { asMeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { BorderOffer } from '../../../protocols/orgs/border.ts';
-import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '../../../roles/policy/orgs/decide.ts';
-import { NO_POLICY, type Policy } from '../../../roles/policy/orgs/schema.ts';
-import type {
-  AcceptDecision,
-  KnownOrg,
-  OrgPolicy,
-  OrgQuota,
-  ShareDecision,
-} from '../../../roles/ports/orgs/org-policy.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { BorderOffer } from '#protocols/orgs/border.ts';
+import { acceptOffer, isAcceptedFrom, isSharedWith, shareEvent } from '#roles/policy/orgs/decide.ts';
+import { NO_POLICY, type Policy } from '#roles/policy/orgs/schema.ts';
+import type { AcceptDecision, KnownOrg, OrgPolicy, OrgQuota, ShareDecision } from '#roles/ports/orgs/org-policy.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { cacheByStamp } from '../../node/config/file-stamp.ts';
 import { type ConfigFileSystem, REAL_FILE_SYSTEM } from '../../node/config/files.ts';
 import { type PolicySource, parsePolicy, readPolicyFile } from './load-policy.ts';

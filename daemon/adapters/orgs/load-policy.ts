@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { formatProblem, type Problem } from '../../../protocols/settings/problem.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
-import { readPolicy } from '../../../roles/policy/orgs/read-policy.ts';
-import type { Policy } from '../../../roles/policy/orgs/schema.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { formatProblem, type Problem } from '#protocols/settings/problem.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import { readPolicy } from '#roles/policy/orgs/read-policy.ts';
+import type { Policy } from '#roles/policy/orgs/schema.ts';
 import { type ConfigFileSystem, REAL_FILE_SYSTEM } from '../../node/config/files.ts';
 
 export interface PolicySource {

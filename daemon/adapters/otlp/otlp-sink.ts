@@ -8,12 +8,12 @@ import {
   TraceIdRatioBasedSampler,
   TracerProvider,
 } from '@opentelemetry/sdk-trace';
-import { ThrottledLog } from '../../../lib/throttled-log.ts';
-import { withTimeout } from '../../../lib/timeout.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Span, SpanSink } from '../../../roles/ports/tracer.ts';
+import { ThrottledLog } from '#lib/throttled-log.ts';
+import { withTimeout } from '#lib/timeout.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Span, SpanSink } from '#roles/ports/tracer.ts';
 import { createOriginConnection } from '../network/process-wide.ts';
 import { SYSTEM_TIMERS } from '../network/timers.ts';
 import type { TraceSettings } from './settings.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PrometheusReader } from '../../../roles/ports/node-tools.ts';
+import { parseJson } from '#lib/json.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PrometheusReader } from '#roles/ports/node-tools.ts';
 import type { Secret } from '../../node/config/secret.ts';
 import { deadlineSignal } from '../network/timers.ts';
 

@@ -1,5 +1,5 @@
 import { performance } from 'node:perf_hooks';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** The system clock. Its timers do not keep the process alive; its servers do. */
 export const clock: Pick<Runtime, 'monotonic' | 'wall' | 'after'> = {

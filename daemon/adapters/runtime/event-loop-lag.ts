@@ -1,5 +1,5 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** A stall shorter than this may go unseen. */
 const RESOLUTION_MS = 100;

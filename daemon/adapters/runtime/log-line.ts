@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { asObject, parseJson } from '../../../lib/json.ts';
+import { asObject, parseJson } from '#lib/json.ts';
 
 /** Fields that are the same for the whole log, or have a fixed position in the line. */
 const STANDARD_FIELDS = new Set(['level', 'time', 'pid', 'node', 'msg']);

@@ -1,8 +1,8 @@
 import { isatty } from 'node:tty';
 import { type DestinationStream, destination, pino, stdTimeFunctions } from 'pino';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
-import { isSecretName, type Redact } from '../../../roles/text/secrets/redact.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
+import { isSecretName, type Redact } from '#roles/text/secrets/redact.ts';
 import type { LOG_FORMATS } from '../../node/config/sections/log.ts';
 import { formatPrettyLine } from './log-line.ts';
 

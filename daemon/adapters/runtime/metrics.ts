@@ -6,7 +6,7 @@ import {
   METRICS,
   type MetricEntry,
   type MetricLabels,
-} from '../../../roles/ports/metrics.ts';
+} from '#roles/ports/metrics.ts';
 import { clock } from './clock.ts';
 import { EventLoopLag } from './event-loop-lag.ts';
 

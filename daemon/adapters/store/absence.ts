@@ -1,5 +1,5 @@
-import { EVENT_TABLES, TASK_TABLES, type TableName } from '../../../protocols/tables/tables.ts';
-import { KEY_SEPARATOR } from '../../../roles/ports/store/tables.ts';
+import { EVENT_TABLES, TASK_TABLES, type TableName } from '#protocols/tables/tables.ts';
+import { KEY_SEPARATOR } from '#roles/ports/store/tables.ts';
 import type { Sublevels } from './tables.ts';
 
 /**

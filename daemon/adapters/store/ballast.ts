@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, open, rename, rm, stat } from 'node:fs/promises';
-import type { BallastFile } from '../../../roles/ports/store/disk-space.ts';
+import type { BallastFile } from '#roles/ports/store/disk-space.ts';
 
 export interface BallastOptions {
   readonly file: string;

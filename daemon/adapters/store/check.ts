@@ -1,8 +1,8 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import { type LogId, logKey } from '../../../protocols/ids.ts';
-import { chainHash, genesisHash, type SignedHead } from '../../../protocols/records/log-chain.ts';
-import { TABLES, type TableName } from '../../../protocols/tables/tables.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import { chainHash, genesisHash, type SignedHead } from '#protocols/records/log-chain.ts';
+import { TABLES, type TableName } from '#protocols/tables/tables.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
 import { readFloor } from './floor-row.ts';
 import { readLastRows } from './last-rows.ts';
 import { readSegment, readSegmentHead, readSegmentRecords, type Segment } from './segment.ts';

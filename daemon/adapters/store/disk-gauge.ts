@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { DiskSpaceProbe } from '../../../roles/ports/store/disk-space.ts';
+import type { DiskSpaceProbe } from '#roles/ports/store/disk-space.ts';
 import { cacheByStamp, computeFileStamp } from '../../node/config/file-stamp.ts';
 import { measureDirectory } from './directory-size.ts';
 

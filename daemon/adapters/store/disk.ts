@@ -1,9 +1,9 @@
 import type { GetOptions } from 'level';
-import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { type LogId, logKey } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Batch, CommitGroup, Disk, WriteWatch } from '../../../roles/ports/store/disk.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import type { Batch, CommitGroup, Disk, WriteWatch } from '#roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { measureDirectory } from './directory-size.ts';
 import { toReadError, toWriteError } from './failures.ts';

@@ -1,4 +1,4 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 /** Patterns for errors of LevelDB and the file system, which can only be recognised by their text. */
 const NO_SPACE = /no space left|ENOSPC|disk quota/i;

@@ -1,5 +1,5 @@
-import { parseEpoch, parsePeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { parseEpoch, parsePeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 
 /** Layout: u64 length, big-endian · 32 bytes hash · signature */
 const LENGTH_BYTES = 8;

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Database, Sublevels } from './tables.ts';
 
 /**

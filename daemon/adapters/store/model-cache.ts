@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshError } from '../../../protocols/errors.ts';
-import type { ModelCache } from '../../../roles/ports/models/model-cache.ts';
+import type { MeshError } from '#protocols/errors.ts';
+import type { ModelCache } from '#roles/ports/models/model-cache.ts';
 import { toWriteError } from './failures.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 

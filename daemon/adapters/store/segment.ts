@@ -1,6 +1,6 @@
-import { parseEpoch, parsePeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { Batch } from '../../../roles/ports/store/disk.ts';
+import { parseEpoch, parsePeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import type { Batch } from '#roles/ports/store/disk.ts';
 import { parseSegmentRowKey } from './tables.ts';
 
 /**

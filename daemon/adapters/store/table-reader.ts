@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
-import { type BulkTables, compareKeys, type KeyRange, type Rows } from '../../../roles/ports/store/tables.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
+import { type BulkTables, compareKeys, type KeyRange, type Rows } from '#roles/ports/store/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError } from './failures.ts';
 import { readPages } from './read-pages.ts';

@@ -1,7 +1,7 @@
 import type { Level } from 'level';
-import { type LogId, logKey } from '../../../protocols/ids.ts';
-import { TABLES, type TableName } from '../../../protocols/tables/tables.ts';
-import { sortable } from '../../../roles/ports/store/tables.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import { TABLES, type TableName } from '#protocols/tables/tables.ts';
+import { sortable } from '#roles/ports/store/tables.ts';
 
 /** Sublevels of the store, besides one for each of `TABLES`. Once released, a name is never reused for anything else. */
 export const SUBLEVELS = {

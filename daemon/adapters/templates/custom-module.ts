@@ -1,7 +1,7 @@
 import { pathToFileURL } from 'node:url';
 import * as z from 'zod';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { Customisation } from '../../../roles/ports/templates.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Customisation } from '#roles/ports/templates.ts';
 
 const HOOK_NAMES = ['getDomainContext', 'customizePrompt'] as const;
 

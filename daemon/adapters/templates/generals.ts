@@ -1,11 +1,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { withDefinitions } from '../../../agents/context/prompts/definitions.ts';
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
-import { listDefinedNames } from '../../../protocols/definitions/definitions.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { Manifest } from '../../../protocols/manifest.ts';
-import type { Customisation } from '../../../roles/ports/templates.ts';
+import { withDefinitions } from '#agents/context/prompts/definitions.ts';
+import type { Definitions } from '#protocols/definitions/definitions.ts';
+import { listDefinedNames } from '#protocols/definitions/definitions.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { Manifest } from '#protocols/manifest.ts';
+import type { Customisation } from '#roles/ports/templates.ts';
 import { readLocalDefinitions } from '../../node/config/definition-files.ts';
 import { importCustomModule } from './custom-module.ts';
 import { type LoadedTemplates, loadTemplates, type TemplateSources } from './templates.ts';
@@ -70,7 +70,7 @@ async function validateCustomTemplates(
   dir: string,
   { templates, manifests, customisations }: LoadedGenerals,
 ): Promise<void> {
-  const { tryLanguageHints, tryTemplates } = await import('../../../agents/runtime/eval/try-templates.ts');
+  const { tryLanguageHints, tryTemplates } = await import('#agents/runtime/eval/try-templates.ts');
   try {
     for (const folder of listGeneralFolders(dir)) {
       const manifest = manifests.get(folder);

@@ -3,14 +3,14 @@ import { basename, dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Script } from 'node:vm';
 import Handlebars from 'handlebars';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { type Manifest, ManifestSchema } from '../../../protocols/manifest.ts';
-import { checkJson, parseJsonObject } from '../../../protocols/settings/json.ts';
-import { findNearest } from '../../../protocols/settings/nearest.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
-import { isProposalOutput } from '../../../protocols/work/proposal.ts';
-import type { Templates } from '../../../roles/ports/templates.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { type Manifest, ManifestSchema } from '#protocols/manifest.ts';
+import { checkJson, parseJsonObject } from '#protocols/settings/json.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import { isProposalOutput } from '#protocols/work/proposal.ts';
+import type { Templates } from '#roles/ports/templates.ts';
 import { readLocalDefinitions } from '../../node/config/definition-files.ts';
 
 /** The error message of Handlebars in strict mode for an unknown name, with its position. */

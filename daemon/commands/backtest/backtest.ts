@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { plural } from '../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type {
   BacktestCommit,
   BacktestProblem,
   BacktestRequest,
   BacktestTotals,
   BacktestView,
-} from '../../../protocols/api/backtest.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { type ModelChoice, modelIdOf } from '../../../roles/models/model-plan.ts';
-import { createRedactor, redactTexts } from '../../../roles/text/secrets/redact.ts';
+} from '#protocols/api/backtest.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { type ModelChoice, modelIdOf } from '#roles/models/model-plan.ts';
+import { createRedactor, redactTexts } from '#roles/text/secrets/redact.ts';
 import { listModelIds } from '../../node/models/model-plan.ts';
 import { collectSecrets } from '../../node/secrets.ts';
 import type { ReviewOptions } from '../review/review.ts';

@@ -1,5 +1,5 @@
-import type { BacktestBug, BacktestProblem, Spending } from '../../../protocols/api/backtest.ts';
-import type { ReviewFinding } from '../../../protocols/api/review.ts';
+import type { BacktestBug, BacktestProblem, Spending } from '#protocols/api/backtest.ts';
+import type { ReviewFinding } from '#protocols/api/review.ts';
 import type { BugEvidence, FailedJudgement, Judgement } from './judge.ts';
 import { combineUsage } from './spending.ts';
 import type { Steps } from './steps.ts';

@@ -1,5 +1,5 @@
-import type { BacktestBug, BacktestCommit, BacktestProblem, Spending } from '../../../protocols/api/backtest.ts';
-import { hasCode } from '../../../protocols/errors.ts';
+import type { BacktestBug, BacktestCommit, BacktestProblem, Spending } from '#protocols/api/backtest.ts';
+import { hasCode } from '#protocols/errors.ts';
 import { BugJudgement } from './bug-judgement.ts';
 import type { KeptReview } from './results.ts';
 import type { SelectedBug, SelectedCommit } from './select-commits.ts';

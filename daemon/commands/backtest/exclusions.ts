@@ -1,7 +1,7 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { MAX_CHARS, readRepositorySettings } from '../../../protocols/repositories/read-repository-settings.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { isPathReadable, isPathSelected } from '../../../roles/text/patterns/selection.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { MAX_CHARS, readRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import type { Checkout } from '../review/checkout/checkout.ts';
 import { diffCommits } from '../review/checkout/checkout-forge.ts';
 import { readSettings } from '../review/checkout/settings.ts';

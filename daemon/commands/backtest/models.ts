@@ -1,4 +1,4 @@
-import { type ModelChoice, modelIdOf } from '../../../roles/models/model-plan.ts';
+import { type ModelChoice, modelIdOf } from '#roles/models/model-plan.ts';
 import type { Config } from '../../node/config/config.ts';
 import { isOfficialEndpoint } from '../../node/config/sections/model-defaults.ts';
 import { buildModelPlan, listConfiguredProviders } from '../../node/models/model-plan.ts';

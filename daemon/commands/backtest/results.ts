@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { isObject, parseJson } from '../../../lib/json.ts';
-import packageJson from '../../../package.json' with { type: 'json' };
-import { BUG_VERDICTS } from '../../../protocols/api/backtest.ts';
-import type { ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
+import { isObject, parseJson } from '#lib/json.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import { BUG_VERDICTS } from '#protocols/api/backtest.ts';
+import type { ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 const UsageSchema = z.custom<ReviewUsage>(isObject);
 

@@ -1,4 +1,4 @@
-import type { BacktestProblem, Spending, SpendingLimit } from '../../../protocols/api/backtest.ts';
+import type { BacktestProblem, Spending, SpendingLimit } from '#protocols/api/backtest.ts';
 import type { ReviewOptions } from '../review/review.ts';
 import type { CommitReview } from './commit-review.ts';
 import { describeOverLimit, isAffordable, sumSpending } from './spending.ts';

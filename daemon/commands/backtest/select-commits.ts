@@ -1,9 +1,9 @@
 import { tmpdir } from 'node:os';
-import { plural } from '../../../lib/plural.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import type { BacktestProblem, BacktestRequest, BacktestSample } from '../../../protocols/api/backtest.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { isPathReadable } from '../../../roles/text/patterns/selection.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { BacktestProblem, BacktestRequest, BacktestSample } from '#protocols/api/backtest.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import { Checkout } from '../review/checkout/checkout.ts';
 import { findOrigin } from '../review/checkout/checkout-target.ts';
 import type { ReviewOptions } from '../review/review.ts';

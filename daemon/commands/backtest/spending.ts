@@ -1,10 +1,10 @@
-import { findSkipReason } from '../../../agents/repository/diff/changed-files.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import type { BacktestProblem, Spending, SpendingLimit } from '../../../protocols/api/backtest.ts';
-import type { ReviewUsage } from '../../../protocols/api/review.ts';
-import { computeCost } from '../../../roles/models/cost.ts';
-import type { ModelChoice } from '../../../roles/models/model-plan.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
+import { findSkipReason } from '#agents/repository/diff/changed-files.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { BacktestProblem, Spending, SpendingLimit } from '#protocols/api/backtest.ts';
+import type { ReviewUsage } from '#protocols/api/review.ts';
+import { computeCost } from '#roles/models/cost.ts';
+import type { ModelChoice } from '#roles/models/model-plan.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { type BugEvidence, MAX_JUDGE_TOKENS } from './judge.ts';
 
 /** The default limit, as a multiple of the estimate: nobody knows how many files a model will read. */

@@ -1,7 +1,7 @@
-import type { BacktestProblem, BacktestRequest, Spending } from '../../../protocols/api/backtest.ts';
-import type { LocalReviewView, ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
-import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
-import type { ModelChoice } from '../../../roles/models/model-plan.ts';
+import type { BacktestProblem, BacktestRequest, Spending } from '#protocols/api/backtest.ts';
+import type { LocalReviewView, ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
+import type { ReviewerMode } from '#protocols/work/review-team.ts';
+import type { ModelChoice } from '#roles/models/model-plan.ts';
 import { digestTemplates } from '../../adapters/templates/templates.ts';
 import type { Config } from '../../node/config/config.ts';
 import { openCacheDirectory } from '../review/cache-directory.ts';

@@ -1,6 +1,6 @@
-import { isSeriousRemark } from '../../../agents/review/remarks/remarks.ts';
-import type { BacktestCommit, BacktestTotals, BugOutcome } from '../../../protocols/api/backtest.ts';
-import type { ReviewFinding } from '../../../protocols/api/review.ts';
+import { isSeriousRemark } from '#agents/review/remarks/remarks.ts';
+import type { BacktestCommit, BacktestTotals, BugOutcome } from '#protocols/api/backtest.ts';
+import type { ReviewFinding } from '#protocols/api/review.ts';
 import { combineUsage } from './spending.ts';
 
 export function isSeriousFinding({ kind, severity }: ReviewFinding): boolean {

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /** As the first argument, requests completions for the rest. Defined by yargs, and used by installed shell scripts. */
 export const COMPLETION_FLAG = '--get-yargs-completions';

@@ -1,4 +1,4 @@
-import packageJson from '../../../package.json' with { type: 'json' };
+import packageJson from '#package.json' with { type: 'json' };
 import { COMPLETION_FLAG, getString } from './args.ts';
 import { EXIT } from './exit-codes.ts';
 import { parse } from './parser/parser.ts';

@@ -1,4 +1,4 @@
-import { ERRORS, type ErrorCode } from '../../../protocols/errors.ts';
+import { ERRORS, type ErrorCode } from '#protocols/errors.ts';
 
 /** Exit codes of all commands. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, notFound: 3, notAllowed: 4, daemonDown: 5 } as const;

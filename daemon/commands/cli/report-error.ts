@@ -1,4 +1,4 @@
-import { asMeshError, ERRORS } from '../../../protocols/errors.ts';
+import { asMeshError, ERRORS } from '#protocols/errors.ts';
 import { toExitCode } from './exit-codes.ts';
 import { selectPaint } from './output/paint.ts';
 import { defuseCommands, escapeUnsafe, sanitize } from './output/sanitize.ts';

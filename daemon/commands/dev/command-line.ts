@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { joinShellWords } from '../../../lib/shell-words.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
 import type { Launcher } from './child.ts';
 
 /** npm adds these directories to PATH, so another terminal does not have them. */

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { chmod, rm } from 'node:fs/promises';
 import { createServer, type Socket } from 'node:net';
-import { errorMessage } from '../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { CrashLine } from '../cli/client/dev-pointer.ts';
 import { crashNode } from './crash.ts';
 import type { DevMesh } from './mesh.ts';

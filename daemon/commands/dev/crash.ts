@@ -1,7 +1,7 @@
-import { plural } from '../../../lib/plural.ts';
-import type { ExplainView, TaskView } from '../../../protocols/api/operator.ts';
-import { parseIssueSubject } from '../../../protocols/repositories/subject-name.ts';
-import { LEASE_MS } from '../../../protocols/work/dispatch.ts';
+import { plural } from '#lib/plural.ts';
+import type { ExplainView, TaskView } from '#protocols/api/operator.ts';
+import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
+import { LEASE_MS } from '#protocols/work/dispatch.ts';
 import { COPY_DELAY_MS, copySamplePull, SAMPLE_PULL } from '../../adapters/forges/sample/sample-change.ts';
 import type { DevMesh } from './mesh.ts';
 import { followEvent, sendSample } from './sample.ts';

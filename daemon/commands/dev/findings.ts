@@ -1,7 +1,7 @@
-import { truncate } from '../../../lib/truncate.ts';
-import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { Finding } from '../../../protocols/work/result.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { Finding } from '#protocols/work/result.ts';
 import type { SampleFile } from '../../adapters/forges/sample/sample-change.ts';
 
 /** As many as fit on a screen with the URLs. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { isObject } from '../../../lib/json.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { type RoleName, SOURCES } from '../../../protocols/names.ts';
+import { isObject } from '#lib/json.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { type RoleName, SOURCES } from '#protocols/names.ts';
 
 /** One node of the small mesh that `mindmesh dev` runs on loopback. */
 export interface DevNode {

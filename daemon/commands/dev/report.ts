@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { plural } from '../../../lib/plural.ts';
-import { joinShellWords } from '../../../lib/shell-words.ts';
-import type { ExplainView } from '../../../protocols/api/operator.ts';
+import { plural } from '#lib/plural.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
 import { loadSampleFiles } from '../../adapters/forges/sample/sample-change.ts';
 import { formatFindings } from './findings.ts';
 import type { DevMesh } from './mesh.ts';

@@ -2,9 +2,9 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sumBy } from '../../../lib/sum.ts';
-import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { buildEventId, type EventId } from '../../../protocols/ids.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { buildEventId, type EventId } from '#protocols/ids.ts';
 import { loadSampleFiles, SAMPLE_PULL } from '../../adapters/forges/sample/sample-change.ts';
 import type { DevMesh } from './mesh.ts';
 

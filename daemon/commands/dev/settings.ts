@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { isObject } from '../../../lib/json.ts';
-import { asMeshError } from '../../../protocols/errors.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
-import { getAtPath, setAtPath } from '../../../protocols/settings/tree.ts';
+import { isObject } from '#lib/json.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import { getAtPath, setAtPath } from '#protocols/settings/tree.ts';
 import { type Config, SECTIONS } from '../../node/config/config.ts';
 import { parseConfig } from '../../node/config/document.ts';
 import { REAL_FILE_SYSTEM } from '../../node/config/files.ts';

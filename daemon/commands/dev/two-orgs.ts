@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ExplainView } from '../../../protocols/api/operator.ts';
-import { hasCode } from '../../../protocols/errors.ts';
-import { buildEventId, type EventId } from '../../../protocols/ids.ts';
-import { lentEventId } from '../../../protocols/orgs/lent-work.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { buildEventId, type EventId } from '#protocols/ids.ts';
+import { lentEventId } from '#protocols/orgs/lent-work.ts';
 import { ORG_FILES, writeOrgFile } from '../../adapters/credentials/org-files.ts';
 import { createOrg, issueMemberFile, loadValidIssuer, replaceIssuer } from '../../adapters/credentials/org-folder.ts';
 import { DevMesh, type DevMeshOptions } from './mesh.ts';

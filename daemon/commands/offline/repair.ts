@@ -1,6 +1,6 @@
 import { chown, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import type { CheckReport } from '../../adapters/store/check.ts';
 import { assertClosed } from '../../adapters/store/damage/before-open.ts';
 import { salvageStore } from '../../adapters/store/damage/salvage.ts';

@@ -1,7 +1,7 @@
 import { readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { BackupFile, BackupFileRef } from '../../../protocols/backup.ts';
-import { MeshError } from '../../../protocols/errors.ts';
+import type { BackupFile, BackupFileRef } from '#protocols/backup.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { markRestored } from '../../adapters/credentials/record.ts';
 import type { NodePaths } from '../../node/config/node-paths.ts';
 import { createFileAtomic } from '../../node/config/write-file.ts';

@@ -6,13 +6,13 @@ import {
   type BackupHeader,
   BackupHeaderSchema,
   readBackup,
-} from '../../../protocols/backup.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { UsageTotalsRecordSchema } from '../../../protocols/records/agent-records.ts';
-import { BlobAssembler } from '../../../roles/replica/backup/blobs.ts';
-import { type BackupPiece, type RestoreStats, restoreAll } from '../../../roles/replica/backup/restore.ts';
-import { decodeLogFrame } from '../../../roles/replica/sync/frames.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+} from '#protocols/backup.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { UsageTotalsRecordSchema } from '#protocols/records/agent-records.ts';
+import { BlobAssembler } from '#roles/replica/backup/blobs.ts';
+import { type BackupPiece, type RestoreStats, restoreAll } from '#roles/replica/backup/restore.ts';
+import { decodeLogFrame } from '#roles/replica/sync/frames.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import type { DecryptionKeys } from '../../adapters/backup/age.ts';
 import { prepareEmptyDirectory } from '../../adapters/backup/empty-directory.ts';
 import { readBackupFile } from '../../adapters/backup/read-backup-file.ts';

@@ -1,12 +1,12 @@
-import { asObject, parseJson } from '../../../lib/json.ts';
-import { sleep } from '../../../lib/sleep.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import { errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { ModelClass } from '../../../protocols/records/agent-records.ts';
-import type { AssumedContext } from '../../../protocols/work/context-window.ts';
-import { GovernedModel, type GovernedModelParts } from '../../../roles/models/governed-model.ts';
-import { MaskingModel } from '../../../roles/models/masking-model.ts';
-import { detectOutage } from '../../../roles/policy/failure.ts';
+import { asObject, parseJson } from '#lib/json.ts';
+import { sleep } from '#lib/sleep.ts';
+import { truncate } from '#lib/truncate.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
+import { GovernedModel, type GovernedModelParts } from '#roles/models/governed-model.ts';
+import { MaskingModel } from '#roles/models/masking-model.ts';
+import { detectOutage } from '#roles/policy/failure.ts';
 import {
   isModelFailure,
   type Model,
@@ -14,9 +14,9 @@ import {
   type ToolCall,
   type TurnReply,
   type TurnRequest,
-} from '../../../roles/ports/models/model.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+} from '#roles/ports/models/model.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { Config } from '../../node/config/config.ts';
 import { openProviders } from '../../node/models/model.ts';
 import { buildModelPlan, listConfiguredProviders, resolveBudgets } from '../../node/models/model-plan.ts';

@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
 
 /** Memoizes requests to a forge, so that all generals see the same state and a low rate limit is enough. */
 export function withCache(forge: Forge): Forge {

@@ -1,11 +1,11 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { ReviewedChange } from '../../../protocols/api/review.ts';
-import { AssociationSchema, type MeshEvent } from '../../../protocols/events/event.ts';
-import { buildEventId } from '../../../protocols/ids.ts';
-import { DEFAULT_FORGE } from '../../../roles/policy/forges/forges.ts';
-import type { ChangedFile, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import { rankFiles } from '../../../roles/text/diff/rank.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { ReviewedChange } from '#protocols/api/review.ts';
+import { AssociationSchema, type MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import { DEFAULT_FORGE } from '#roles/policy/forges/forges.ts';
+import type { ChangedFile, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { rankFiles } from '#roles/text/diff/rank.ts';
 
 type ChangeSize = Pick<ReviewedChange, 'files' | 'additions' | 'deletions' | 'mainPath'>;
 

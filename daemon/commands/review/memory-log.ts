@@ -1,15 +1,15 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { Epoch, PeerId, Position } from '../../../protocols/ids.ts';
-import { encodeRecord } from '../../../protocols/records/encode-record.ts';
-import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../../protocols/records/record.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
-import type { CommittedRecord, Journal } from '../../../roles/ports/store/journal.ts';
-import { compareKeys, type KeyRange, type Rows, type Tables } from '../../../roles/ports/store/tables.ts';
-import { maskRecord } from '../../../roles/replica/log/mask-record.ts';
-import { Draft } from '../../../roles/replica/tables/draft.ts';
-import { Projector } from '../../../roles/replica/tables/projector.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Epoch, PeerId, Position } from '#protocols/ids.ts';
+import { encodeRecord } from '#protocols/records/encode-record.ts';
+import { type DecodedRecord, decodeRecord, type MeshRecord } from '#protocols/records/record.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
+import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
+import { compareKeys, type KeyRange, type Rows, type Tables } from '#roles/ports/store/tables.ts';
+import { maskRecord } from '#roles/replica/log/mask-record.ts';
+import { Draft } from '#roles/replica/tables/draft.ts';
+import { Projector } from '#roles/replica/tables/projector.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { PROJECTIONS } from '../../node/agents.ts';
 
 /** An in-memory log with the tables of a node. */

@@ -1,14 +1,14 @@
-import type { HandlerParts } from '../../../agents/handlers.ts';
-import { deriveReviewKey } from '../../../agents/review/publishing/posted-comments.ts';
-import { publishReview } from '../../../agents/review/publishing/publish-review.ts';
-import type { PullRecords } from '../../../agents/review/pull-records.ts';
-import { asMeshError, hasCategory, hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { assembleEffects } from '../../../roles/effects/assemble.ts';
-import { withMasking } from '../../../roles/effects/masking-adapters.ts';
-import type { EffectKind, EffectService } from '../../../roles/ports/effects.ts';
-import type { ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { HandlerParts } from '#agents/handlers.ts';
+import { deriveReviewKey } from '#agents/review/publishing/posted-comments.ts';
+import { publishReview } from '#agents/review/publishing/publish-review.ts';
+import type { PullRecords } from '#agents/review/pull-records.ts';
+import { asMeshError, hasCategory, hasCode, type MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { assembleEffects } from '#roles/effects/assemble.ts';
+import { withMasking } from '#roles/effects/masking-adapters.ts';
+import type { EffectKind, EffectService } from '#roles/ports/effects.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { ReviewDestination } from './target.ts';
 
 interface PostOptions {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import packageJson from '../../../package.json' with { type: 'json' };
-import { MeshError } from '../../../protocols/errors.ts';
-import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import type { IssueRef } from '../../../roles/ports/forge/forge.ts';
-import type { GitAuth, PlatformClient } from '../../../roles/ports/forge/platform.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import { MeshError } from '#protocols/errors.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
+import type { GitAuth, PlatformClient } from '#roles/ports/forge/platform.ts';
 import { toSiteUrl } from '../../adapters/forges/github/addresses.ts';
 import { GitDiffs } from '../../adapters/git/diffs/git-diffs.ts';
 import type { GitCredentialProvider } from '../../adapters/git/origin/forge-origin.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { ReviewRequest } from '../../../protocols/api/review.ts';
-import { formatAuthorPermission } from '../../../protocols/display/explain-text.ts';
-import { errorMessage, hasCategory, MeshError } from '../../../protocols/errors.ts';
-import type { AuthorPermission } from '../../../protocols/repositories/permission.ts';
-import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '../../../roles/policy/trust.ts';
-import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
+import type { ReviewRequest } from '#protocols/api/review.ts';
+import { formatAuthorPermission } from '#protocols/display/explain-text.ts';
+import { errorMessage, hasCategory, MeshError } from '#protocols/errors.ts';
+import type { AuthorPermission } from '#protocols/repositories/permission.ts';
+import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '#roles/policy/trust.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { CloneCache } from '../../adapters/git/reader/clone-cache.ts';
 import { withCache } from './cached-forge.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';

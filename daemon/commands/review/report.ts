@@ -1,15 +1,15 @@
-import type { PullRecords } from '../../../agents/review/pull-records.ts';
-import { plural } from '../../../lib/plural.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '../../../protocols/api/review.ts';
-import { describeAssumedContext } from '../../../protocols/display/context-text.ts';
-import { gradeProof, type ProofGrade } from '../../../protocols/display/proof-text.ts';
-import type { ErrorCode, MeshError } from '../../../protocols/errors.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '../../../protocols/work/context-window.ts';
-import { formatCause, type IncompleteCause, type PartnerCause } from '../../../protocols/work/incomplete.ts';
-import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '../../../roles/ports/models/model-provider.ts';
+import type { PullRecords } from '#agents/review/pull-records.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
+import { describeAssumedContext } from '#protocols/display/context-text.ts';
+import { gradeProof, type ProofGrade } from '#protocols/display/proof-text.ts';
+import type { ErrorCode, MeshError } from '#protocols/errors.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '#protocols/work/context-window.ts';
+import { formatCause, type IncompleteCause, type PartnerCause } from '#protocols/work/incomplete.ts';
+import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '#roles/ports/models/model-provider.ts';
 import type { ConfiguredProvider } from '../../node/models/model-plan.ts';
 import type { GeneralOutcome } from './generals.ts';
 

@@ -1,5 +1,5 @@
-import { parsePeerId } from '../../../protocols/ids.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { parsePeerId } from '#protocols/ids.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 
 // What a command uses in place of the identity, the log and the metrics of a node.
 

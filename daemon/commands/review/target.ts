@@ -1,9 +1,9 @@
-import type { ReviewedChange } from '../../../protocols/api/review.ts';
-import type { EffectAdapters } from '../../../roles/ports/effects.ts';
-import type { Forge, ForgePullRequest } from '../../../roles/ports/forge/forge.ts';
-import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { ReviewedChange } from '#protocols/api/review.ts';
+import type { EffectAdapters } from '#roles/ports/effects.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { LocalCheckout } from '../../adapters/git/origin/checkout-origin.ts';
 import type { GitCredentialProvider, PrivateAccess } from '../../adapters/git/origin/forge-origin.ts';
 import type { GitDirectories } from '../../adapters/git/reader/git-directories.ts';

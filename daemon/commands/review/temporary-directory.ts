@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readlinkSync, rmSync } from 'node:fs';
 import { lstat, readdir, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { computeDigest } from '../../../protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 export const TEMPORARY_PREFIX = 'mindmesh-review-';
 

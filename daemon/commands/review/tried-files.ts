@@ -1,11 +1,11 @@
-import { touchesPaths } from '../../../agents/review/default-workflow/signals.ts';
-import type { Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isForPullRequests, matchesWhen } from '../../../roles/orchestrator/routing/definitions/when.ts';
-import { getTrustLevel } from '../../../roles/policy/trust.ts';
-import type { ChangedFile } from '../../../roles/ports/forge/forge.ts';
-import { compileNaming } from '../../../roles/text/diff/naming.ts';
+import { touchesPaths } from '#agents/review/default-workflow/signals.ts';
+import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isForPullRequests, matchesWhen } from '#roles/orchestrator/routing/definitions/when.ts';
+import { getTrustLevel } from '#roles/policy/trust.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { compileNaming } from '#roles/text/diff/naming.ts';
 
 /** A Markdown file that the user passed to `--general`. */
 export interface TriedFile {

@@ -1,10 +1,10 @@
-import { buildMeshCard } from '../../../operator/agent-card.ts';
-import { ask } from '../../../operator/asking/ask.ts';
-import { hasCode } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { buildQuestionId, isQuestionSubject } from '../../../protocols/work/question.ts';
-import { listAddressees } from '../../../roles/policy/asking/directory.ts';
-import { loadDirectoryFacts } from '../../../roles/replica/queries/questions.ts';
+import { buildMeshCard } from '#operator/agent-card.ts';
+import { ask } from '#operator/asking/ask.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { buildQuestionId, isQuestionSubject } from '#protocols/work/question.ts';
+import { listAddressees } from '#roles/policy/asking/directory.ts';
+import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import { assertRole } from '../../web/http/auth/caller.ts';
 import type { A2aApi } from '../../web/http/routes/a2a.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';

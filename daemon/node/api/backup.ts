@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { streamBackup } from '../../../roles/replica/backup/backup.ts';
+import { streamBackup } from '#roles/replica/backup/backup.ts';
 import type { BackupApi } from '../../web/http/routes/backup.ts';
 import type { Config } from '../config/config.ts';
 import { getNodePaths } from '../config/node-paths.ts';

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
-import { CheckFailure, type DoctorCheck } from '../../../operator/doctor.ts';
-import type { RoleName } from '../../../protocols/names.ts';
+import { CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
+import type { RoleName } from '#protocols/names.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
 import { isPod, readPodNamespace } from '../../adapters/kube/is-pod.ts';
 import type { ProbeResult } from '../../adapters/kube/probe.ts';

@@ -1,5 +1,5 @@
-import { CheckFailure } from '../../../operator/doctor.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
+import { CheckFailure } from '#operator/doctor.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import { findRemedy } from '../../adapters/kube/cluster-errors.ts';
 import type { JobProblemDetail } from '../../adapters/kube/job-state.ts';
 import type { ProbeResult } from '../../adapters/kube/probe.ts';

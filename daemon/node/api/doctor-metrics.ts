@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { CheckFailure } from '../../../operator/doctor.ts';
-import { hasCode } from '../../../protocols/errors.ts';
+import { CheckFailure } from '#operator/doctor.ts';
+import { hasCode } from '#protocols/errors.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
 import { hasKubeStatus } from '../../adapters/kube/cluster-errors.ts';
 

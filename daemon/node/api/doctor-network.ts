@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
-import type { Platform } from '../../../roles/ports/forge/platform.ts';
+import { assertNoFailures, CheckFailure } from '#operator/doctor.ts';
+import type { Platform } from '#roles/ports/forge/platform.ts';
 import { buildProviderUrl } from '../../adapters/model/addresses.ts';
 import { resolveProxy } from '../../adapters/network/process-wide.ts';
 import {

@@ -1,7 +1,7 @@
-import { CheckFailure, type DoctorCheck } from '../../../operator/doctor.ts';
-import type { PartnerFacts } from '../../../operator/health/concerns/concern.ts';
-import { diagnosePartner, isConnectedElsewhere } from '../../../operator/health/concerns/partners.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
+import { CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
+import type { PartnerFacts } from '#operator/health/concerns/concern.ts';
+import { diagnosePartner, isConnectedElsewhere } from '#operator/health/concerns/partners.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 
 /** Returns one check per partner. */
 export function buildPartnerChecks(facts: PartnerFacts | undefined, members: readonly Member[]): DoctorCheck[] {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
+import { assertNoFailures, CheckFailure } from '#operator/doctor.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
 
 const PodVolumesSchema = z.object({

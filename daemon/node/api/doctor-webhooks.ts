@@ -1,9 +1,9 @@
-import { assertNoFailures, CheckFailure } from '../../../operator/doctor.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { digestRepositoryName } from '../../../roles/policy/repository-digest.ts';
-import type { Subscriptions } from '../../../roles/ports/forge/platform.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { listConnections } from '../../../roles/replica/tables/connections.ts';
+import { assertNoFailures, CheckFailure } from '#operator/doctor.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { digestRepositoryName } from '#roles/policy/repository-digest.ts';
+import type { Subscriptions } from '#roles/ports/forge/platform.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { listConnections } from '#roles/replica/tables/connections.ts';
 import { findWebhookGaps, type WebhookGap } from '../../adapters/forges/github/setup/webhook-gaps.ts';
 
 const MAX_CHECKED_WEBHOOKS = 10;

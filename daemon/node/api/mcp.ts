@@ -1,5 +1,5 @@
-import type { AskRequest, AskResult } from '../../../protocols/api/ask.ts';
-import type { ScheduleRequest, ScheduleResult } from '../../../protocols/api/schedule.ts';
+import type { AskRequest, AskResult } from '#protocols/api/ask.ts';
+import type { ScheduleRequest, ScheduleResult } from '#protocols/api/schedule.ts';
 import { assertRole } from '../../web/http/auth/caller.ts';
 import type { McpApi } from '../../web/http/routes/mcp.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';

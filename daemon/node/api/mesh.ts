@@ -1,6 +1,6 @@
-import { attachSets } from '../../../operator/views/general-views.ts';
-import { PlacementReport } from '../../../roles/orchestrator/placement-report.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
+import { attachSets } from '#operator/views/general-views.ts';
+import { PlacementReport } from '#roles/orchestrator/placement-report.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { explainUnposted } from '../health/unposted.ts';

@@ -1,7 +1,7 @@
-import { NameResolver } from '../../../operator/names/name-resolver.ts';
-import type { NamingFields } from '../../../protocols/api/naming-fields.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
+import { NameResolver } from '#operator/names/name-resolver.ts';
+import type { NamingFields } from '#protocols/api/naming-fields.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 
 /** Lets requests name repositories, issues and pull requests as their forge shows them. */

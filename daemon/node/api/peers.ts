@@ -1,16 +1,16 @@
-import { forgetNode } from '../../../operator/forget-node.ts';
-import { isMissingRevocations } from '../../../operator/health/concerns/revocations.ts';
-import { pingPeer } from '../../../operator/ping.ts';
+import { forgetNode } from '#operator/forget-node.ts';
+import { isMissingRevocations } from '#operator/health/concerns/revocations.ts';
+import { pingPeer } from '#operator/ping.ts';
 import {
   attachLinks,
   buildForeignViews,
   buildPeerViews,
   type LinkFacts,
   toAbsentView,
-} from '../../../operator/views/peer-views.ts';
-import type { PeerView } from '../../../protocols/api/operator.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
-import { selectCurrentMembers } from '../../../roles/replica/queries/nodes/current-members.ts';
+} from '#operator/views/peer-views.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
+import { selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
 import { parseHostPort, withoutPeer } from '../../adapters/mesh/addresses.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { Core } from '../core.ts';

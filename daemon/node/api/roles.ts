@@ -1,21 +1,21 @@
 import { randomUUID } from 'node:crypto';
-import { addA2aInterface, buildAgentCard } from '../../../operator/agent-card.ts';
+import { addA2aInterface, buildAgentCard } from '#operator/agent-card.ts';
 import {
   type ApiEventContext,
   eventFromDistributeRequest,
   eventFromPayload,
   eventFromSource,
-} from '../../../operator/events/api-event.ts';
-import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '../../../operator/events/process.ts';
-import type { Queries } from '../../../operator/queries.ts';
-import { toDistributeResult } from '../../../operator/views/mindos-view.ts';
-import { MeshError, restoreError } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Aggregator } from '../../../roles/aggregator/aggregator.ts';
-import { NORMALIZERS } from '../../../roles/aggregator/normalize.ts';
-import type { General } from '../../../roles/general/general.ts';
-import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
-import { withKnownName } from '../../../roles/replica/tables/repository-names.ts';
+} from '#operator/events/api-event.ts';
+import { buildProcessReply, chooseGeneral, eventFromProcessRequest } from '#operator/events/process.ts';
+import type { Queries } from '#operator/queries.ts';
+import { toDistributeResult } from '#operator/views/mindos-view.ts';
+import { MeshError, restoreError } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Aggregator } from '#roles/aggregator/aggregator.ts';
+import { NORMALIZERS } from '#roles/aggregator/normalize.ts';
+import type { General } from '#roles/general/general.ts';
+import type { Orchestrator } from '#roles/orchestrator/orchestrator.ts';
+import { withKnownName } from '#roles/replica/tables/repository-names.ts';
 import type { AggregatorApi } from '../../web/http/routes/aggregator.ts';
 import type { GeneralApi } from '../../web/http/routes/general.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';

@@ -1,10 +1,10 @@
-import { formatAgentOutput } from '../../../agents/runs/controller/readable-output.ts';
-import type { RunLocation } from '../../../agents/runs/controller/run-logs.ts';
-import { RunService } from '../../../operator/runs/runs.ts';
-import type { Handlers } from '../../../protocols/api/endpoint.ts';
-import type { RUN_ENDPOINTS } from '../../../protocols/api/run.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
+import { formatAgentOutput } from '#agents/runs/controller/readable-output.ts';
+import type { RunLocation } from '#agents/runs/controller/run-logs.ts';
+import { RunService } from '#operator/runs/runs.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import type { RUN_ENDPOINTS } from '#protocols/api/run.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { Core } from '../core.ts';
 import type { RunHostQueries } from '../runs/host-queries.ts';

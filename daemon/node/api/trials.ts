@@ -1,6 +1,6 @@
-import { type TryParts, tryGeneral } from '../../../operator/trial/try-general.ts';
-import { listFailedConditions, matchesWhen } from '../../../roles/orchestrator/routing/definitions/when.ts';
-import { resolveTrust } from '../../../roles/replica/tables/developed-pulls.ts';
+import { type TryParts, tryGeneral } from '#operator/trial/try-general.ts';
+import { listFailedConditions, matchesWhen } from '#roles/orchestrator/routing/definitions/when.ts';
+import { resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
 import { SAMPLE_REPOSITORY } from '../../adapters/forges/sample/sample-forge.ts';
 import type { TrialApi } from '../../web/http/routes/trial.ts';
 import { composeListConnected } from '../forges/connected.ts';

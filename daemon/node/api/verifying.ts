@@ -1,7 +1,7 @@
-import type { VerifyParts } from '../../../operator/verify/verify.ts';
-import { headBytes } from '../../../protocols/records/log-chain.ts';
-import type { KnownOrg } from '../../../roles/ports/orgs/org-policy.ts';
-import type { Identity } from '../../../roles/ports/runtime.ts';
+import type { VerifyParts } from '#operator/verify/verify.ts';
+import { headBytes } from '#protocols/records/log-chain.ts';
+import type { KnownOrg } from '#roles/ports/orgs/org-policy.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { verifyStoredAttestation } from '../../adapters/credentials/stored-proof.ts';
 import type { Store } from '../../adapters/store/level.ts';
 

@@ -1,12 +1,12 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { GENERALS, resolveGeneralName } from '../../../protocols/generals.ts';
-import { parseForgeHost, toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { GENERALS, resolveGeneralName } from '#protocols/generals.ts';
+import { parseForgeHost, toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
 import {
   isOwnerAndName,
   readRepositoryName,
   readRepositoryPattern,
-} from '../../../protocols/repositories/repository-pattern.ts';
-import { findNearest } from '../../../protocols/settings/nearest.ts';
+} from '#protocols/repositories/repository-pattern.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
 import type { Settings } from './config.ts';
 import { listToolNames } from './node-tools.ts';
 import { findPathsWithVariables } from './path-variables.ts';

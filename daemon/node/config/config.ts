@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Source } from '../../../protocols/names.ts';
+import type { Source } from '#protocols/names.ts';
 import type { ToolsConfig } from './node-tools.ts';
 import type { Secret } from './secret.ts';
 import type { Section } from './section.ts';

@@ -1,8 +1,8 @@
-import { type RoleName, SOURCES, type Source } from '../../../protocols/names.ts';
-import { toEnrolmentPort } from '../../../protocols/orgs/enrolment.ts';
-import { parseRepositoryName, toForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { formatPath } from '../../../protocols/settings/issues.ts';
-import { checkLearningRoutes, checkSchedules } from '../../../protocols/settings/route-checks.ts';
+import { type RoleName, SOURCES, type Source } from '#protocols/names.ts';
+import { toEnrolmentPort } from '#protocols/orgs/enrolment.ts';
+import { parseRepositoryName, toForgeHost } from '#protocols/repositories/repository-name.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
+import { checkLearningRoutes, checkSchedules } from '#protocols/settings/route-checks.ts';
 import type { Settings } from './config.ts';
 import { listEnabledWrites } from './sections/effects.ts';
 

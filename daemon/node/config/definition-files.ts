@@ -1,26 +1,22 @@
 import { closeSync, constants, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import {
-  DEFINITION_LIMITS,
-  type DefinitionFile,
-  type Definitions,
-} from '../../../protocols/definitions/definitions.ts';
-import { findFileNameProblem, isIgnoredName, isMarkdownName } from '../../../protocols/definitions/file-names.ts';
-import { invalidDefinitionsError, type Parsed, problemAt } from '../../../protocols/definitions/file-problems.ts';
-import { hasFrontMatterKey } from '../../../protocols/definitions/front-matter.ts';
-import { getGeneralName } from '../../../protocols/definitions/general-file.ts';
-import { FrontMatterSchema } from '../../../protocols/definitions/general-schema.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '#protocols/definitions/definitions.ts';
+import { findFileNameProblem, isIgnoredName, isMarkdownName } from '#protocols/definitions/file-names.ts';
+import { invalidDefinitionsError, type Parsed, problemAt } from '#protocols/definitions/file-problems.ts';
+import { hasFrontMatterKey } from '#protocols/definitions/front-matter.ts';
+import { getGeneralName } from '#protocols/definitions/general-file.ts';
+import { FrontMatterSchema } from '#protocols/definitions/general-schema.ts';
 import {
   checkFileCount,
   FILE_TOO_LARGE,
   NO_DEFINITIONS,
   parseDefinitions,
-} from '../../../protocols/definitions/parse-definitions.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
-import { formatProblem, type Problem } from '../../../protocols/settings/problem.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
+} from '#protocols/definitions/parse-definitions.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { formatProblem, type Problem } from '#protocols/settings/problem.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import { warning } from './concerns.ts';
 import type { Settings } from './config.ts';
 

@@ -1,6 +1,6 @@
-import { parseSettings, type SettingsDocument } from '../../../protocols/settings/document.ts';
-import { formatPath } from '../../../protocols/settings/issues.ts';
-import { getAtPath, setAtPath } from '../../../protocols/settings/tree.ts';
+import { parseSettings, type SettingsDocument } from '#protocols/settings/document.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
+import { getAtPath, setAtPath } from '#protocols/settings/tree.ts';
 import { SettingsSchema } from './config.ts';
 import { listSettableKeys } from './keys.ts';
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../../../protocols/settings/problem.ts';
+import type { Problem } from '#protocols/settings/problem.ts';
 import { SECTIONS } from './config.ts';
 import type { Setting } from './merge.ts';
 import type { ProcessContext, Variable } from './section.ts';

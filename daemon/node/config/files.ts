@@ -1,5 +1,5 @@
 import { readFile, stat } from 'node:fs/promises';
-import { ignoreError } from '../../../lib/ignore-error.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
 import { computeFileStamp } from './file-stamp.ts';
 
 /** The part of the file system that loading needs. */

@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path';
 import { parseDocument } from 'yaml';
-import type { SettingsDocument } from '../../../protocols/settings/document.ts';
-import { getAtPath, setAtPath } from '../../../protocols/settings/tree.ts';
+import type { SettingsDocument } from '#protocols/settings/document.ts';
+import { getAtPath, setAtPath } from '#protocols/settings/tree.ts';
 import type { ConfigFileSystem } from './files.ts';
 
 /** File in `org.dir` with the settings that `mindmesh join` received. Any other source of a key takes precedence. */

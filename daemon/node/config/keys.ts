@@ -1,11 +1,5 @@
 import * as z from 'zod';
-import {
-  getItemSchema,
-  getTypeHint,
-  listLayers,
-  listSchemaKeys,
-  unwrapSchema,
-} from '../../../protocols/settings/shapes.ts';
+import { getItemSchema, getTypeHint, listLayers, listSchemaKeys, unwrapSchema } from '#protocols/settings/shapes.ts';
 import { SECTIONS } from './config.ts';
 import type { Flag, Variable } from './section.ts';
 

@@ -1,12 +1,12 @@
 import { constants } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { SOURCES, type Source } from '../../../protocols/names.ts';
-import type { SettingsDocument } from '../../../protocols/settings/document.ts';
-import { formatPath } from '../../../protocols/settings/issues.ts';
-import { formatProblem, type Problem } from '../../../protocols/settings/problem.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { SOURCES, type Source } from '#protocols/names.ts';
+import type { SettingsDocument } from '#protocols/settings/document.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
+import { formatProblem, type Problem } from '#protocols/settings/problem.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import type { Config, Settings } from './config.ts';
 import { parseConfig, restrictDocument } from './document.ts';
 import { readEnvironment } from './environment.ts';

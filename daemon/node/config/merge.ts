@@ -1,11 +1,11 @@
 import type * as z from 'zod';
-import { isObject } from '../../../lib/json.ts';
-import { JITLESS } from '../../../protocols/compiled-parser.ts';
-import { coerceToSchema } from '../../../protocols/settings/coerce.ts';
-import { collectProblems, type SettingsDocument } from '../../../protocols/settings/document.ts';
-import { describeIssue } from '../../../protocols/settings/issues.ts';
-import type { Problem, SettingSource } from '../../../protocols/settings/problem.ts';
-import { getAtPath, setAtPath } from '../../../protocols/settings/tree.ts';
+import { isObject } from '#lib/json.ts';
+import { JITLESS } from '#protocols/compiled-parser.ts';
+import { coerceToSchema } from '#protocols/settings/coerce.ts';
+import { collectProblems, type SettingsDocument } from '#protocols/settings/document.ts';
+import { describeIssue } from '#protocols/settings/issues.ts';
+import type { Problem, SettingSource } from '#protocols/settings/problem.ts';
+import { getAtPath, setAtPath } from '#protocols/settings/tree.ts';
 import { SettingsSchema, type ValidatedSettings } from './config.ts';
 import { listSettableKeys } from './keys.ts';
 

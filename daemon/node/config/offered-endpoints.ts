@@ -1,7 +1,7 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { findOfferedEndpoint, type OfferedEndpoint } from '../../../protocols/presence.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import type { Definitions } from '#protocols/definitions/definitions.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { findOfferedEndpoint, type OfferedEndpoint } from '#protocols/presence.ts';
 import { warning } from './concerns.ts';
 import type { Config } from './config.ts';
 

@@ -1,5 +1,5 @@
 import { isAbsolute, join, sep } from 'node:path';
-import { formatPath } from '../../../protocols/settings/issues.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
 import type { Settings } from './config.ts';
 
 /** A path segment that a shell would have expanded. */

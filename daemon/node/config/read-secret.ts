@@ -1,9 +1,9 @@
 import { userInfo } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { MeshError } from '../../../protocols/errors.ts';
-import { MASKED_NAME, maskUnsafeName } from '../../../protocols/settings/mask-name.ts';
-import { isSwitchWord } from '../../../protocols/settings/off.ts';
-import { decodeText } from '../../../protocols/settings/text.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { MASKED_NAME, maskUnsafeName } from '#protocols/settings/mask-name.ts';
+import { isSwitchWord } from '#protocols/settings/off.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import { cacheByStamp } from './file-stamp.ts';
 import type { ConfigFileSystem } from './files.ts';
 import { Secret, type SecretRef } from './secret.ts';

@@ -1,6 +1,6 @@
 import { dirname, join } from 'node:path';
-import type { RoleName } from '../../../protocols/names.ts';
-import type { Problem, SettingSource } from '../../../protocols/settings/problem.ts';
+import type { RoleName } from '#protocols/names.ts';
+import type { Problem, SettingSource } from '#protocols/settings/problem.ts';
 import type { Settings, ValidatedSettings } from './config.ts';
 import { type ConfigConflict, crossCheck } from './cross-checks.ts';
 import { createSourceLookup, type SettingSources } from './merge.ts';

@@ -1,9 +1,9 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { SOURCES } from '../../../protocols/names.ts';
-import { isAmbiguousZone } from '../../../protocols/settings/cron.ts';
-import { isRestriction } from '../../../protocols/settings/document.ts';
-import { formatPath } from '../../../protocols/settings/issues.ts';
-import { BLANK_MESSAGE, isSwitchWord } from '../../../protocols/settings/off.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { SOURCES } from '#protocols/names.ts';
+import { isAmbiguousZone } from '#protocols/settings/cron.ts';
+import { isRestriction } from '#protocols/settings/document.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
+import { BLANK_MESSAGE, isSwitchWord } from '#protocols/settings/off.ts';
 import { warning } from './concerns.ts';
 import { type Settings, SettingsSchema } from './config.ts';
 import { parseConfig } from './document.ts';

@@ -1,5 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
-import { REPLACEMENT_CHARACTER } from '../../../protocols/settings/text.ts';
+import { REPLACEMENT_CHARACTER } from '#protocols/settings/text.ts';
 
 /**
  * How a secret is used. `text`: any visible text. `password`: text that admits whoever knows it to this node. `token`:

@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import * as z from 'zod';
-import { isOff } from '../../../protocols/settings/off.ts';
-import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { isOff } from '#protocols/settings/off.ts';
+import { INLINE_SECRET_MESSAGE, SECRET_TYPE_HINT, TYPE_HINTS } from '#protocols/settings/type-hints.ts';
 import type { ParseText } from './section.ts';
 import { asPath } from './values.ts';
 

@@ -1,11 +1,11 @@
 import { basename, isAbsolute } from 'node:path';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { isRestriction } from '../../../protocols/settings/document.ts';
-import { formatPath } from '../../../protocols/settings/issues.ts';
-import { isOff } from '../../../protocols/settings/off.ts';
-import { getSchemaAtPath } from '../../../protocols/settings/shapes.ts';
-import { listLeaves } from '../../../protocols/settings/tree.ts';
-import { TOKEN_COUNT_HINT } from '../../../protocols/settings/type-hints.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { isRestriction } from '#protocols/settings/document.ts';
+import { formatPath } from '#protocols/settings/issues.ts';
+import { isOff } from '#protocols/settings/off.ts';
+import { getSchemaAtPath } from '#protocols/settings/shapes.ts';
+import { listLeaves } from '#protocols/settings/tree.ts';
+import { TOKEN_COUNT_HINT } from '#protocols/settings/type-hints.ts';
 import { type Settings, SettingsSchema } from './config.ts';
 import { describeTakes } from './keys.ts';
 import type { LoadedSettings } from './load.ts';

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
-import { RESTRICTIONS } from '../../../protocols/settings/off.ts';
-import { sizeInBytes } from '../../../protocols/settings/size.ts';
-import { TYPE_HINTS } from '../../../protocols/settings/type-hints.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { sizeInBytes } from '#protocols/settings/size.ts';
+import { TYPE_HINTS } from '#protocols/settings/type-hints.ts';
 import { resolveArgPath } from './paths.ts';
 import type { ParseText } from './section.ts';
 

@@ -1,9 +1,9 @@
-import { isObject } from '../../../lib/json.ts';
-import type { ConfigRow } from '../../../protocols/api/operator.ts';
-import { formatSource, type SettingSource } from '../../../protocols/settings/problem.ts';
-import { formatSize } from '../../../protocols/settings/size.ts';
-import { getAtPath } from '../../../protocols/settings/tree.ts';
-import { formatDuration } from '../../../protocols/settings/units.ts';
+import { isObject } from '#lib/json.ts';
+import type { ConfigRow } from '#protocols/api/operator.ts';
+import { formatSource, type SettingSource } from '#protocols/settings/problem.ts';
+import { formatSize } from '#protocols/settings/size.ts';
+import { getAtPath } from '#protocols/settings/tree.ts';
+import { formatDuration } from '#protocols/settings/units.ts';
 import type { Settings } from './config.ts';
 import { type KeyInfo, listSettableKeys } from './keys.ts';
 import type { SettingSources } from './merge.ts';

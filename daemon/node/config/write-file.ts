@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { link, mkdir, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 export interface FileOwner {
   readonly uid: number;

@@ -1,13 +1,13 @@
-import { loadCodeKey } from '../../../agents/develop/tables/code-key.ts';
-import { Permissions, type PermissionsParts } from '../../../agents/people/permissions.ts';
-import { asMeshError } from '../../../protocols/errors.ts';
-import { hasFeature } from '../../../protocols/presence.ts';
-import { mayBuildIssues } from '../../../protocols/work/builders.ts';
-import type { ApproverOptions, PeopleOptions } from '../../../roles/policy/approvers.ts';
-import { toMentionedLogin } from '../../../roles/policy/mentions.ts';
-import { mayVouch } from '../../../roles/policy/record-rights.ts';
-import type { Platform } from '../../../roles/ports/forge/platform.ts';
-import { matchesRepository, restrictsRepository } from '../../../roles/text/patterns/glob.ts';
+import { loadCodeKey } from '#agents/develop/tables/code-key.ts';
+import { Permissions, type PermissionsParts } from '#agents/people/permissions.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import { hasFeature } from '#protocols/presence.ts';
+import { mayBuildIssues } from '#protocols/work/builders.ts';
+import type { ApproverOptions, PeopleOptions } from '#roles/policy/approvers.ts';
+import { toMentionedLogin } from '#roles/policy/mentions.ts';
+import { mayVouch } from '#roles/policy/record-rights.ts';
+import type { Platform } from '#roles/ports/forge/platform.ts';
+import { matchesRepository, restrictsRepository } from '#roles/text/patterns/glob.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
@@ -81,7 +81,7 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
   const parts = { forge: client.forge, journal, tables: store.tables, roster, runtime };
   // Loaded on demand: a node without generals needs the code of reviews for nothing else.
   const readOverrideFacts: PermissionsParts['readOverrideFacts'] = async (event, signal) => {
-    const { createOverrideReader } = await import('../../../agents/review/overrides/read-facts.ts');
+    const { createOverrideReader } = await import('#agents/review/overrides/read-facts.ts');
     return createOverrideReader({ ...parts, redact, threads: await client.loadThreads() })(event, signal);
   };
   const isVouching: PermissionsParts['mayVouch'] = (node) =>

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { CodeServer } from '../../../agents/investigate/code/server.ts';
-import { CodeSources } from '../../../agents/investigate/code/sources.ts';
-import type { GitReader } from '../../../roles/ports/code/git-reader.ts';
+import { CodeServer } from '#agents/investigate/code/server.ts';
+import { CodeSources } from '#agents/investigate/code/sources.ts';
+import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import { GitOwnCommits } from '../../adapters/git/diffs/git-own-commits.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';

@@ -1,7 +1,7 @@
-import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
-import type { ListedRepository, Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { ListConnected } from '../../../roles/replica/queries/connected-repositories.ts';
-import { listConnectedRepositories } from '../../../roles/replica/queries/connected-repositories.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
+import type { ListedRepository, Platforms } from '#roles/ports/forge/platform.ts';
+import type { ListConnected } from '#roles/replica/queries/connected-repositories.ts';
+import { listConnectedRepositories } from '#roles/replica/queries/connected-repositories.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 

@@ -1,10 +1,10 @@
-import type { EffectTarget } from '../../../protocols/effects/effects.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '../../../roles/ports/effects.ts';
-import type { Forge } from '../../../roles/ports/forge/forge.ts';
-import type { Platform, PlatformClient, Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { ReviewThreads } from '../../../roles/ports/forge/review-threads.ts';
+import type { EffectTarget } from '#protocols/effects/effects.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import type { ConvergingAdapter, EffectAdapter, EffectAdapters, ExactAdapter } from '#roles/ports/effects.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { Platform, PlatformClient, Platforms } from '#roles/ports/forge/platform.ts';
+import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 
 /** Returns the part of the forge that hosts a repository. @throws MeshError `forge-unconfigured` */
 type Select<T> = (repository: string) => T;

@@ -1,4 +1,4 @@
-import { assembleEffects } from '../../../roles/effects/assemble.ts';
+import { assembleEffects } from '#roles/effects/assemble.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
@@ -6,7 +6,7 @@ import type { LifecycleStep } from '../lifecycle.ts';
 export async function composeOutageChecks(core: Core): Promise<LifecycleStep[]> {
   const { card, replica, store, roster, runtime, metrics, platform, definitions: sets, isReady, knownSince } = core;
   if (platform.client === undefined || card.checkAuthor === undefined || card.roles.includes('general')) return [];
-  const { watchOutageChecks } = await import('../../../agents/review/merge-check/outage-checks.ts');
+  const { watchOutageChecks } = await import('#agents/review/merge-check/outage-checks.ts');
   const adapters = { 'check-run': (await platform.client.loadEffects())['check-run'] };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics, stalls: core.stalls };
   const { service, start, stop } = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters });

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import type { GitAuth, Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import type { GitAuth, Platforms } from '#roles/ports/forge/platform.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { createGitHubPlatform } from '../../adapters/forges/github/platform.ts';
 import { GitClones } from '../../adapters/git/diffs/git-clones.ts';
 import { GitDiffs } from '../../adapters/git/diffs/git-diffs.ts';

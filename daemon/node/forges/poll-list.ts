@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { LoadedConfig, LoadedSettings } from '../config/load.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 

@@ -1,7 +1,7 @@
-import { loadSettingsWithProblems } from '../../../agents/context/settings/repository-settings.ts';
-import { canReconcile } from '../../../agents/review/reconcile/connected.ts';
-import { Reconciler } from '../../../agents/review/reconcile/reconciler.ts';
-import type { Poller } from '../../../roles/aggregator/poll/poller.ts';
+import { loadSettingsWithProblems } from '#agents/context/settings/repository-settings.ts';
+import { canReconcile } from '#agents/review/reconcile/connected.ts';
+import { Reconciler } from '#agents/review/reconcile/reconciler.ts';
+import type { Poller } from '#roles/aggregator/poll/poller.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { createFeedOpener, openCursorStore } from './poller.ts';

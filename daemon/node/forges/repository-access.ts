@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { HandlerParts } from '../../../agents/handlers.ts';
-import { IndexedCodeSearch } from '../../../agents/runtime/tools/code-search.ts';
-import type { Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import type { HandlerParts } from '#agents/handlers.ts';
+import { IndexedCodeSearch } from '#agents/runtime/tools/code-search.ts';
+import type { Platforms } from '#roles/ports/forge/platform.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { GitDirectories } from '../../adapters/git/reader/git-directories.ts';
 import type { Embedder } from '../../adapters/git/retrieval/embeddings.ts';
 import type { WorkspacesOptions } from '../../adapters/sandbox/workspace/git-workspaces.ts';

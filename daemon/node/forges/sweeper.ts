@@ -1,5 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
+import { sumBy } from '#lib/sum.ts';
+import { Sweeper } from '#roles/aggregator/github/sweeper.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { loadSweepStart } from './swept-hooks.ts';

@@ -1,9 +1,9 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { withoutHost } from '../../../protocols/repositories/repository-name.ts';
-import { digestHookName } from '../../../roles/aggregator/github/sweeper.ts';
-import type { Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getRow, rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import { digestHookName } from '#roles/aggregator/github/sweeper.ts';
+import type { Platforms } from '#roles/ports/forge/platform.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Config } from '../config/config.ts';
 import type { SweepTarget } from '../config/sections/sweep.ts';
 

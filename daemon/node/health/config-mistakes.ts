@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import { findInvalidFileConcerns } from '../config/definition-files.ts';
 import type { LoadedConfig } from '../config/load.ts';
 import { findRiskyValues } from '../config/risky-values.ts';

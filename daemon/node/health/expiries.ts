@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { ExpiringKey } from '../../../operator/health/concerns/concern.ts';
-import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '../../../operator/health/concerns/keys.ts';
-import type { TokenLine } from '../../../protocols/api/token.ts';
+import type { ExpiringKey } from '#operator/health/concerns/concern.ts';
+import { KEY_EXPIRY_WARNING_MS, replaceKeyFix } from '#operator/health/concerns/keys.ts';
+import type { TokenLine } from '#protocols/api/token.ts';
 import type { HealthParts } from './parts.ts';
 
 /** Returns this node's GitHub token, certificate and named tokens that have an expiry date. */

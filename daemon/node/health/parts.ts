@@ -1,5 +1,5 @@
-import type { Queries } from '../../../operator/queries.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
+import type { Queries } from '#operator/queries.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import type { RefusedJoins } from '../../adapters/credentials/refused-joins.ts';
 import type { AcceptedTokens } from '../../web/http/auth/accepted-tokens.ts';
 import type { LoadedConfig } from '../config/load.ts';

@@ -1,6 +1,6 @@
-import type { RefusedKey } from '../../../operator/health/concerns/concern.ts';
-import { HOUR_MS } from '../../../protocols/time.ts';
-import type { Platform } from '../../../roles/ports/forge/platform.ts';
+import type { RefusedKey } from '#operator/health/concerns/concern.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import type { Platform } from '#roles/ports/forge/platform.ts';
 import { fetchModelIds } from '../../adapters/model/fetch-models.ts';
 import type { Config } from '../config/config.ts';
 import type { KeyState, Secret } from '../config/secret.ts';

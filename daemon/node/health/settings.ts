@@ -1,8 +1,8 @@
-import type { GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Health } from '../../../protocols/presence.ts';
-import { MIN_CATCH_UP_MS, type RouteSchedule } from '../../../protocols/work/cron.ts';
+import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Health } from '#protocols/presence.ts';
+import { MIN_CATCH_UP_MS, type RouteSchedule } from '#protocols/work/cron.ts';
 import type { FilePolicy } from '../../adapters/orgs/file-policy.ts';
 import type { Config } from '../config/config.ts';
 

@@ -1,6 +1,6 @@
-import { type Demand, findUnposted, listDemands, type Unposted } from '../../../operator/unposted.ts';
-import { type GeneralTrait, hasTrait } from '../../../protocols/generals.ts';
-import { parseForge } from '../../../protocols/work/capabilities.ts';
+import { type Demand, findUnposted, listDemands, type Unposted } from '#operator/unposted.ts';
+import { type GeneralTrait, hasTrait } from '#protocols/generals.ts';
+import { parseForge } from '#protocols/work/capabilities.ts';
 import type { HealthParts } from './parts.ts';
 
 /** Returns what the routes and settings of this node would have generals post, but no node may. */

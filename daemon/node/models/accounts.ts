@@ -1,7 +1,7 @@
-import type { Presence } from '../../../protocols/presence.ts';
-import { type Accounts, openAccounts } from '../../../roles/models/accounts.ts';
-import type { BudgetAccount } from '../../../roles/models/budget.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
+import type { Presence } from '#protocols/presence.ts';
+import { type Accounts, openAccounts } from '#roles/models/accounts.ts';
+import type { BudgetAccount } from '#roles/models/budget.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { listConfiguredProviders, resolveBudgets } from './model-plan.ts';

@@ -1,6 +1,6 @@
-import type { AssumedContext } from '../../../protocols/work/context-window.ts';
-import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
-import { type ModelChoice, modelIdOf } from '../../../roles/models/model-plan.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
+import { DEFAULT_CONTEXT_TOKENS } from '#roles/models/context-windows.ts';
+import { type ModelChoice, modelIdOf } from '#roles/models/model-plan.ts';
 import { fetchContextWindow } from '../../adapters/model/context-window.ts';
 import type { ConfiguredProvider } from './model-plan.ts';
 

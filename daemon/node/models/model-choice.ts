@@ -1,9 +1,9 @@
-import { deriveAnswerLimit, MAX_AGENT_ANSWER_TOKENS } from '../../../roles/models/answer-limit.ts';
-import type { Limit } from '../../../roles/models/budget.ts';
-import { CATALOG } from '../../../roles/models/catalog.ts';
-import type { Prices } from '../../../roles/models/cost.ts';
-import { type KnownModel, lookUpModel, type ModelFeature } from '../../../roles/models/known-model.ts';
-import type { ModelChoice } from '../../../roles/models/model-plan.ts';
+import { deriveAnswerLimit, MAX_AGENT_ANSWER_TOKENS } from '#roles/models/answer-limit.ts';
+import type { Limit } from '#roles/models/budget.ts';
+import { CATALOG } from '#roles/models/catalog.ts';
+import type { Prices } from '#roles/models/cost.ts';
+import { type KnownModel, lookUpModel, type ModelFeature } from '#roles/models/known-model.ts';
+import type { ModelChoice } from '#roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';
 
 /** Length of an answer: a review is short, a code change with its tests is not. */

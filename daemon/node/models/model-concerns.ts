@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { listLimits } from '../../../roles/models/budget.ts';
-import { modelIdOf } from '../../../roles/models/model-plan.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { listLimits } from '#roles/models/budget.ts';
+import { modelIdOf } from '#roles/models/model-plan.ts';
 import type { Config } from '../config/config.ts';
 import { listConfiguredProviders } from './model-plan.ts';
 

@@ -1,6 +1,6 @@
-import { resolveGeneralName } from '../../../protocols/generals.ts';
-import { type Budgets, listLimits } from '../../../roles/models/budget.ts';
-import { type ModelChoice, type ModelPlan, modelIdOf } from '../../../roles/models/model-plan.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import { type Budgets, listLimits } from '#roles/models/budget.ts';
+import { type ModelChoice, type ModelPlan, modelIdOf } from '#roles/models/model-plan.ts';
 import type { ModelClientOptions } from '../../adapters/model/model-client.ts';
 import type { Config } from '../config/config.ts';
 import { resolveModelChoice } from './model-choice.ts';

@@ -1,9 +1,9 @@
-import type { Accounts } from '../../../roles/models/accounts.ts';
-import { GovernedModel } from '../../../roles/models/governed-model.ts';
-import { canOffer } from '../../../roles/policy/pressure.ts';
-import type { Model } from '../../../roles/ports/models/model.ts';
-import type { ModelCache } from '../../../roles/ports/models/model-cache.ts';
-import { containsSecret } from '../../../roles/text/secrets/redact.ts';
+import type { Accounts } from '#roles/models/accounts.ts';
+import { GovernedModel } from '#roles/models/governed-model.ts';
+import { canOffer } from '#roles/policy/pressure.ts';
+import type { Model } from '#roles/ports/models/model.ts';
+import type { ModelCache } from '#roles/ports/models/model-cache.ts';
+import { containsSecret } from '#roles/text/secrets/redact.ts';
 import { OpenAiProvider, type ProviderParts } from '../../adapters/model/openai.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';

@@ -1,10 +1,10 @@
-import type { PartnerFacts } from '../../../operator/health/concerns/concern.ts';
-import { RevocationWatch } from '../../../roles/border/ending/revocation-watch.ts';
-import { LentCodes } from '../../../roles/border/lent-codes.ts';
-import { OfferCounter } from '../../../roles/border/offer-counter.ts';
-import type { BorrowedGenerals, General } from '../../../roles/general/general.ts';
-import type { Orchestrator } from '../../../roles/orchestrator/orchestrator.ts';
-import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
+import type { PartnerFacts } from '#operator/health/concerns/concern.ts';
+import { RevocationWatch } from '#roles/border/ending/revocation-watch.ts';
+import { LentCodes } from '#roles/border/lent-codes.ts';
+import { OfferCounter } from '#roles/border/offer-counter.ts';
+import type { BorrowedGenerals, General } from '#roles/general/general.ts';
+import type { Orchestrator } from '#roles/orchestrator/orchestrator.ts';
+import { mergeRoutes } from '#roles/orchestrator/routing/routes.ts';
 import { readUnverifiedClaims } from '../../adapters/credentials/signatures.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';

@@ -1,6 +1,6 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { AppliedSets } from '../../../roles/replica/definitions/applied-sets.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { AppliedSets } from '#roles/replica/definitions/applied-sets.ts';
 import type { Membership } from '../../adapters/credentials/membership.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 

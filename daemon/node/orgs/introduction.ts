@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { errorMessage } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
-import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import type { Replica } from '../../../roles/replica/replica.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { timestamp } from '#protocols/time.ts';
+import type { Identity, Runtime } from '#roles/ports/runtime.ts';
+import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import type { Replica } from '#roles/replica/replica.ts';
 import type { Membership } from '../../adapters/credentials/membership.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Identity, Runtime } from '../../../roles/ports/runtime.ts';
+import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import { LoggedCredentials } from '../../adapters/credentials/logged.ts';
 import { Membership } from '../../adapters/credentials/membership.ts';
 import { CredentialRecord, RECORD_FILE } from '../../adapters/credentials/record.ts';

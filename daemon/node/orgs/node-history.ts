@@ -1,8 +1,8 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { MAX_RECALLED_CREDENTIALS, type NodeHistory } from '../../../protocols/orgs/enrolment.ts';
-import { type Tables, tableKey } from '../../../roles/ports/store/tables.ts';
-import { isForgotten } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
-import { rangeRows } from '../../../roles/replica/tables/rows.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { MAX_RECALLED_CREDENTIALS, type NodeHistory } from '#protocols/orgs/enrolment.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { readIssued } from '../../adapters/credentials/invites.ts';
 import type { CredentialRecord } from '../../adapters/credentials/record.ts';
 

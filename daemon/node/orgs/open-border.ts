@@ -1,4 +1,4 @@
-import { loadShareableChange } from '../../../agents/repository/diff/shareable-change.ts';
+import { loadShareableChange } from '#agents/repository/diff/shareable-change.ts';
 import { type BorderNode, createBorder } from '../../adapters/mesh/border/border.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
 import type { Config } from '../config/config.ts';

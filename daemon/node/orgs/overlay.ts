@@ -1,7 +1,7 @@
-import { PORTS } from '../../../protocols/names.ts';
-import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
-import type { OrgPolicy } from '../../../roles/ports/orgs/org-policy.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { PORTS } from '#protocols/names.ts';
+import { BORDER_PORT } from '#protocols/orgs/border.ts';
+import type { OrgPolicy } from '#roles/ports/orgs/org-policy.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { Headscale } from '../../adapters/mesh/overlay/headscale.ts';
 import { Overlay } from '../../adapters/mesh/overlay/overlay.ts';
 import { Tailscaled } from '../../adapters/mesh/overlay/tailscaled.ts';

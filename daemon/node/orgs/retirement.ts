@@ -1,4 +1,4 @@
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Core } from '../core.ts';
 import { createLifecycle, type LifecycleStep } from '../lifecycle.ts';
 import type { Roles } from '../roles.ts';

@@ -1,10 +1,10 @@
-import { findEditorHosts } from '../../../agents/runs/controller/editor-hosts.ts';
-import { toRunLine } from '../../../operator/runs/run-lines.ts';
-import { RunService } from '../../../operator/runs/runs.ts';
-import { asMeshError, hasCode, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { RunId } from '../../../protocols/work/run.ts';
-import type { JobName } from '../../../roles/ports/runs/jobs.ts';
+import { findEditorHosts } from '#agents/runs/controller/editor-hosts.ts';
+import { toRunLine } from '#operator/runs/run-lines.ts';
+import { RunService } from '#operator/runs/runs.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { RunId } from '#protocols/work/run.ts';
+import type { JobName } from '#roles/ports/runs/jobs.ts';
 import { type EditorConnection, openEditor, serveEditors } from '../../adapters/mesh/editors.ts';
 import type { EditorApi } from '../../web/http/routes/editor.ts';
 import type { Core } from '../core.ts';

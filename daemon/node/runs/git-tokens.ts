@@ -1,10 +1,10 @@
-import { isHostedAt, type RepositoryGrant, resolveGrant } from '../../../agents/runs/controller/repository-grants.ts';
-import { loadRunRequest } from '../../../agents/runs/queries/run-request.ts';
-import { parseRepositoryUrl } from '../../../agents/runs/run-branch.ts';
-import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
-import type { RunTask } from '../../../protocols/work/run.ts';
-import type { Platforms } from '../../../roles/ports/forge/platform.ts';
-import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
+import { isHostedAt, type RepositoryGrant, resolveGrant } from '#agents/runs/controller/repository-grants.ts';
+import { loadRunRequest } from '#agents/runs/queries/run-request.ts';
+import { parseRepositoryUrl } from '#agents/runs/run-branch.ts';
+import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import type { RunTask } from '#protocols/work/run.ts';
+import type { Platforms } from '#roles/ports/forge/platform.ts';
+import { findRunByToken } from '#roles/replica/queries/open-runs.ts';
 import type { Core } from '../core.ts';
 import type { LentRuns } from './lent-runs.ts';
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { delimiter, resolve } from 'node:path';
-import { isRequestedHere } from '../../../agents/runs/controller/requested-here.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { parseQuantity } from '../../../protocols/settings/units.ts';
-import type { Jobs } from '../../../roles/ports/runs/jobs.ts';
+import { isRequestedHere } from '#agents/runs/controller/requested-here.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { parseQuantity } from '#protocols/settings/units.ts';
+import type { Jobs } from '#roles/ports/runs/jobs.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';

@@ -1,5 +1,5 @@
-import type { PreparedJob } from '../../../agents/runs/controller/start-job.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
+import type { PreparedJob } from '#agents/runs/controller/start-job.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import { getCaBundle } from '../../adapters/network/authorities.ts';
 import { buildProxyVariables } from '../../adapters/network/child-variables.ts';
 import { isLoopback, LOCAL_NETWORK, LOOPBACK } from '../../adapters/network/proxy-router.ts';

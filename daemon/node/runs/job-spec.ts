@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
-import { chooseAgent } from '../../../agents/runs/controller/choose-agent.ts';
-import type { RunSettings } from '../../../agents/runs/controller/render.ts';
-import type { PreparedJob } from '../../../agents/runs/controller/start-job.ts';
-import type { ToolSettings } from '../../../agents/runs/controller/tools.ts';
-import { parseRepositoryUrl } from '../../../agents/runs/run-branch.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { generalOfSlot } from '../../../protocols/ids.ts';
-import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
-import type { RunRequestedRecord } from '../../../protocols/records/run-records.ts';
-import { deriveRunId } from '../../../protocols/work/run.ts';
-import { resolveRunModel } from '../../../roles/models/model-for-run.ts';
-import type { Platforms } from '../../../roles/ports/forge/platform.ts';
-import type { Spender } from '../../../roles/ports/models/model.ts';
-import { matchesRepository } from '../../../roles/text/patterns/glob.ts';
+import { chooseAgent } from '#agents/runs/controller/choose-agent.ts';
+import type { RunSettings } from '#agents/runs/controller/render.ts';
+import type { PreparedJob } from '#agents/runs/controller/start-job.ts';
+import type { ToolSettings } from '#agents/runs/controller/tools.ts';
+import { parseRepositoryUrl } from '#agents/runs/run-branch.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import { orgUsageAccount, parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import type { RunRequestedRecord } from '#protocols/records/run-records.ts';
+import { deriveRunId } from '#protocols/work/run.ts';
+import { resolveRunModel } from '#roles/models/model-for-run.ts';
+import type { Platforms } from '#roles/ports/forge/platform.ts';
+import type { Spender } from '#roles/ports/models/model.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import { resolveProxy } from '../../adapters/network/process-wide.ts';
 import { getProcessNetwork } from '../../adapters/network/settings.ts';
 import type { RunTemplatesProvider } from '../../adapters/templates/runs.ts';
@@ -33,7 +33,7 @@ interface JobSpecParts {
 export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: JobSpecParts) {
   const render = composeRunRenderer(config, { platform, gatewayUrl });
   return async (requested: RunRequestedRecord, token: string): Promise<PreparedJob> => {
-    const { buildModelSecretEnv } = await import('../../../agents/runs/controller/model-access.ts');
+    const { buildModelSecretEnv } = await import('#agents/runs/controller/model-access.ts');
     const withTokens = (job: PreparedJob, git: string | undefined) => ({
       ...job,
       secrets: { ...job.secrets, ...buildModelSecretEnv(token), ...omitUndefined({ GIT_TOKEN: git }) },
@@ -78,7 +78,7 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
       throw new MeshError('record-invalid', { type: 'run-requested', problem: 'the task or the branch is missing' });
     }
     const { createRunTemplatesProvider } = await import('../../adapters/templates/runs.ts');
-    const { renderRun } = await import('../../../agents/runs/controller/render.ts');
+    const { renderRun } = await import('#agents/runs/controller/render.ts');
     const run = deriveRunId(eventId, slot);
     const model = task.spec.model ?? defaultModel;
     const org = parseRequestingOrg(eventId);

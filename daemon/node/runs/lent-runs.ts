@@ -1,12 +1,12 @@
-import { isHostedAt, isSameRepository } from '../../../agents/runs/controller/repository-grants.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import type { LentRunEnd } from '../../../protocols/records/run-records.ts';
-import { type RunTask, RunTaskSchema } from '../../../protocols/work/run.ts';
-import type { LentCode, LentCodes } from '../../../roles/border/lent-codes.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import { LentTexts } from '../../../roles/replica/queries/lent-texts.ts';
+import { isHostedAt, isSameRepository } from '#agents/runs/controller/repository-grants.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { LentRunEnd } from '#protocols/records/run-records.ts';
+import { type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
+import type { LentCode, LentCodes } from '#roles/border/lent-codes.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import type { Core } from '../core.ts';
 
 /** Support for runs on behalf of other orgs. No record of a run holds their text or their code. */

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import type { Accounts } from '../../../roles/models/accounts.ts';
-import { findRunByToken } from '../../../roles/replica/queries/open-runs.ts';
+import type { Accounts } from '#roles/models/accounts.ts';
+import { findRunByToken } from '#roles/replica/queries/open-runs.ts';
 import { resolveProxy } from '../../adapters/network/process-wide.ts';
 import type { ProxyRelay } from '../../adapters/network/relay.ts';
 import { getProcessNetwork } from '../../adapters/network/settings.ts';
@@ -27,7 +27,7 @@ export async function composeModelGateway(
 ): Promise<RunningGateway | undefined> {
   const offered = listConfiguredProviders(config.model);
   if (offered.length === 0 || config.jobs.host === 'off') return undefined;
-  const { GovernedRunModels } = await import('../../../roles/models/run-models.ts');
+  const { GovernedRunModels } = await import('#roles/models/run-models.ts');
   const { ProviderWire } = await import('../../adapters/model/provider-wire.ts');
   const { ModelGateway } = await import('../../web/http/gateway/model-gateway.ts');
   const { store, runtime, metrics } = core;

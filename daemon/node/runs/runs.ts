@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { RunController } from '../../../agents/runs/controller/controller.ts';
-import { RunDriver } from '../../../agents/runs/controller/driver.ts';
-import { replicateArtifacts } from '../../../agents/runs/controller/replicate-artifacts.ts';
-import { RosterLeadership } from '../../../agents/runs/controller/roster-leadership.ts';
-import { RunLeadership } from '../../../agents/runs/controller/run-leadership.ts';
-import type { LentCodes } from '../../../roles/border/lent-codes.ts';
-import type { Accounts } from '../../../roles/models/accounts.ts';
+import { RunController } from '#agents/runs/controller/controller.ts';
+import { RunDriver } from '#agents/runs/controller/driver.ts';
+import { replicateArtifacts } from '#agents/runs/controller/replicate-artifacts.ts';
+import { RosterLeadership } from '#agents/runs/controller/roster-leadership.ts';
+import { RunLeadership } from '#agents/runs/controller/run-leadership.ts';
+import type { LentCodes } from '#roles/border/lent-codes.ts';
+import type { Accounts } from '#roles/models/accounts.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import type { LifecycleStep } from '../lifecycle.ts';

@@ -1,6 +1,6 @@
-import type { Queries } from '../../../operator/queries.ts';
-import { countDeadLetters } from '../../../operator/work/dead-letters.ts';
-import { PRESSURE_STAGES } from '../../../roles/policy/pressure.ts';
+import type { Queries } from '#operator/queries.ts';
+import { countDeadLetters } from '#operator/work/dead-letters.ts';
+import { PRESSURE_STAGES } from '#roles/policy/pressure.ts';
 import type { Core } from '../core.ts';
 import type { Roles } from '../roles.ts';
 

@@ -1,11 +1,11 @@
-import { plural } from '../../../lib/plural.ts';
-import { isAtLeast } from '../../../protocols/events/event-constants.ts';
-import { formatUsd } from '../../../protocols/work/cost.ts';
-import { isTestSuggestion, type Result } from '../../../protocols/work/result.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
-import type { Journal } from '../../../roles/ports/store/journal.ts';
-import type { Tables } from '../../../roles/ports/store/tables.ts';
-import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
+import { plural } from '#lib/plural.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
+import { isTestSuggestion, type Result } from '#protocols/work/result.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 
 interface LogWorkParts {
   readonly journal: Pick<Journal, 'onCommit'>;

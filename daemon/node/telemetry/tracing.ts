@@ -18,7 +18,7 @@ export async function composeTracing(core: Core): Promise<TracedCore> {
     return { core, steps: [] };
   }
   const { OtlpSink } = await import('../../adapters/otlp/otlp-sink.ts');
-  const { EventTracer } = await import('../../../roles/tracing/event-tracer.ts');
+  const { EventTracer } = await import('#roles/tracing/event-tracer.ts');
   const sink = new OtlpSink(settings, card, runtime);
   const tracer = new EventTracer(settings, { sink, runtime, redact, journal: replica, tables: store.tables });
   runtime.log.info({ collector: settings.collector.origin, content: settings.capturesContent }, 'tracing is enabled');

@@ -1,13 +1,13 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { RUN_PHASES } from '../../../protocols/work/run.ts';
-import { TASK_STATES } from '../../../protocols/work/task-states.ts';
-import type { Meter, Runtime } from '../../../roles/ports/runtime.ts';
-import { tableKey } from '../../../roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadFacts } from '../../../roles/replica/queries/event-histories.ts';
-import { deriveTransitions, type PriorState, SESSION_STATES } from '../../../roles/replica/queries/transitions.ts';
-import { filterByType } from '../../../roles/replica/tables/event-history.ts';
-import { getRow } from '../../../roles/replica/tables/rows.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { RUN_PHASES } from '#protocols/work/run.ts';
+import { TASK_STATES } from '#protocols/work/task-states.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { deriveTransitions, type PriorState, SESSION_STATES } from '#roles/replica/queries/transitions.ts';
+import { filterByType } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 export interface TransitionParts extends EventHistoryParts {
   readonly meter: Meter;

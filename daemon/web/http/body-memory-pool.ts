@@ -1,4 +1,4 @@
-import { MeshError } from '../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 export interface BodyMemoryPoolOptions {
   /** Bytes of all bodies in memory at the same time. */

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { REAL_FILE_SYSTEM } from '../../node/config/files.ts';
 import { readSecretFile } from '../../node/config/read-secret.ts';
 

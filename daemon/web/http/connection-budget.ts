@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Server, Socket } from 'node:net';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 
 /** The rest is for the store, which stops the node if it cannot open a file, and for peers and child processes. */
 const OPEN_FILES_SHARE = 0.5;

@@ -1,8 +1,8 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Server as TlsServer } from 'node:https';
 import type { Duplex } from 'node:stream';
-import { asMeshError } from '../../../protocols/errors.ts';
-import type { Runtime } from '../../../roles/ports/runtime.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Certificate } from './certificate.ts';
 import { closeServer, listen, type TcpAddress } from './listen.ts';
 import { createNodeServer, HTTP_LIMITS } from './node-server.ts';

@@ -3,8 +3,8 @@ import { chmod, mkdir, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { connect } from 'node:net';
 import { dirname } from 'node:path';
-import { toConnectableHost } from '../../../lib/connectable-host.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
+import { toConnectableHost } from '#lib/connectable-host.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 export interface TcpAddress {
   readonly host: string;

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerOptions, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { Logger } from '../../../roles/ports/runtime.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import type { Certificate } from './certificate.ts';
 import { limitConnections } from './connection-budget.ts';
 import { formatRawProblem } from './raw-problem.ts';

@@ -1,4 +1,4 @@
-import { asMeshError, type ErrorCode, MeshError } from '../../../protocols/errors.ts';
+import { asMeshError, type ErrorCode, MeshError } from '#protocols/errors.ts';
 import type { Problem } from './problem-schema.ts';
 
 export const PROBLEM_TYPE = 'application/problem+json';

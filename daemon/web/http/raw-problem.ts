@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http';
-import type { MeshError } from '../../../protocols/errors.ts';
+import type { MeshError } from '#protocols/errors.ts';
 import { getRetryAfter, PROBLEM_TYPE, toProblem } from './problems.ts';
 
 /** Returns a complete HTTP response that closes the connection, for a socket whose request was not read to the end. */

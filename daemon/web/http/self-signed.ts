@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { generate } from 'selfsigned';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { writeFileAtomic } from '../../node/config/write-file.ts';
 import type { Certificate } from './certificate.ts';
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { EDITOR_UPGRADE } from '../../../protocols/api/run.ts';
-import type { Logger, Meter } from '../../../roles/ports/runtime.ts';
-import type { Redact } from '../../../roles/text/secrets/redact.ts';
+import { EDITOR_UPGRADE } from '#protocols/api/run.ts';
+import type { Logger, Meter } from '#roles/ports/runtime.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { type App, createApp, type Routes } from './app.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { type Address, closeServer, listen } from './listen.ts';

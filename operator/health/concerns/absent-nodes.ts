@@ -1,10 +1,10 @@
-import { plural } from '../../../lib/plural.ts';
-import { CONCERN_IDS } from '../../../protocols/api/concern-ids.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { type NodeCard, presenceIntervalMs } from '../../../protocols/presence.ts';
-import type { KnownNode } from '../../../roles/replica/queries/nodes/known-nodes.ts';
-import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
+import { plural } from '#lib/plural.ts';
+import { CONCERN_IDS } from '#protocols/api/concern-ids.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { compareText } from '#protocols/ids.ts';
+import { type NodeCard, presenceIntervalMs } from '#protocols/presence.ts';
+import type { KnownNode } from '#roles/replica/queries/nodes/known-nodes.ts';
+import { findReplacedNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
 import { type ConcernFacts, warning, withSubject, withTagAdvice } from './concern.ts';
 import { formatTime } from './work.ts';
 

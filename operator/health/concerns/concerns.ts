@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
-import { isReservedName } from '../../../protocols/reserved-names.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import { isReservedName } from '#protocols/reserved-names.ts';
 import { checkAbsentNodes } from './absent-nodes.ts';
 import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning } from './concern.ts';
 import { checkCredential, checkIssuingKey, checkUnprovenNodes } from './credential.ts';

@@ -1,6 +1,6 @@
-import { plural } from '../../../lib/plural.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
+import { plural } from '#lib/plural.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { type ConcernFacts, error, warning, withSubject } from './concern.ts';
 
 /** Renewal starts 12 hours before expiry, so by then it has failed for an hour. */

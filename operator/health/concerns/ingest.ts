@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withSubject } from './concern.ts';
 import { usesOnlyGitea } from './keys.ts';
 import { lacksOrchestrator } from './work.ts';

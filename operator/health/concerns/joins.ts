@@ -1,5 +1,5 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { ERRORS } from '../../../protocols/errors.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { ERRORS } from '#protocols/errors.ts';
 import { type ConcernFacts, type RefusedJoin, warning } from './concern.ts';
 import { formatTime } from './work.ts';
 

@@ -1,9 +1,9 @@
-import { CONCERN_IDS } from '../../../protocols/api/concern-ids.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { mayVouch } from '../../../roles/policy/record-rights.ts';
+import { CONCERN_IDS } from '#protocols/api/concern-ids.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { mayVouch } from '#roles/policy/record-rights.ts';
 import { type ConcernFacts, error, warning, withSubject } from './concern.ts';
 
 /** Enough time to replace a key, even over holidays. */

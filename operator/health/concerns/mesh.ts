@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { ROLES } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { ROLES } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withTagAdvice } from './concern.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
-import type { ConnectionProblem, PartnerState } from '../../../roles/ports/orgs/border.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
+import type { ConnectionProblem, PartnerState } from '#roles/ports/orgs/border.ts';
 import { type ConcernFacts, type PartnerFacts, warning, withSubject } from './concern.ts';
 
 /** Why a partner is not connected, and what to do. */

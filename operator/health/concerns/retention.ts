@@ -1,7 +1,7 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { RetentionHold } from '../../../roles/replica/retention/holds.ts';
-import type { WaitingItem } from '../../../roles/replica/retention/verdicts.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { RetentionHold } from '#roles/replica/retention/holds.ts';
+import type { WaitingItem } from '#roles/replica/retention/verdicts.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 /** One concern for each cause, however many logs it blocks. */

@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import type { ReviewView } from '../../../protocols/api/review-view.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import type { ReviewView } from '#protocols/api/review-view.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
 import { isStalled, mayResume, suggestFix, suggestsRetry } from '../../reviews/review-view.ts';
 import { type ConcernFacts, warning, withSubject } from './concern.ts';
 import { formatTime } from './work.ts';

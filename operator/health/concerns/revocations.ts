@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { describeUnenforcedRevocations } from '../../../protocols/orgs/revocation.ts';
-import type { Member } from '../../../roles/ports/mesh/roster.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { describeUnenforcedRevocations } from '#protocols/orgs/revocation.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import { type ConcernFacts, type RevocationFacts, warning } from './concern.ts';
 
 /** Whether a live node admits nodes that this one has revoked (T2). */

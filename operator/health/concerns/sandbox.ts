@@ -1,4 +1,4 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import { type ConcernFacts, warning } from './concern.ts';
 
 /** A node that announces a sandbox gets work for it. One that does not matters only if no other node has one. */

@@ -1,13 +1,13 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '../../../protocols/work/capabilities.ts';
-import { GITEA } from '../../../roles/policy/forges/gitea.ts';
-import { GITHUB } from '../../../roles/policy/forges/github.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
-import type { RetiringModel } from '../../../roles/ports/models/model.ts';
-import { mayReviewWithModel } from '../../../roles/replica/queries/nodes/capable-nodes.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '#protocols/work/capabilities.ts';
+import { GITEA } from '#roles/policy/forges/gitea.ts';
+import { GITHUB } from '#roles/policy/forges/github.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
+import type { RetiringModel } from '#roles/ports/models/model.ts';
+import { mayReviewWithModel } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { FINDINGS } from '../../unposted.ts';
 import { type ConcernFacts, warning, withSubject } from './concern.ts';
 

@@ -1,8 +1,8 @@
-import { plural } from '../../../lib/plural.ts';
-import { CONCERN_IDS } from '../../../protocols/api/concern-ids.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { ERRORS } from '../../../protocols/errors.ts';
-import { type DiskState, STALL_MS } from '../../../roles/replica/stall-watch.ts';
+import { plural } from '#lib/plural.ts';
+import { CONCERN_IDS } from '#protocols/api/concern-ids.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { ERRORS } from '#protocols/errors.ts';
+import { type DiskState, STALL_MS } from '#roles/replica/stall-watch.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 const FREE_SPACE_FIX = 'Free up disk space or enlarge the volume; the node then resumes automatically.';

@@ -1,13 +1,13 @@
-import { plural } from '../../../lib/plural.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
-import { type CircuitStatus, findAwaitedEndpoint } from '../../../protocols/presence.ts';
-import { serviceName } from '../../../roles/policy/failure.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
-import { findReplacedNodes } from '../../../roles/replica/queries/nodes/replaced-nodes.ts';
-import { findLastFailure, getRetryTime } from '../../../roles/replica/tables/event-history.ts';
+import { plural } from '#lib/plural.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import { type CircuitStatus, findAwaitedEndpoint } from '#protocols/presence.ts';
+import { serviceName } from '#roles/policy/failure.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
+import { findReplacedNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
+import { findLastFailure, getRetryTime } from '#roles/replica/tables/event-history.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning } from './concern.ts';
 
 /** An event that is still open after this time deserves attention. */

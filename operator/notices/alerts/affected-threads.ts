@@ -1,7 +1,7 @@
-import { getAlertDecision, loadIncident } from '../../../agents/investigate/incidents/queries.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { getPlan, isInTask, isQuiet } from '../../../roles/policy/alerts.ts';
+import { getAlertDecision, loadIncident } from '#agents/investigate/incidents/queries.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { getPlan, isInTask, isQuiet } from '#roles/policy/alerts.ts';
 import type { DueMessages, Message, MessageScope } from '../message.ts';
 import { buildAlertNotice } from '../messages/alert-notice.ts';
 import { listEndedStarts } from './ends.ts';

@@ -9,9 +9,9 @@
 // 5. A message is named after its first notification, the lead. After an interrupted post the lead stays the same, so
 //    that the retry can find that message instead of posting another.
 
-import type { EventId } from '../../../protocols/ids.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { rankSeverity } from '../../../roles/policy/alerts.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { rankSeverity } from '#roles/policy/alerts.ts';
 import type { MessageScope } from '../message.ts';
 import { getMessageRow, LOOKBACK_MS } from '../message.ts';
 import type { ThreadMember } from './thread.ts';

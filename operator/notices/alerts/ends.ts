@@ -1,4 +1,4 @@
-import type { EventId } from '../../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 import type { MessageScope } from '../message.ts';
 import type { EventRow } from './notifications.ts';
 import { isResolved, readSummaries, splitAround } from './notifications.ts';

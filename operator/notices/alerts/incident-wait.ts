@@ -1,7 +1,7 @@
-import { areRelated } from '../../../agents/investigate/incidents/membership.ts';
-import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
-import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
-import { eachRow } from '../../../roles/replica/tables/rows.ts';
+import { areRelated } from '#agents/investigate/incidents/membership.ts';
+import { FLAP_WINDOW_MS } from '#roles/policy/alerts.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 import type { MessageScope } from '../message.ts';
 import { compareByArrival, hasOwnThread, isAlertNotification } from './notifications.ts';
 import type { AlertSummary } from './summaries.ts';

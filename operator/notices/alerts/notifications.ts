@@ -1,12 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
-import {
-  getEventRow,
-  loadDecidedEventIds,
-  loadOpenSubjectEventIds,
-} from '../../../roles/replica/queries/subject-events.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText, type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow, loadDecidedEventIds, loadOpenSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import { getMessageRow, type MessageScope } from '../message.ts';
 import type { AlertSummary } from './summaries.ts';
 

@@ -1,29 +1,29 @@
-import { listAlertKeys } from '../../../agents/investigate/incidents/keys.ts';
-import { listTellingLabels } from '../../../agents/investigate/incidents/labels.ts';
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { escapeControls } from '../../../lib/control-characters.ts';
-import { plural } from '../../../lib/plural.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import type { MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
-import type { EventRecord } from '../../../protocols/records/record.ts';
-import { selectsAlert } from '../../../roles/policy/alert-selection.ts';
-import type { Alert } from '../../../roles/policy/alerts.ts';
+import { listAlertKeys } from '#agents/investigate/incidents/keys.ts';
+import { listTellingLabels } from '#agents/investigate/incidents/labels.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { escapeControls } from '#lib/control-characters.ts';
+import { plural } from '#lib/plural.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import type { EventRecord } from '#protocols/records/record.ts';
+import { selectsAlert } from '#roles/policy/alert-selection.ts';
+import type { Alert } from '#roles/policy/alerts.ts';
 import {
   isFiringAlert,
   listFiringIds,
   listResolvedAlerts,
   listStartedAlerts,
   UNKNOWN_SEVERITY,
-} from '../../../roles/policy/alerts.ts';
-import { parseSeverity } from '../../../roles/policy/severity-aliases.ts';
-import type { NoticeChannel } from '../../../roles/ports/notice-channel.ts';
-import { type EventHistoryParts, loadFacts } from '../../../roles/replica/queries/event-histories.ts';
-import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+} from '#roles/policy/alerts.ts';
+import { parseSeverity } from '#roles/policy/severity-aliases.ts';
+import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
 /** An alert that a channel shows. Name and caption are masked, and fit into inline code. */
 export interface ShownAlert extends Alert {

@@ -1,8 +1,8 @@
-import type { Notice } from '../../../protocols/effects/notice.ts';
-import { DEFAULT_CLUSTER_LABEL } from '../../../protocols/events/event-constants.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import { orderAlerts } from '../../../roles/policy/alerts.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { orderAlerts } from '#roles/policy/alerts.ts';
 import type { Message, MessageScope } from '../message.ts';
 import { getMessageRow } from '../message.ts';
 import type { AlertContent } from '../messages/alert-notice.ts';

@@ -1,9 +1,9 @@
-import { ALERT_MEMORY_MS } from '../../../agents/investigate/incidents/incidents.ts';
-import { getAlertDecision, loadIncident } from '../../../agents/investigate/incidents/queries.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { FLAP_WINDOW_MS } from '../../../roles/policy/alerts.ts';
-import { getEventRow } from '../../../roles/replica/queries/subject-events.ts';
-import type { Row } from '../../../roles/replica/tables/rows.ts';
+import { ALERT_MEMORY_MS } from '#agents/investigate/incidents/incidents.ts';
+import { getAlertDecision, loadIncident } from '#agents/investigate/incidents/queries.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { FLAP_WINDOW_MS } from '#roles/policy/alerts.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 import type { MessageScope } from '../message.ts';
 import type { TrackedAlert } from './ends.ts';
 import { trackAlerts } from './ends.ts';

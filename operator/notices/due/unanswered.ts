@@ -1,6 +1,6 @@
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import { parseCronRoute } from '../../../protocols/work/cron.ts';
-import { type EventHistory, isEnded } from '../../../roles/replica/tables/event-history.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { parseCronRoute } from '#protocols/work/cron.ts';
+import { type EventHistory, isEnded } from '#roles/replica/tables/event-history.ts';
 import type { DueMessages, MessageScope } from '../message.ts';
 import { buildUnansweredNotice } from '../messages/waiting-notice.ts';
 import { hasResults } from './recent-events.ts';

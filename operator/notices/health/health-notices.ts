@@ -1,6 +1,6 @@
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
-import { type QueueRuntime, type Repeater, repeatWork } from '../../../roles/background/work-queue.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { type QueueRuntime, type Repeater, repeatWork } from '#roles/background/work-queue.ts';
 import type { HealthChannel } from './health-channel.ts';
 import { ProblemWatch } from './problem-watch.ts';
 

@@ -1,6 +1,6 @@
-import { exponentialBackoff } from '../../../lib/backoff.ts';
-import type { PostedProblem } from '../../../protocols/effects/posted-problem.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
+import type { PostedProblem } from '#protocols/effects/posted-problem.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { shorten } from '../messages/style.ts';
 import { LASTING_MS, type Problem, type ProblemWatch } from './problem-watch.ts';
 

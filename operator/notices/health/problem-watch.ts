@@ -1,6 +1,6 @@
-import { CONCERN_IDS, isExplained } from '../../../protocols/api/concern-ids.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
+import { CONCERN_IDS, isExplained } from '#protocols/api/concern-ids.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 
 /** The concerns of `status` that share an id, the most severe first. */
 export type Problem = readonly [Concern, ...Concern[]];

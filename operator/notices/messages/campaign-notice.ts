@@ -1,11 +1,7 @@
-import { escapeControls } from '../../../lib/control-characters.ts';
-import type { CampaignRow, CampaignView } from '../../../protocols/api/campaign.ts';
-import {
-  formatCampaignState,
-  formatCampaignTotals,
-  formatStateCounts,
-} from '../../../protocols/display/campaign-text.ts';
-import type { Notice } from '../../../protocols/effects/notice.ts';
+import { escapeControls } from '#lib/control-characters.ts';
+import type { CampaignRow, CampaignView } from '#protocols/api/campaign.ts';
+import { formatCampaignState, formatCampaignTotals, formatStateCounts } from '#protocols/display/campaign-text.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
 import { MAX_TEXT_CHARACTERS } from './result-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 

@@ -1,8 +1,8 @@
-import type { Notice } from '../../../protocols/effects/notice.ts';
-import type { EventData, Kind, MeshEvent } from '../../../protocols/events/event.ts';
-import { formatCurrentSubject } from '../../../protocols/repositories/subject-name.ts';
-import { parseCronRoute } from '../../../protocols/work/cron.ts';
-import { getEventTitle } from '../../../roles/policy/title.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import type { EventData, Kind, MeshEvent } from '#protocols/events/event.ts';
+import { formatCurrentSubject } from '#protocols/repositories/subject-name.ts';
+import { parseCronRoute } from '#protocols/work/cron.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
 import { COLOURS, shorten } from './style.ts';
 
 /** Titles and colours of the kinds that get a notice of their own. */

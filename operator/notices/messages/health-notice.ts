@@ -1,8 +1,8 @@
-import { isProbed } from '../../../protocols/api/concern-ids.ts';
-import type { Concern } from '../../../protocols/api/operator.ts';
-import type { Notice } from '../../../protocols/effects/notice.ts';
-import type { PostedProblem } from '../../../protocols/effects/posted-problem.ts';
-import { formatNames } from '../../../roles/policy/format-names.ts';
+import { isProbed } from '#protocols/api/concern-ids.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import type { PostedProblem } from '#protocols/effects/posted-problem.ts';
+import { formatNames } from '#roles/policy/format-names.ts';
 import { COLOURS, shorten } from './style.ts';
 
 const MAX_CONCERNS = 2;

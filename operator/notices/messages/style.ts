@@ -1,5 +1,5 @@
-import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
-import { truncateText } from '../../../roles/text/truncate.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
+import { truncateText } from '#roles/text/truncate.ts';
 
 export const COLOURS = {
   blue: 0x2f81f7,

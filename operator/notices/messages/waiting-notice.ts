@@ -1,8 +1,8 @@
-import { formatDetailsHint } from '../../../protocols/display/details-hint.ts';
-import type { Notice } from '../../../protocols/effects/notice.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
-import { getEventTitle } from '../../../roles/policy/title.ts';
+import { formatDetailsHint } from '#protocols/display/details-hint.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import { getEventTitle } from '#roles/policy/title.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 

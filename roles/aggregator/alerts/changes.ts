@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { EventData, ListedAlert } from '../../../protocols/events/event.ts';
-import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventData, ListedAlert } from '#protocols/events/event.ts';
+import { LIST_LIMITS } from '#protocols/events/event-constants.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import type { AlertLabels } from '../../policy/alerts.ts';
 import { isQuiet, LINK_LABELS, MAX_TRACKED_ALERTS, orderAlerts, readSeverity } from '../../policy/alerts.ts';
 import type { EventTruncator } from '../../text/truncate.ts';

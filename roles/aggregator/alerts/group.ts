@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
-import type { JsonObject } from '../../../lib/json.ts';
-import { plural } from '../../../lib/plural.ts';
-import type { Severity } from '../../../protocols/events/event.ts';
-import { SEVERITIES } from '../../../protocols/events/event-constants.ts';
-import type { AlertsState } from '../../../protocols/records/record.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
 import { MAX_TRACKED_ALERTS, readSeverity, UNKNOWN_SEVERITY } from '../../policy/alerts.ts';
 import { truncateText } from '../../text/truncate.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';

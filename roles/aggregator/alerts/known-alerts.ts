@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
-import type { AlertsState } from '../../../protocols/records/record.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { buildEventId, computeDigest } from '#protocols/ids.ts';
+import type { AlertsState } from '#protocols/records/record.ts';
 import type { Row } from '../../replica/tables/rows.ts';
 import { attachFullBody } from '../delivery.ts';
 import type { EventDelivery } from '../prepare-delivery.ts';

@@ -1,9 +1,9 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import { plural } from '../../../lib/plural.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
-import { LIST_LIMITS, TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { EventData } from '#protocols/events/event.ts';
+import { LIST_LIMITS, TEXT_LIMITS } from '#protocols/events/event-constants.ts';
 import type { AlertLabels } from '../../policy/alerts.ts';
 import { isQuiet, LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
 import { EventTruncator, truncateText } from '../../text/truncate.ts';

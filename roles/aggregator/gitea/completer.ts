@@ -1,7 +1,7 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { runWithTimeout } from '../../../lib/timeout.ts';
-import { asMeshError, errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { buildEventId, computeDigest } from '../../../protocols/ids.ts';
+import { sleep } from '#lib/sleep.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
+import { buildEventId, computeDigest } from '#protocols/ids.ts';
 import { backoffMs } from '../../policy/backoff.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import type { Runtime } from '../../ports/runtime.ts';

@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Forge, ForgeComment, IssueRef } from '../../ports/forge/forge.ts';
 import type { TimelineEntry, WebhookLookups } from '../../ports/forge/webhook-lookups.ts';
 import type { Webhook } from '../../ports/ingest.ts';

@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { EventData, MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventData, MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
 import { shortTypeOf } from '../../policy/forges/forges.ts';
 import { GITEA } from '../../policy/forges/gitea.ts';
 import type { Webhook } from '../../ports/ingest.ts';

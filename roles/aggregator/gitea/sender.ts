@@ -1,4 +1,4 @@
-import { isEventId } from '../../../protocols/events/event-id.ts';
+import { isEventId } from '#protocols/events/event-id.ts';
 import type { DeliveryRequest } from '../../ports/ingest.ts';
 import { EVENT_NAME, PING, type WebhookSender } from '../sender.ts';
 import { HEX_FORM, verifySignature } from '../verify.ts';

@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
 import type { Webhook } from '../../ports/ingest.ts';
 import { getArray, getFlag, getObject, getString } from '../json.ts';
 

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { JsonObject } from '../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 
 const FIELD_NAME = '"installation"';
 /** The field as hooks write it, with an id and a node id, and one of the commas next to it. */

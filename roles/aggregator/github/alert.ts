@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventData } from '#protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getObject, getString } from '../json.ts';
 

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { EventData } from '#protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getObject, getObjects, getString } from '../json.ts';
 import { hasFailed, isPending } from './conditions.ts';

@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import type { Kind } from '../../../protocols/events/event.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import type { Kind } from '#protocols/events/event.ts';
 import { getFlag, getObject, getObjects, getString } from '../json.ts';
 import { isPreview, isProduction } from './deployment.ts';
 import { readOwnBranch } from './ref.ts';

@@ -1,6 +1,6 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { EventData, Issue } from '../../../protocols/events/event.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { EventData, Issue } from '#protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getFlag, getObject, getString } from '../json.ts';
 import { readAlert } from './alert.ts';

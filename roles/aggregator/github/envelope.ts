@@ -1,6 +1,6 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import type { Association, MeshEvent } from '../../../protocols/events/event.ts';
-import { ASSOCIATIONS } from '../../../protocols/events/event-constants.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import type { Association, MeshEvent } from '#protocols/events/event.ts';
+import { ASSOCIATIONS } from '#protocols/events/event-constants.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { getObject, getString } from '../json.ts';
 import { toRfc3339 } from '../rfc3339.ts';

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { Kind } from '../../../protocols/events/event.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { Kind } from '#protocols/events/event.ts';
 import {
   isDefaultBranchBroken,
   isDefaultBranchStatusFailed,

@@ -1,6 +1,6 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import { parseHops } from '../../../protocols/effects/marker.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { parseHops } from '#protocols/effects/marker.ts';
+import type { EventData } from '#protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getObject, getString } from '../json.ts';
 

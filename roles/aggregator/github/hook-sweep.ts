@@ -1,5 +1,5 @@
-import { errorMessage, hasCategory } from '../../../protocols/errors.ts';
-import { buildEventId } from '../../../protocols/ids.ts';
+import { errorMessage, hasCategory } from '#protocols/errors.ts';
+import { buildEventId } from '#protocols/ids.ts';
 import type { Deliveries, HookDelivery } from '../../ports/forge/deliveries.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';

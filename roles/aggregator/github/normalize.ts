@@ -1,7 +1,7 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { Kind, MeshEvent, Severity } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Kind, MeshEvent, Severity } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { GITHUB } from '../../policy/forges/github.ts';
 import { EventTruncator } from '../../text/truncate.ts';
 import { readHops } from '../hops.ts';

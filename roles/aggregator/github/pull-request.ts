@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { PullRequest } from '../../../protocols/events/event.ts';
-import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { PullRequest } from '#protocols/events/event.ts';
+import { LIST_LIMITS } from '#protocols/events/event-constants.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getCount, getFlag, getObject, getObjects, getString } from '../json.ts';
 

@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { Commit, EventData } from '../../../protocols/events/event.ts';
-import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { Commit, EventData } from '#protocols/events/event.ts';
+import { LIST_LIMITS } from '#protocols/events/event-constants.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getArray, getFlag, getObject, getObjects, getString } from '../json.ts';
 

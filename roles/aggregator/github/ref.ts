@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { getObject, getObjects, getString } from '../json.ts';
 
 /**

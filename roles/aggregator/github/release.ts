@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
-import type { EventData } from '../../../protocols/events/event.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import type { EventData } from '#protocols/events/event.ts';
 import type { EventTruncator } from '../../text/truncate.ts';
 import { getFlag, getObject, getString } from '../json.ts';
 

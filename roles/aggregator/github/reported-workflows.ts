@@ -1,5 +1,5 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 
 const MAX_REPOSITORIES = 10_000;
 

@@ -1,4 +1,4 @@
-import { isEventId } from '../../../protocols/events/event-id.ts';
+import { isEventId } from '#protocols/events/event-id.ts';
 import { EVENT_NAME, type WebhookSender } from '../sender.ts';
 import { verifySignature } from '../verify.ts';
 

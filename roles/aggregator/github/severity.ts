@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../lib/json.ts';
-import type { Severity } from '../../../protocols/events/event.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { Severity } from '#protocols/events/event.ts';
 import { getObject, getString } from '../json.ts';
 
 /** GitHub's severities in all kinds of alerts. Advisories say `moderate` for medium. */

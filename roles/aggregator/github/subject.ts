@@ -1,4 +1,4 @@
-import { isObject, type JsonObject } from '../../../lib/json.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';
 import { readFingerprint } from './alert.ts';
 import { readCreatedRef, readOwnBranch, readStatusBranch, toBranchRef, toDeploymentRef } from './ref.ts';

@@ -1,4 +1,4 @@
-import { exponentialBackoff } from '../../../lib/backoff.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
 import type { HookDelivery } from '../../ports/forge/deliveries.ts';
 
 /** An event that was sent to a webhook but is not in the log. */

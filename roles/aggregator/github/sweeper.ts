@@ -1,5 +1,5 @@
-import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
-import { computeDigest, type PeerId } from '../../../protocols/ids.ts';
+import { asMeshError, errorMessage } from '#protocols/errors.ts';
+import { computeDigest, type PeerId } from '#protocols/ids.ts';
 import { rendezvousOwner } from '../../policy/rendezvous.ts';
 import type { Deliveries } from '../../ports/forge/deliveries.ts';
 import type { Member, Roster } from '../../ports/mesh/roster.ts';

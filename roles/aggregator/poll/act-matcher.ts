@@ -1,8 +1,8 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { isObject } from '../../../lib/json.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText, computeDigest, type EventId } from '../../../protocols/ids.ts';
-import type { Source } from '../../../protocols/names.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { isObject } from '#lib/json.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText, computeDigest, type EventId } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
 import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK, shortTypeOf } from '../../policy/forges/forges.ts';
 import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/store/journal.ts';

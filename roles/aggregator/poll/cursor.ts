@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseJson } from '../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 
 /** Id of a reported act → its time and its event. */
 const ReportedSchema = z.record(z.string(), z.object({ at: z.number(), eventId: z.string() }));

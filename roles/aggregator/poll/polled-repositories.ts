@@ -1,4 +1,4 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { digestRepositoryName } from '../../policy/repository-digest.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Tables } from '../../ports/store/tables.ts';

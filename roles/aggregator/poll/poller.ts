@@ -1,6 +1,6 @@
-import { asMeshError, errorMessage, hasCategory } from '../../../protocols/errors.ts';
-import type { PollReport } from '../../../protocols/presence.ts';
-import { MINUTE_MS, timestamp } from '../../../protocols/time.ts';
+import { asMeshError, errorMessage, hasCategory } from '#protocols/errors.ts';
+import type { PollReport } from '#protocols/presence.ts';
+import { MINUTE_MS, timestamp } from '#protocols/time.ts';
 import type { CursorStore, Feed } from '../../ports/forge/feed.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { ReporterParts } from './reporter.ts';

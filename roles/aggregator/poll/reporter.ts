@@ -1,8 +1,8 @@
-import { type ErrorCode, type Facts, MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import type { Source } from '../../../protocols/names.ts';
-import { parseRepositoryName } from '../../../protocols/repositories/repository-name.ts';
+import { type ErrorCode, type Facts, MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
 import type { Act } from '../../ports/forge/feed.ts';
 import type { Ingest } from '../../ports/ingest.ts';
 import type { Runtime } from '../../ports/runtime.ts';

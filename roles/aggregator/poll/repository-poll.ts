@@ -1,4 +1,4 @@
-import { HOUR_MS } from '../../../protocols/time.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { CursorStore, Feed, ThreadUpdate } from '../../ports/forge/feed.ts';
 import type { Logger } from '../../ports/runtime.ts';

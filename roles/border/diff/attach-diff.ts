@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { SharedEvent } from '../../../protocols/orgs/border.ts';
-import { SHARED_DIFF_LIMITS } from '../../../protocols/orgs/shared-diff.ts';
-import type { Incomplete } from '../../../protocols/work/result.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { SharedEvent } from '#protocols/orgs/border.ts';
+import { SHARED_DIFF_LIMITS } from '#protocols/orgs/shared-diff.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 import { jsonByteLength } from '../../policy/fit-answer.ts';
 import type { ChangeLoader } from '../../ports/forge/shareable-change.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';

@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { SHARED_DIFF_LIMITS, type SharedDiff } from '../../../protocols/orgs/shared-diff.ts';
-import type { Incomplete } from '../../../protocols/work/result.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { SHARED_DIFF_LIMITS, type SharedDiff } from '#protocols/orgs/shared-diff.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 import { jsonByteLength } from '../../policy/fit-answer.ts';
 import type { ChangedFile, Listing } from '../../ports/forge/forge.ts';
 import { classifyGenerated, rankFiles } from '../../text/diff/rank.ts';

@@ -1,6 +1,6 @@
-import type { BorderResult } from '../../../protocols/orgs/border.ts';
-import { formatCause } from '../../../protocols/work/incomplete.ts';
-import type { Answer, Incomplete } from '../../../protocols/work/result.ts';
+import type { BorderResult } from '#protocols/orgs/border.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import type { Answer, Incomplete } from '#protocols/work/result.ts';
 
 type SignedIncomplete = NonNullable<BorderResult['incomplete']>;
 

@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';

@@ -1,7 +1,7 @@
-import { buildSlotId, type EventId, EventIdSchema, type PeerId } from '../../../protocols/ids.ts';
-import { borrowedName, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
-import { APPROVAL_GENERAL } from '../../../protocols/reserved-names.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { buildSlotId, type EventId, EventIdSchema, type PeerId } from '#protocols/ids.ts';
+import { borrowedName, parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
+import { timestamp } from '#protocols/time.ts';
 import { buildOrderRecords, type OrderedTask } from '../../policy/session-order.ts';
 import type { OrgPolicy } from '../../ports/orgs/org-policy.ts';
 import type { Runtime } from '../../ports/runtime.ts';

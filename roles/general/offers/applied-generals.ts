@@ -1,10 +1,10 @@
-import { canRunOn } from '../../../protocols/definitions/can-run-on.ts';
-import type { Definitions, GeneralDefinition } from '../../../protocols/definitions/definitions.ts';
-import { listDefinedNames } from '../../../protocols/definitions/definitions.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
-import { isAppliedGeneral, type NodeCard, type OfferedGeneral } from '../../../protocols/presence.ts';
-import { isAmbiguousName } from '../../../protocols/reserved-names.ts';
-import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import { canRunOn } from '#protocols/definitions/can-run-on.ts';
+import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import { listDefinedNames } from '#protocols/definitions/definitions.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { isAppliedGeneral, type NodeCard, type OfferedGeneral } from '#protocols/presence.ts';
+import { isAmbiguousName } from '#protocols/reserved-names.ts';
+import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
 import { isEventPaused } from '../../policy/definitions/pause.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import type { AppliedDefinitions, AppliedSet } from '../../ports/applied-definitions.ts';

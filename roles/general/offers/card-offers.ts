@@ -1,7 +1,7 @@
-import { DEFAULT_CAPACITY, DEFAULT_CONCURRENCY, findGeneralKind } from '../../../protocols/generals.ts';
-import { isNodeTool, type Manifest } from '../../../protocols/manifest.ts';
-import { findOfferedEndpoint, type NodeCard, type OfferedGeneral } from '../../../protocols/presence.ts';
-import { isAmbiguousName } from '../../../protocols/reserved-names.ts';
+import { DEFAULT_CAPACITY, DEFAULT_CONCURRENCY, findGeneralKind } from '#protocols/generals.ts';
+import { isNodeTool, type Manifest } from '#protocols/manifest.ts';
+import { findOfferedEndpoint, type NodeCard, type OfferedGeneral } from '#protocols/presence.ts';
+import { isAmbiguousName } from '#protocols/reserved-names.ts';
 
 type OfferSettings = Pick<OfferedGeneral, 'name' | 'specialisations' | 'concurrency' | 'capacity'>;
 

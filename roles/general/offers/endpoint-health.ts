@@ -1,6 +1,6 @@
-import { sleep } from '../../../lib/sleep.ts';
-import { runWithTimeout } from '../../../lib/timeout.ts';
-import { asMeshError, MeshError } from '../../../protocols/errors.ts';
+import { sleep } from '#lib/sleep.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
 import type { Endpoint } from '../../ports/endpoints.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 

@@ -1,7 +1,7 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import { findGeneralKind } from '../../../protocols/generals.ts';
-import { type EventId, EventIdSchema, generalOfSlot } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { type EventId, EventIdSchema, generalOfSlot } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type EventHistoryParts, loadFacts } from '../../replica/queries/event-histories.ts';
 import { getRow, rangeRows } from '../../replica/tables/rows.ts';

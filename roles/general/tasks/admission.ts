@@ -1,7 +1,7 @@
-import { buildSlotId, generalOfSlot } from '../../../protocols/ids.ts';
-import { isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import { buildSlotId, generalOfSlot } from '#protocols/ids.ts';
+import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
+import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 
 /** State of a general when an offer arrives. */

@@ -1,5 +1,5 @@
-import type { MeshError } from '../../../protocols/errors.ts';
-import type { CircuitStatus } from '../../../protocols/presence.ts';
+import type { MeshError } from '#protocols/errors.ts';
+import type { CircuitStatus } from '#protocols/presence.ts';
 import { BACKOFF_CAP_MS, serviceBackoffMs } from '../../policy/backoff.ts';
 import { detectBlockage } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';

@@ -1,6 +1,6 @@
-import { asMeshError, errorMessage } from '../../../protocols/errors.ts';
-import type { PeerId, Position } from '../../../protocols/ids.ts';
-import type { SessionRecord } from '../../../protocols/records/record.ts';
+import { asMeshError, errorMessage } from '#protocols/errors.ts';
+import type { PeerId, Position } from '#protocols/ids.ts';
+import type { SessionRecord } from '#protocols/records/record.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Blobs } from '../../ports/store/blobs.ts';
 import type { Journal } from '../../ports/store/journal.ts';

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
 import type { Job } from './job.ts';
 

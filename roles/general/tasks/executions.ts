@@ -1,7 +1,7 @@
-import { withTimeout } from '../../../lib/timeout.ts';
-import { asMeshError, MeshError } from '../../../protocols/errors.ts';
-import type { NodeCard, OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import { withTimeout } from '#lib/timeout.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
+import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../ports/store/journal.ts';
 import type { Analysis } from '../workflow/analysis.ts';

@@ -1,7 +1,7 @@
-import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import type { Note } from '../../../protocols/work/dispatch.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
+import type { Note } from '#protocols/work/dispatch.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Session, Sessions } from '../workflow/session.ts';
 import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';

@@ -1,7 +1,7 @@
-import type { MeshError } from '../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { Permission } from '../../../protocols/repositories/permission.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import type { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Session } from '../workflow/session.ts';
 import type { AwaitedChildren, WaitKind } from '../workflow/waits.ts';

@@ -1,6 +1,6 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
 import type { AppliedGenerals } from '../offers/applied-generals.ts';
 import { type AdmissionState, admit } from './admission.ts';
 import type { Attempts, Inbox, InboxTask } from './inbox.ts';

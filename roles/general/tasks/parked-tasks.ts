@@ -1,4 +1,4 @@
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import { WAITS, type WaitKind, type WaitParts, type WaitRule } from '../workflow/waits.ts';
 import { type TaskId, taskKey } from './inbox.ts';
 import type { InboxJob } from './inbox-job.ts';

@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import type { Priority } from '../../../protocols/work/dispatch.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { Priority } from '#protocols/work/dispatch.ts';
 import { effectiveRank, limitBackground } from '../../policy/priority.ts';
 import { type Contender, Turns } from '../../policy/turns.ts';
 

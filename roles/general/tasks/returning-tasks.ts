@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
 import type { Inbox, InboxTask, TaskId } from './inbox.ts';

@@ -1,4 +1,4 @@
-import type { GeneralLoad } from '../../../protocols/presence.ts';
+import type { GeneralLoad } from '#protocols/presence.ts';
 
 /** Number of recent executions in the statistics. */
 const WINDOW_SIZE = 50;

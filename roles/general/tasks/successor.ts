@@ -1,5 +1,5 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { Result } from '../../../protocols/work/result.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { getPushHeadState, supersedes } from '../../policy/supersede.ts';
 import type { InboxTask } from './inbox.ts';
 

@@ -1,7 +1,7 @@
-import { truncate } from '../../../lib/truncate.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { truncate } from '#lib/truncate.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import type { AuditedAction, TaskContext } from './workflow.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { type ProposalText, ProposalTextSchema } from '../../../protocols/work/proposal.ts';
-import { type Result, ResultSchema, type Usage } from '../../../protocols/work/result.ts';
+import { type ProposalText, ProposalTextSchema } from '#protocols/work/proposal.ts';
+import { type Result, ResultSchema, type Usage } from '#protocols/work/result.ts';
 import type { ChangeClaim } from './change-claim.ts';
 
 /** The part of a result that the model or the rules determine. */

@@ -1,5 +1,5 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ActionRecord } from '#protocols/records/agent-records.ts';
 import { shutdownError } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';

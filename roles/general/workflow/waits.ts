@@ -1,6 +1,6 @@
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
-import { isQuestionSubject } from '../../../protocols/work/question.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';

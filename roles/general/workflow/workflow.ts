@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { OfferedGeneral } from '../../../protocols/presence.ts';
-import type { Permission } from '../../../protocols/repositories/permission.ts';
-import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { OfferedGeneral } from '#protocols/presence.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { ReviewTeam } from '#protocols/work/review-team.ts';
 import type { Tracer } from '../../ports/tracer.ts';
 import type { SessionOrders } from '../../replica/queries/session-orders.ts';
 import type { Analysis } from './analysis.ts';

@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { MINUTE_MS } from '../../../protocols/time.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import type { TurnRequest } from '../../ports/models/model.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { toFormJsonSchema } from '../form-schema.ts';

@@ -1,7 +1,7 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import { TRUST_LEVELS } from '../../../protocols/events/event-constants.ts';
-import type { AskedRecord } from '../../../protocols/records/asked-record.ts';
-import type { DistributionRecord } from '../../../protocols/records/record.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import { TRUST_LEVELS } from '#protocols/events/event-constants.ts';
+import type { AskedRecord } from '#protocols/records/asked-record.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
 import { getChildType } from '../../policy/allowed-tools.ts';
 
 /** Event fields from which routing derives each trust level (T6). */

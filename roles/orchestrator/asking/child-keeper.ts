@@ -1,10 +1,10 @@
-import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { type EventId, EventIdSchema, type SlotId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { timestamp } from '../../../protocols/time.ts';
-import { isQuestionSubject } from '../../../protocols/work/question.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type EventId, EventIdSchema, type SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
 import { Follower } from '../../background/follower.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 import { buildOrderRecords } from '../../policy/session-order.ts';

@@ -1,5 +1,5 @@
-import { hasFeature, type NodeCard } from '../../../protocols/presence.ts';
-import type { Equipment } from '../../../protocols/work/capabilities.ts';
+import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { Equipment } from '#protocols/work/capabilities.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { readEquipment } from '../../replica/queries/nodes/capable-nodes.ts';
 

@@ -1,4 +1,4 @@
-import type { RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
+import type { RouteMatch, RouteRule } from '#protocols/work/route.ts';
 import { COMMANDS } from '../../policy/command-table.ts';
 import { listRouteTypes } from '../../policy/forges/forges.ts';
 

@@ -1,6 +1,6 @@
-import type { PullRequest } from '../../../protocols/events/event.ts';
-import type { Priority, Strategy } from '../../../protocols/work/dispatch.ts';
-import type { ReviewTeam } from '../../../protocols/work/review-team.ts';
+import type { PullRequest } from '#protocols/events/event.ts';
+import type { Priority, Strategy } from '#protocols/work/dispatch.ts';
+import type { ReviewTeam } from '#protocols/work/review-team.ts';
 import type { IsShared } from './partners.ts';
 
 /** A general that gets the event, and how its instance is chosen. */

@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { buildSlotId, type SlotId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { Candidate, DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
-import { type Strategy, StrategySchema } from '../../../protocols/work/dispatch.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { buildSlotId, type SlotId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import type { Candidate, DistributionRecord, SlotPlan } from '#protocols/records/record.ts';
+import { type Strategy, StrategySchema } from '#protocols/work/dispatch.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
 import { resolveCapabilities } from '../../policy/definitions/rule.ts';
 import { parsePriority } from '../../policy/priority.ts';

@@ -1,9 +1,9 @@
-import { NEED_LABELS } from '../../../protocols/display/capability-text.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { findGeneralKind, GENERALS, hasTrait } from '../../../protocols/generals.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
-import { listExclusions } from '../../../protocols/repositories/review-defaults.ts';
-import { meetsNeed } from '../../../protocols/work/capabilities.ts';
+import { NEED_LABELS } from '#protocols/display/capability-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { findGeneralKind, GENERALS, hasTrait } from '#protocols/generals.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { listExclusions } from '#protocols/repositories/review-defaults.ts';
+import { meetsNeed } from '#protocols/work/capabilities.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { findNeededAbility, type TaskNeeds } from './needs.ts';
 import { isLive, type Offering, preferTools, requireModel } from './offering.ts';

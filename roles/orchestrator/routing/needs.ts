@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
-import { parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import {
   type GeneralFacts,
   type Need,
@@ -10,9 +10,9 @@ import {
   REPOSITORY_NEEDS,
   WORK_NEEDS,
   type WorkKind,
-} from '../../../protocols/work/capabilities.ts';
-import { isQuestionSubject } from '../../../protocols/work/question.ts';
-import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
+} from '#protocols/work/capabilities.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
+import { isWaiverEvent } from '#protocols/work/waiver.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
 import { asksForProofs } from '../../policy/proof.ts';

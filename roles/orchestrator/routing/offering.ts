@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { hasClusterTools } from '../../../protocols/work/capabilities.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { hasClusterTools } from '#protocols/work/capabilities.ts';
 import type { Assets } from './assets.ts';
 
 /** One node that offers a general, as this node currently sees it. */

@@ -1,6 +1,6 @@
-import { borrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { DistributionRecord } from '../../../protocols/records/record.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
+import type { DistributionRecord } from '#protocols/records/record.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import type { MeshView } from './mesh-view.ts';
 
 /** Denotes this org in the `orgs` of a rule. */

@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { Candidate } from '../../../protocols/records/record.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Candidate } from '#protocols/records/record.ts';
 import { rendezvousWeight } from '../../policy/rendezvous.ts';
 import { findUnavailableReason, formatFull, hasCapacity, isLive, type Offering } from './offering.ts';
 

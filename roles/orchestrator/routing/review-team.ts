@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { hasTrait } from '../../../protocols/generals.ts';
-import { formReviewTeam } from '../../../protocols/work/review-team.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { formReviewTeam } from '#protocols/work/review-team.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import { listNamedSpecialists } from '../../policy/review.ts';
 import type { Demand, ReviewContext } from './demand.ts';
 

@@ -1,4 +1,4 @@
-import type { Candidate } from '../../../protocols/records/record.ts';
+import type { Candidate } from '#protocols/records/record.ts';
 
 /** Where the work of one general for one event goes: one part for each target that must do it once. */
 export interface Selection {

@@ -1,6 +1,6 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { Candidate } from '../../../protocols/records/record.ts';
-import type { Strategy } from '../../../protocols/work/dispatch.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { Candidate } from '#protocols/records/record.ts';
+import type { Strategy } from '#protocols/work/dispatch.ts';
 import type { Offering } from './offering.ts';
 import { findUnavailableReason } from './offering.ts';
 import { rankOfferings, type Scorer, type SelectionContext } from './rank.ts';

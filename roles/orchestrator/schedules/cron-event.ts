@@ -1,7 +1,7 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
-import { buildCronEventId, buildCronSubject, type RouteSchedule } from '../../../protocols/work/cron.ts';
-import type { RouteRule } from '../../../protocols/work/route.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { SCHEDULE_TYPE } from '#protocols/node-tools.ts';
+import { buildCronEventId, buildCronSubject, type RouteSchedule } from '#protocols/work/cron.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 
 export type ScheduledRoute = RouteRule & { readonly schedule: RouteSchedule };
 

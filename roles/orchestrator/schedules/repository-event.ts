@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import {
   buildRepositoryEventId,
   type Campaign,
   GENERALS_INFIX,
   REPOSITORY_TASK_TYPE,
-} from '../../../protocols/work/campaign.ts';
+} from '#protocols/work/campaign.ts';
 
 /** Returns the event of one repository in a campaign. The campaigns of a general share its subject, and so its order. */
 export function buildRepositoryEvent(

@@ -1,15 +1,15 @@
-import { CAMPAIGN_RULE } from '../../../protocols/display/campaign-rules.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { CAMPAIGN_RULE } from '#protocols/display/campaign-rules.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { timestamp } from '#protocols/time.ts';
 import {
   buildCronEventId,
   buildCronSubject,
   MAX_COUNTED_MISSES,
   MIN_CATCH_UP_MS,
   parseCronRoute,
-} from '../../../protocols/work/cron.ts';
+} from '#protocols/work/cron.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { FindNextTime } from '../../ports/calendar.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';

@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
-import type { SlotId } from '../../../protocols/ids.ts';
-import type { Priority } from '../../../protocols/work/dispatch.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { SlotId } from '#protocols/ids.ts';
+import type { Priority } from '#protocols/work/dispatch.ts';
 import { effectiveRank } from '../../policy/priority.ts';
 import { Turns } from '../../policy/turns.ts';
 import { SortedQueue } from './sorted-queue.ts';

@@ -1,5 +1,5 @@
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { Priority } from '../../../protocols/work/dispatch.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { Priority } from '#protocols/work/dispatch.ts';
 import type { HeadState } from '../../policy/supersede.ts';
 import type { TaskNeeds } from '../routing/needs.ts';
 import type { Assignment } from './offer-sender.ts';

@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { BACKOFF_CAP_MS } from '../../policy/backoff.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { ClusterView } from '../cluster-view.ts';

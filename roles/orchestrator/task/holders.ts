@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { MAX_ATTEMPTS } from '#protocols/work/dispatch.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
 import { usesAttempt } from '../../policy/failure.ts';
 import { grantLease } from '../../policy/lease.ts';

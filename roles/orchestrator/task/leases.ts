@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import { MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { MAX_ATTEMPTS } from '#protocols/work/dispatch.ts';
 import { isLeaseExpired, renewLease } from '../../policy/lease.ts';
 import {
   countUsedAttempts,

@@ -1,4 +1,4 @@
-import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 
 /** One offer of this node and its outcome. Only a hint for people: the records say what really happened. */
 export interface OfferNote {

@@ -1,4 +1,4 @@
-import type { EventId, PeerId } from '../../../protocols/ids.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
 import { backoffMs } from '../../policy/backoff.ts';
 import { extendLease } from './leases.ts';
 import {

@@ -10,8 +10,8 @@
 //    seem to be full are asked too.
 // 5. It becomes a dead letter after a permanent failure, too many attempts, the refusal of all nodes, or its deadline.
 
-import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
-import type { Note } from '../../../protocols/work/dispatch.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { Note } from '#protocols/work/dispatch.ts';
 import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';

@@ -1,5 +1,5 @@
-import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
-import type { OfferReply } from '../../../protocols/work/dispatch.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { OfferReply } from '#protocols/work/dispatch.ts';
 import { grantLease, type Lease } from '../../policy/lease.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 

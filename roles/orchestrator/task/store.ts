@@ -1,5 +1,5 @@
-import { type EventId, generalOfSlot, type PeerId, type SlotId } from '../../../protocols/ids.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { type EventId, generalOfSlot, type PeerId, type SlotId } from '#protocols/ids.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { DelayQueue } from '../../background/delay-queue.ts';
 import { parsePriority } from '../../policy/priority.ts';
 import { supersedes } from '../../policy/supersede.ts';

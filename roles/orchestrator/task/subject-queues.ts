@@ -1,4 +1,4 @@
-import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
+import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 import { type SortedEntry, SortedQueue } from './sorted-queue.ts';
 
 /**

@@ -1,5 +1,5 @@
-import { resolveGeneralName } from '../../../protocols/generals.ts';
-import { ALL_CLUSTERS } from '../../../protocols/work/question.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import { ALL_CLUSTERS } from '#protocols/work/question.ts';
 import { formatNames } from '../format-names.ts';
 import { type Addressee, formatAddressee, getOwnName } from './directory.ts';
 

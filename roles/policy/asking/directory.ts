@@ -1,7 +1,7 @@
-import { hasTrait } from '../../../protocols/generals.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { borrowedName, isBorrowedName } from '../../../protocols/orgs/lent-work.ts';
-import type { NodeCard, Presence } from '../../../protocols/presence.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { compareText } from '#protocols/ids.ts';
+import { borrowedName, isBorrowedName } from '#protocols/orgs/lent-work.ts';
+import type { NodeCard, Presence } from '#protocols/presence.ts';
 
 /** A general in one cluster or of one partner. */
 export interface Addressee {

@@ -1,4 +1,4 @@
-import type { NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { matchesGlob } from '../../text/patterns/glob.ts';
 
 /** Whether a channel with these `schedules` gets the answers of a general whose output is `chat`. */

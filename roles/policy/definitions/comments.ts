@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { OutputKind } from '../../../protocols/manifest.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { OutputKind } from '#protocols/manifest.ts';
 import { getCommentPlace } from '../commands.ts';
 
 /**

@@ -1,6 +1,6 @@
-import type { Definitions } from '../../../protocols/definitions/definitions.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { isMonitoringAlert } from '../../../protocols/node-tools.ts';
+import type { Definitions } from '#protocols/definitions/definitions.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';
 import { isFromOtherOrg } from '../orgs/questions.ts';
 

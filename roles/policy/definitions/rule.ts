@@ -1,6 +1,6 @@
-import type { MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
-import type { DevelopmentStep, ReviewStep } from '../../../protocols/work/dispatch.ts';
-import type { Patterns, RouteMatch, RouteRule } from '../../../protocols/work/route.ts';
+import type { MeshEvent, PullRequest, Trust } from '#protocols/events/event.ts';
+import type { DevelopmentStep, ReviewStep } from '#protocols/work/dispatch.ts';
+import type { Patterns, RouteMatch, RouteRule } from '#protocols/work/route.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
 import { selectsAlert } from '../alert-selection.ts';
 import { listStartedAlerts } from '../alerts.ts';

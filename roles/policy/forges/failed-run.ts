@@ -1,5 +1,5 @@
-import { isMeshStatusUrl } from '../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import { isMeshStatusUrl } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import { areChecksFinished } from './forges.ts';
 
 /** `error` is a state of commit statuses. */

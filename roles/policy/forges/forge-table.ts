@@ -1,4 +1,4 @@
-import type { Source } from '../../../protocols/names.ts';
+import type { Source } from '#protocols/names.ts';
 
 /** What the events of one forge mean, where their kind is not specific enough. */
 export interface ForgeTable {

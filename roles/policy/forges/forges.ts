@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventMeaning, ForgeTable, RouteTopic } from './forge-table.ts';
 import { GITEA } from './gitea.ts';
 import { GITHUB } from './github.ts';

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { INTERNAL_QUESTION_TYPE } from '../../../protocols/node-tools.ts';
-import type { BorderOffer } from '../../../protocols/orgs/border.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { INTERNAL_QUESTION_TYPE } from '#protocols/node-tools.ts';
+import type { BorderOffer } from '#protocols/orgs/border.ts';
 import type { AcceptDecision, PolicyDenial, ShareDecision } from '../../ports/orgs/org-policy.ts';
 import { matchesName, matchesRepository, restrictsRepository } from '../../text/patterns/glob.ts';
 import { isSelected } from '../../text/patterns/selection.ts';

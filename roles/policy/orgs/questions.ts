@@ -1,4 +1,4 @@
-import type { Kind, MeshEvent, Severity } from '../../../protocols/events/event.ts';
+import type { Kind, MeshEvent, Severity } from '#protocols/events/event.ts';
 
 /** Asks whether an event may be shared with another org. */
 export interface ShareQuestion {

@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { OrgQuota } from '../../ports/orgs/org-policy.ts';
 
 const UNITS = { offers: 'offers', bytes: 'bytes', tokens: 'tokens', usd: 'USD' } as const satisfies Record<

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { type EventData, EventDataSchema, type Kind, type MeshEvent } from '../../../protocols/events/event.ts';
-import { buildEventId } from '../../../protocols/ids.ts';
-import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
+import { type EventData, EventDataSchema, type Kind, type MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
+import { getItemSchema, getShape, unwrapSchema } from '#protocols/settings/shapes.ts';
 import type { ShareQuestion } from './questions.ts';
 
 type DataField = keyof EventData;

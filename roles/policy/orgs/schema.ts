@@ -1,15 +1,15 @@
 import * as z from 'zod';
-import { KindSchema, SeveritySchema } from '../../../protocols/events/event.ts';
-import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
+import { KindSchema, SeveritySchema } from '#protocols/events/event.ts';
+import { BORDER_PORT } from '#protocols/orgs/border.ts';
 import {
   INVALID_REPOSITORY_MESSAGE,
   isEventRepository,
   readRepositoryPattern,
-} from '../../../protocols/repositories/repository-pattern.ts';
-import { normalizePattern } from '../../../protocols/settings/pattern.ts';
-import { generalNameSchema } from '../../../protocols/settings/route-schema.ts';
-import { sizeInBytes } from '../../../protocols/settings/size.ts';
-import { listOf } from '../../../protocols/settings/type-hints.ts';
+} from '#protocols/repositories/repository-pattern.ts';
+import { normalizePattern } from '#protocols/settings/pattern.ts';
+import { generalNameSchema } from '#protocols/settings/route-schema.ts';
+import { sizeInBytes } from '#protocols/settings/size.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import { SHARED_PARTS } from './shared-parts.ts';
 
 /** An empty list would match nothing, although its author probably means everything. */

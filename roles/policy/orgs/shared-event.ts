@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { isObject } from '../../../lib/json.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { computeDigest } from '../../../protocols/ids.ts';
-import { type SharedEvent, SharedEventSchema } from '../../../protocols/orgs/border.ts';
-import { getItemSchema, getShape, unwrapSchema } from '../../../protocols/settings/shapes.ts';
-import { SHARED_QUESTION_TYPE } from '../../../protocols/work/question.ts';
+import { isObject } from '#lib/json.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { type SharedEvent, SharedEventSchema } from '#protocols/orgs/border.ts';
+import { getItemSchema, getShape, unwrapSchema } from '#protocols/settings/shapes.ts';
+import { SHARED_QUESTION_TYPE } from '#protocols/work/question.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import { PART_BY_FIELD, type SharedPart } from './shared-parts.ts';
 

@@ -1,4 +1,4 @@
-import type { SharedEvent } from '../../../protocols/orgs/border.ts';
+import type { SharedEvent } from '#protocols/orgs/border.ts';
 
 /** Parts of an event that are shared only if a rule names them in `fields`. */
 export const SHARED_PARTS = ['text', 'details', 'files', 'facts', 'links', 'ids', 'people'] as const;

@@ -1,4 +1,4 @@
-import type { RepositorySettings } from '../../../protocols/repositories/repository-settings.ts';
+import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
 import type { ChangedFile, Listing } from '../forge/forge.ts';
 import type { GrepQuery, GrepResult } from './git-reader.ts';
 import type { IndexedFile } from './retrieval.ts';

@@ -1,4 +1,4 @@
-import type { Source } from '../../../protocols/names.ts';
+import type { Source } from '#protocols/names.ts';
 import type { Webhook } from '../ingest.ts';
 import type { Listing } from './forge.ts';
 

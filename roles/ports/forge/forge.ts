@@ -1,6 +1,6 @@
-import type { FileMode } from '../../../protocols/repositories/file-mode.ts';
-import type { Permission } from '../../../protocols/repositories/permission.ts';
-import type { ReviewLayer } from '../../../protocols/repositories/review-defaults.ts';
+import type { FileMode } from '#protocols/repositories/file-mode.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import type { CommitFilter, DatedCommit, Tag, Thread, ThreadFilter } from './activity.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { EffectKey } from '../../../protocols/effects/effects.ts';
+import type { EffectKey } from '#protocols/effects/effects.ts';
 import type { IssueRef } from './forge.ts';
 
 /** A review thread that starts with one of our remarks. */

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { IncompleteCause } from '../../../protocols/work/incomplete.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { IncompleteCause } from '#protocols/work/incomplete.ts';
 import type { ChangedFile, Listing } from './forge.ts';
 
 /** The change of a pull request, as far as its repository lets reviewers see it. */

@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Note, Offer, OfferReply } from '../../../protocols/work/dispatch.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Note, Offer, OfferReply } from '#protocols/work/dispatch.ts';
 
 /** Sends requests over the one dispatch stream between two peers. */
 export interface Dispatcher {

@@ -1,6 +1,6 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { ProtocolId, Topic } from '../../../protocols/names.ts';
-import type { GossipMessages } from '../../../protocols/wire/gossip-validation.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { ProtocolId, Topic } from '#protocols/names.ts';
+import type { GossipMessages } from '#protocols/wire/gossip-validation.ts';
 
 /** A long-lived, framed stream to one peer. */
 export interface Link {

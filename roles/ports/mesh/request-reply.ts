@@ -1,6 +1,6 @@
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { ProtocolId } from '../../../protocols/names.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { ProtocolId } from '#protocols/names.ts';
 import type { Runtime } from '../runtime.ts';
 import type { Link, LinkHandler, Mesh } from './links.ts';
 

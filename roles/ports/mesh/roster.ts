@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Presence } from '../../../protocols/presence.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Presence } from '#protocols/presence.ts';
 
 /** A node of the mesh as this node sees it. */
 export interface Member {

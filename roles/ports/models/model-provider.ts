@@ -1,5 +1,5 @@
-import { TOKEN_RATE_FIX } from '../../../protocols/display/context-text.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
+import { TOKEN_RATE_FIX } from '#protocols/display/context-text.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { ToolCall, TurnRequest } from './model.ts';
 
 const EFFORTS = ['low', 'medium', 'high'] as const;

@@ -1,9 +1,9 @@
 import type * as z from 'zod';
-import { hasCode, type MeshError } from '../../../protocols/errors.ts';
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { ModelClass } from '../../../protocols/records/agent-records.ts';
-import type { AssumedContext } from '../../../protocols/work/context-window.ts';
-import type { Usage } from '../../../protocols/work/result.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { ModelClass } from '#protocols/records/agent-records.ts';
+import type { AssumedContext } from '#protocols/work/context-window.ts';
+import type { Usage } from '#protocols/work/result.ts';
 
 /** A tool call requested by the model. */
 export interface ToolCall {

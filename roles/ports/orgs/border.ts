@@ -1,5 +1,5 @@
-import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
-import type { CredentialRejection } from '../../../protocols/orgs/credential.ts';
+import type { BorderReply, BorderRequest } from '#protocols/orgs/border.ts';
+import type { CredentialRejection } from '#protocols/orgs/credential.ts';
 import type { CredentialHolder } from './credentials.ts';
 
 /** The connection with other orgs, as roles see it. */

@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Credential, CredentialRole, SignedRevocations } from '../../../protocols/orgs/credential.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Credential, CredentialRole, SignedRevocations } from '#protocols/orgs/credential.ts';
 
 /** A node as its verified credential describes it. */
 export interface CredentialHolder {

@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { Credential, SignedRevocations } from '../../../protocols/orgs/credential.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Credential, SignedRevocations } from '#protocols/orgs/credential.ts';
 import type { CredentialHolder } from './credentials.ts';
 
 /** Decides which nodes belong to this org. */

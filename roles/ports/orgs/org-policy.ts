@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { BorderOffer, SharedEvent } from '../../../protocols/orgs/border.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { BorderOffer, SharedEvent } from '#protocols/orgs/border.ts';
 
 /** Another org that the policy names. */
 export interface KnownOrg {

@@ -1,4 +1,4 @@
-import type { SetHeader } from '../../../protocols/definitions/signed-set.ts';
+import type { SetHeader } from '#protocols/definitions/signed-set.ts';
 
 /** The node that applied a set. Without `id`, the node is about to apply one. */
 export type SetWriter = Pick<SetHeader, 'writer' | 'credential'> & { readonly id?: string };

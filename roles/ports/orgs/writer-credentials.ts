@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 
 /** A credential as a node writes it into its log. */
 export interface LoggedCredential {

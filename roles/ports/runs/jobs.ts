@@ -1,5 +1,5 @@
-import type { Trust } from '../../../protocols/events/event.ts';
-import type { RunId } from '../../../protocols/work/run.ts';
+import type { Trust } from '#protocols/events/event.ts';
+import type { RunId } from '#protocols/work/run.ts';
 
 /**
  * Runs coding agents, as Jobs of the node's cluster or as processes of the node. Both use the same run records and

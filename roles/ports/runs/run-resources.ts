@@ -1,5 +1,5 @@
-import type { EventId } from '../../../protocols/ids.ts';
-import type { RunCondition, RunId, RunPhase, RunTask } from '../../../protocols/work/run.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { RunCondition, RunId, RunPhase, RunTask } from '#protocols/work/run.ts';
 
 /**
  * The Kubernetes objects through which a cluster's users see its runs and request new ones

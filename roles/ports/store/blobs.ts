@@ -1,5 +1,5 @@
-import type { BlobKind, BlobName } from '../../../protocols/blob.ts';
-import type { EventId } from '../../../protocols/ids.ts';
+import type { BlobKind, BlobName } from '#protocols/blob.ts';
+import type { EventId } from '#protocols/ids.ts';
 
 /** Metadata stored next to a blob. */
 export interface BlobMetadata {

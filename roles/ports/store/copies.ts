@@ -1,4 +1,4 @@
-import type { LogId, Position } from '../../../protocols/ids.ts';
+import type { LogId, Position } from '#protocols/ids.ts';
 
 /** How many other nodes must have a record, and how long to wait for them. */
 export interface CopyRequirement {

@@ -1,5 +1,5 @@
-import type { LogId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { LogId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { TableOp } from './tables.ts';
 
 /** Consecutive records of one log, up to a head that its origin signed. */

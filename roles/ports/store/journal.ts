@@ -1,5 +1,5 @@
-import type { Epoch, EventId, Position } from '../../../protocols/ids.ts';
-import type { DecodedRecord, MeshRecord } from '../../../protocols/records/record.ts';
+import type { Epoch, EventId, Position } from '#protocols/ids.ts';
+import type { DecodedRecord, MeshRecord } from '#protocols/records/record.ts';
 
 /** A synced record on this disk, own or replicated. */
 export interface CommittedRecord {

@@ -1,5 +1,5 @@
-import { compareText } from '../../../protocols/ids.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 
 /** Row of `coverage` with the time since which this node has seen all events. Skipping some deletes it. */
 export const COMPLETE_SINCE = 'complete';

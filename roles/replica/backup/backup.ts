@@ -1,15 +1,15 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import {
   BACKUP_FORMAT,
   type BackupFile,
   type BackupHeader,
   BackupWriter,
   type OmittedFile,
-} from '../../../protocols/backup.ts';
-import { comparePositions, logKey } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { encodeFrame } from '../../../protocols/wire/frames.ts';
+} from '#protocols/backup.ts';
+import { comparePositions, logKey } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { encodeFrame } from '#protocols/wire/frames.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import type { Tables } from '../../ports/store/tables.ts';

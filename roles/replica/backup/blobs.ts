@@ -1,10 +1,10 @@
-import { type BackupBlob, BackupBlobSchema } from '../../../protocols/backup.ts';
-import { type BlobName, splitBlob } from '../../../protocols/blob.ts';
-import { computeBlobName } from '../../../protocols/blob-name.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { encodeFrame, type Frame } from '../../../protocols/wire/frames.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
+import { type BackupBlob, BackupBlobSchema } from '#protocols/backup.ts';
+import { type BlobName, splitBlob } from '#protocols/blob.ts';
+import { computeBlobName } from '#protocols/blob-name.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { encodeFrame, type Frame } from '#protocols/wire/frames.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 import type { BlobMetadata, BlobStore } from '../../ports/store/blobs.ts';
 
 /** A complete blob from a backup. */

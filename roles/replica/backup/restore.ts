@@ -1,7 +1,7 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
-import { headBytes, type SignedHead } from '../../../protocols/records/log-chain.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { logKey, type PeerId } from '#protocols/ids.ts';
+import type { UsageTotalsRecord } from '#protocols/records/agent-records.ts';
+import { headBytes, type SignedHead } from '#protocols/records/log-chain.ts';
 import type { Identity } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';
 import type { CommitGroup, Disk } from '../../ports/store/disk.ts';

@@ -1,24 +1,24 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { KeyedMutex } from '../../../lib/keyed-mutex.ts';
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { truncate } from '../../../lib/truncate.ts';
-import type { DefinitionFile } from '../../../protocols/definitions/definitions.ts';
-import { parseDefinitions } from '../../../protocols/definitions/parse-definitions.ts';
-import type { SetRefusal, SetReport } from '../../../protocols/definitions/set-report.ts';
-import type { SetStamp } from '../../../protocols/definitions/set-stamp.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { DefinitionFile } from '#protocols/definitions/definitions.ts';
+import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
+import type { SetRefusal, SetReport } from '#protocols/definitions/set-report.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import {
   digestFiles,
   encodeSignedFields,
   type SetHeader,
   type SignedSet,
   toSetHeader,
-} from '../../../protocols/definitions/signed-set.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { formatProblem } from '../../../protocols/settings/problem.ts';
-import { timestamp } from '../../../protocols/time.ts';
+} from '#protocols/definitions/signed-set.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { formatProblem } from '#protocols/settings/problem.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { AppliedDefinitions, AppliedSet } from '../../ports/applied-definitions.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';

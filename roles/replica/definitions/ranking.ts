@@ -1,5 +1,5 @@
-import { SET_LIMITS, type SetHeader } from '../../../protocols/definitions/signed-set.ts';
-import { compareText } from '../../../protocols/ids.ts';
+import { SET_LIMITS, type SetHeader } from '#protocols/definitions/signed-set.ts';
+import { compareText } from '#protocols/ids.ts';
 
 /**
  * Sorts the highest version first. Time and id only break ties. All three are part of the sets, so every node sorts

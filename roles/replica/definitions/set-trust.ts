@@ -1,5 +1,5 @@
-import { ALL_ORCHESTRATORS, type SetRefusal } from '../../../protocols/definitions/set-report.ts';
-import { encodeSignedFields, type SetHeader } from '../../../protocols/definitions/signed-set.ts';
+import { ALL_ORCHESTRATORS, type SetRefusal } from '#protocols/definitions/set-report.ts';
+import { encodeSignedFields, type SetHeader } from '#protocols/definitions/signed-set.ts';
 import type { SetRevocations, SetWriter } from '../../ports/orgs/set-revocations.ts';
 import type { WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { Identity } from '../../ports/runtime.ts';

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type LogId, logKey, type Position } from '#protocols/ids.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';

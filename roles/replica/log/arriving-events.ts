@@ -1,4 +1,4 @@
-import type { EventId } from '../../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 import type { Writers } from '../tables/writers.ts';
 import type { ReceivedItem } from './group.ts';
 

@@ -1,5 +1,5 @@
-import { type LogId, logKey } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
 import { BATCH_LIMITS, totalRecordBytes } from './check-batch.ts';

@@ -1,5 +1,5 @@
-import type { LogId } from '../../../protocols/ids.ts';
-import { chainHash, genesisHash, type Head, headBytes, type SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { LogId } from '#protocols/ids.ts';
+import { chainHash, genesisHash, type Head, headBytes, type SignedHead } from '#protocols/records/log-chain.ts';
 import type { Identity } from '../../ports/runtime.ts';
 
 /** Length of a log, and the hash of its chain there. */

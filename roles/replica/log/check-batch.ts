@@ -1,7 +1,7 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
 import type { Batch } from '../../ports/store/disk.ts';
 import { extendTip, isSameHash, type Tip } from './chain.ts';
 

@@ -1,7 +1,7 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { LIMITS } from '../../../protocols/names.ts';
-import { encodeRecord } from '../../../protocols/records/encode-record.ts';
-import { type MeshRecord, parseRecord } from '../../../protocols/records/record.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { LIMITS } from '#protocols/names.ts';
+import { encodeRecord } from '#protocols/records/encode-record.ts';
+import { type MeshRecord, parseRecord } from '#protocols/records/record.ts';
 
 /** A record and its encoded bytes. */
 export interface CheckedRecord {

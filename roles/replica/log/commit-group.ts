@@ -1,4 +1,4 @@
-import { LIMITS } from '../../../protocols/names.ts';
+import { LIMITS } from '#protocols/names.ts';
 
 /** One item to write. A received batch counts with all its records. */
 export interface GroupItem {

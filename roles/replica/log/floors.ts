@@ -1,5 +1,5 @@
-import { type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { type EventId, type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import { COMPLETE_SINCE, type Tables } from '../../ports/store/tables.ts';
 import { describeFloor, type Floor, storeFloorCredential } from '../tables/floor-credentials.ts';

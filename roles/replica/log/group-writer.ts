@@ -1,7 +1,7 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import { LIMITS } from '../../../protocols/names.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { sumBy } from '#lib/sum.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { LIMITS } from '#protocols/names.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import type { Identity, Meter, Runtime } from '../../ports/runtime.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';

@@ -1,6 +1,6 @@
-import { type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { type DecodedRecord, decodeRecord, type MeshRecord } from '../../../protocols/records/record.ts';
+import { type LogId, logKey, type Position } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { type DecodedRecord, decodeRecord, type MeshRecord } from '#protocols/records/record.ts';
 import type { Batch } from '../../ports/store/disk.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
 import type { TableOp } from '../../ports/store/tables.ts';

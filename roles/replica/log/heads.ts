@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { compareText, type Epoch, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { LOG_PARTITIONS, QUARANTINED_LENGTH } from '../../../protocols/wire/log-sync.ts';
+import { compareText, type Epoch, type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { LOG_PARTITIONS, QUARANTINED_LENGTH } from '#protocols/wire/log-sync.ts';
 import { emptyTip, type Tip } from './chain.ts';
 
 /** What this node knows of one log. */

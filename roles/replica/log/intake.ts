@@ -1,8 +1,8 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import type { LogId } from '../../../protocols/ids.ts';
-import { logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { decodeRecord } from '../../../protocols/records/record.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { LogId } from '#protocols/ids.ts';
+import { logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { decodeRecord } from '#protocols/records/record.ts';
 import type { Identity } from '../../ports/runtime.ts';
 import type { Batch, Disk } from '../../ports/store/disk.ts';
 import type { Backlog } from './backlog.ts';

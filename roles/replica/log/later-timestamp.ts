@@ -1,4 +1,4 @@
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 

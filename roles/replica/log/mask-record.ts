@@ -1,8 +1,8 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { EventData, MeshEvent } from '../../../protocols/events/event.ts';
-import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
-import type { Result } from '../../../protocols/work/result.ts';
-import type { RunTask } from '../../../protocols/work/run.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { EventData, MeshEvent } from '#protocols/events/event.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
+import type { Result } from '#protocols/work/result.ts';
+import type { RunTask } from '#protocols/work/run.ts';
 import { type Redact, redactJson, redactTexts } from '../../text/secrets/redact.ts';
 
 type RecordFields<T extends RecordType> = readonly (keyof Extract<MeshRecord, { readonly type: T }>)[];

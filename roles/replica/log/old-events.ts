@@ -1,8 +1,8 @@
-import { computeDigest, type EventId, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { decodeEpochTime } from '../../../protocols/records/next-epoch.ts';
-import type { RecordType } from '../../../protocols/records/record.ts';
-import { KEPT_DIGEST_LENGTH, MAX_KEPT_DIGESTS } from '../../../protocols/wire/log-sync.ts';
+import { computeDigest, type EventId, type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { decodeEpochTime } from '#protocols/records/next-epoch.ts';
+import type { RecordType } from '#protocols/records/record.ts';
+import { KEPT_DIGEST_LENGTH, MAX_KEPT_DIGESTS } from '#protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { TableOp } from '../../ports/store/tables.ts';

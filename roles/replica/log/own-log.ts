@@ -1,10 +1,10 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { compareText, type Epoch, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import { LIMITS, WIRE_VERSION } from '../../../protocols/names.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { nextEpoch } from '../../../protocols/records/next-epoch.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { compareText, type Epoch, type LogId, logKey, type Position } from '#protocols/ids.ts';
+import { LIMITS, WIRE_VERSION } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { nextEpoch } from '#protocols/records/next-epoch.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { LoggedCredential, WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { Identity, Runtime } from '../../ports/runtime.ts';
 import type { Redact } from '../../text/secrets/redact.ts';

@@ -1,5 +1,5 @@
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { put } from '../tables/projection.ts';

@@ -1,5 +1,5 @@
-import { logKey } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { logKey } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { BufferedRows } from '../tables/buffered-rows.ts';
 import { positionKey, put, remove } from '../tables/projection.ts';

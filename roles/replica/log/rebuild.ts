@@ -1,5 +1,5 @@
-import { comparePositions, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import { comparePositions, type LogId, logKey, type Position } from '#protocols/ids.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { Draft } from '../tables/draft.ts';

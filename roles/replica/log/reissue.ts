@@ -1,7 +1,7 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import { type EventId, EventIdSchema, type LogId, logKey, type Position } from '../../../protocols/ids.ts';
-import { encodeRecord } from '../../../protocols/records/encode-record.ts';
-import type { RecordType } from '../../../protocols/records/record.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { type EventId, EventIdSchema, type LogId, logKey, type Position } from '#protocols/ids.ts';
+import { encodeRecord } from '#protocols/records/encode-record.ts';
+import type { RecordType } from '#protocols/records/record.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { loadFacts } from '../queries/event-histories.ts';

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { type Epoch, type LogId, logKey } from '../../../protocols/ids.ts';
+import { sumBy } from '#lib/sum.ts';
+import { type Epoch, type LogId, logKey } from '#protocols/ids.ts';
 import type { Meter } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';

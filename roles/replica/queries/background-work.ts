@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { REPOSITORY_TASK_TYPE } from '../../../protocols/work/campaign.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { lookupEventPull } from '../tables/developed-pulls.ts';
 import { getBrief } from './proposals.ts';

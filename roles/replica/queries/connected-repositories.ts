@@ -1,7 +1,7 @@
-import { asMeshError } from '../../../protocols/errors.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import { readRepositoryName } from '../../../protocols/repositories/repository-pattern.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
 import { formatNames } from '../../policy/format-names.ts';
 import { digestRepositoryName } from '../../policy/repository-digest.ts';
 import type { ListedRepository } from '../../ports/forge/platform.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 

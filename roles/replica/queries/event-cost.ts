@@ -1,5 +1,5 @@
-import type { Cost } from '../../../protocols/api/results.ts';
-import { sumCosts, toCost } from '../../../protocols/work/cost.ts';
+import type { Cost } from '#protocols/api/results.ts';
+import { sumCosts, toCost } from '#protocols/work/cost.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';

@@ -1,4 +1,4 @@
-import type { EventId, Position } from '../../../protocols/ids.ts';
+import type { EventId, Position } from '#protocols/ids.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory, Fact } from '../tables/event-history.ts';

@@ -1,7 +1,7 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { sumBy } from '../../../lib/sum.ts';
-import type { Position } from '../../../protocols/ids.ts';
-import type { Exposure, ExposureEnd, ExposureFlaw } from '../../../protocols/records/experiment-records.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Position } from '#protocols/ids.ts';
+import type { Exposure, ExposureEnd, ExposureFlaw } from '#protocols/records/experiment-records.ts';
 import { type Fact, filterByType, isEnded, type Task } from '../tables/event-history.ts';
 import { getExposure } from '../tables/exposures.ts';
 import { getRow } from '../tables/rows.ts';

@@ -1,4 +1,4 @@
-import type { Exposure } from '../../../protocols/records/experiment-records.ts';
+import type { Exposure } from '#protocols/records/experiment-records.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { eachRow, type Row } from '../tables/rows.ts';
 

@@ -1,4 +1,4 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { EffectHistory, FactOf } from '../tables/event-history.ts';
 
 /** Returns the effects outside the mesh that the records about one slot describe. */

@@ -1,5 +1,5 @@
-import { comparePositions, type EventId } from '../../../protocols/ids.ts';
-import type { DistributionRecord, SlotPlan } from '../../../protocols/records/record.ts';
+import { comparePositions, type EventId } from '#protocols/ids.ts';
+import type { DistributionRecord, SlotPlan } from '#protocols/records/record.ts';
 import { withRecordedTrust } from '../../policy/trust.ts';
 import { type EventHistory, type Fact, type FactOf, filterByType } from '../tables/event-history.ts';
 import { foldEffects } from './fold-effects.ts';

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { comparePositions, type Position, type SlotId } from '../../../protocols/ids.ts';
-import type { RecordType, SlotPlan } from '../../../protocols/records/record.ts';
+import { sumBy } from '#lib/sum.ts';
+import { comparePositions, type Position, type SlotId } from '#protocols/ids.ts';
+import type { RecordType, SlotPlan } from '#protocols/records/record.ts';
 import {
   type Attempt,
   type Fact,

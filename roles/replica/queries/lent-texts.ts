@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { type BlobName, BlobNameSchema } from '../../../protocols/blob.ts';
-import { hasCode, MeshError } from '../../../protocols/errors.ts';
-import { EventDataSchema, type MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId } from '../../../protocols/ids.ts';
-import { parseRequestingOrg, toApprovedEventId, toRequestEventId } from '../../../protocols/orgs/lent-work.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { type Answer, AnswerSchema, type Result } from '../../../protocols/work/result.ts';
+import { type BlobName, BlobNameSchema } from '#protocols/blob.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { EventDataSchema, type MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { parseRequestingOrg, toApprovedEventId, toRequestEventId } from '#protocols/orgs/lent-work.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { type Answer, AnswerSchema, type Result } from '#protocols/work/result.ts';
 import { openText, sealText } from '../../policy/sealed-text.ts';
 import type { BlobStore, Blobs } from '../../ports/store/blobs.ts';
 import type { Journal } from '../../ports/store/journal.ts';

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';

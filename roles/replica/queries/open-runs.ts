@@ -1,5 +1,5 @@
-import { MeshError } from '../../../protocols/errors.ts';
-import { deriveRunId, type RunId } from '../../../protocols/work/run.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { deriveRunId, type RunId } from '#protocols/work/run.ts';
 import type { OpenRun } from '../../policy/run-order.ts';
 import { hashRunToken, parseTokenJob } from '../../policy/run-token.ts';
 import type { Tables } from '../../ports/store/tables.ts';

@@ -1,12 +1,8 @@
-import type { MeshEvent, Trust } from '../../../protocols/events/event.ts';
-import { buildSlotId, computeDigest, type EventId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { ActionRecord } from '../../../protocols/records/agent-records.ts';
-import {
-  PERMISSION_ASKED,
-  type PermissionLookup,
-  PermissionLookupSchema,
-} from '../../../protocols/repositories/permission.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import { buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import { PERMISSION_ASKED, type PermissionLookup, PermissionLookupSchema } from '#protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove } from '../../policy/approvers.ts';
 import type { CommandName } from '../../policy/command-table.ts';
 import { canUseCommand } from '../../policy/commands.ts';

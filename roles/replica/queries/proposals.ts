@@ -1,8 +1,8 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
-import type { Brief } from '../../../protocols/work/proposal.ts';
-import { describeWaiverObstacle, isProposalText, parseBrief } from '../../../protocols/work/proposal.ts';
-import { isWaiverEvent } from '../../../protocols/work/waiver.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Brief } from '#protocols/work/proposal.ts';
+import { describeWaiverObstacle, isProposalText, parseBrief } from '#protocols/work/proposal.ts';
+import { isWaiverEvent } from '#protocols/work/waiver.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { tableKey } from '../../ports/store/tables.ts';
 import { matchesRepository } from '../../text/patterns/glob.ts';

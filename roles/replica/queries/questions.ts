@@ -1,6 +1,6 @@
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { AskedRecord } from '../../../protocols/records/asked-record.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { AskedRecord } from '#protocols/records/asked-record.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { DirectoryFacts } from '../../policy/asking/directory.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import type { Runtime } from '../../ports/runtime.ts';

@@ -1,4 +1,4 @@
-import { buildSlotId, type EventId, type SlotId } from '../../../protocols/ids.ts';
+import { buildSlotId, type EventId, type SlotId } from '#protocols/ids.ts';
 import type { OrderedTask, SessionOrder } from '../../policy/session-order.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, isEnded } from '../tables/event-history.ts';

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId, Position } from '../../../protocols/ids.ts';
-import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId, Position } from '#protocols/ids.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';

@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import type { EventId } from '../../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow } from '../tables/rows.ts';
 

@@ -1,4 +1,4 @@
-import type { EventId } from '../../../protocols/ids.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { KEY_SEPARATOR, newestFirst, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getRow, type Row } from '../tables/rows.ts';
 import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';

@@ -1,6 +1,6 @@
-import type { SlotId } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
-import { PHASE_BY_OUTCOME, type RunPhase } from '../../../protocols/work/run.ts';
+import type { SlotId } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
+import { PHASE_BY_OUTCOME, type RunPhase } from '#protocols/work/run.ts';
 import type { RecordedTaskState } from '../tables/event-history.ts';
 
 /**

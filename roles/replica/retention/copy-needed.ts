@@ -1,8 +1,8 @@
-import { errorMessage, hasCode } from '../../../protocols/errors.ts';
-import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import type { LogId, PeerId, Position } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { isKeepable, type KeptRecord, type MeshRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';

@@ -1,6 +1,6 @@
-import { comparePositions, type EventId, type Position } from '../../../protocols/ids.ts';
-import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
-import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '../../../protocols/records/record.ts';
+import { comparePositions, type EventId, type Position } from '#protocols/ids.ts';
+import type { UsageRecord } from '#protocols/records/agent-records.ts';
+import type { DecodedRecord, EventRecord, KeptRecord, MeshRecord } from '#protocols/records/record.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { COUNTERS } from '../tables/events.ts';
 import type { Projection } from '../tables/projection.ts';

@@ -1,4 +1,4 @@
-import type { Position } from '../../../protocols/ids.ts';
+import type { Position } from '#protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { buildSubjectKeys } from '../tables/agents.ts';
 import type { ExpireParts } from '../tables/projection.ts';

@@ -1,7 +1,7 @@
-import { logKey, type PeerId } from '../../../protocols/ids.ts';
-import { CREDENTIAL_TIMES } from '../../../protocols/orgs/credential.ts';
-import { decodeEpochTime } from '../../../protocols/records/next-epoch.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { logKey, type PeerId } from '#protocols/ids.ts';
+import { CREDENTIAL_TIMES } from '#protocols/orgs/credential.ts';
+import { decodeEpochTime } from '#protocols/records/next-epoch.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { Member } from '../../ports/mesh/roster.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { hasNodeRecordedModel } from '../queries/nodes/capable-nodes.ts';

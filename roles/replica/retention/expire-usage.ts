@@ -1,4 +1,4 @@
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
 import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';

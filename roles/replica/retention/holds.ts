@@ -1,4 +1,4 @@
-import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
+import { logKey, type PeerId, type Position } from '#protocols/ids.ts';
 import type { Roster } from '../../ports/mesh/roster.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';

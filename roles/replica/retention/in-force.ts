@@ -1,6 +1,6 @@
-import type { Position } from '../../../protocols/ids.ts';
-import { isSamePosition } from '../../../protocols/ids.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { Position } from '#protocols/ids.ts';
+import { isSamePosition } from '#protocols/ids.ts';
+import type { MeshRecord } from '#protocols/records/record.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { getConversation } from '../queries/conversation.ts';
 import { getRow } from '../tables/rows.ts';

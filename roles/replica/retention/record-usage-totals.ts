@@ -1,8 +1,8 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { ModelClassSchema, type UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { ModelClassSchema, type UsageTotalsRecord } from '#protocols/records/agent-records.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '../../ports/store/tables.ts';

@@ -1,7 +1,7 @@
-import { hasCode } from '../../../protocols/errors.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import { type Exposure, MAX_EXPOSURES_PER_RECORD } from '../../../protocols/records/experiment-records.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { type Exposure, MAX_EXPOSURES_PER_RECORD } from '#protocols/records/experiment-records.ts';
+import { timestamp } from '#protocols/time.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import { EXPOSURE_AFTERMATH_MS, loadExposureEnd } from '../queries/exposure-ends.ts';
 import { iterateSubjectExposures } from '../queries/exposures.ts';

@@ -1,5 +1,5 @@
-import { errorMessage, hasCode } from '../../../protocols/errors.ts';
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import type { AppliedSets } from '../definitions/applied-sets.ts';

@@ -1,5 +1,5 @@
-import { compareText, type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { compareText, type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { KEY_SEPARATOR, type Tables } from '../../ports/store/tables.ts';
 import { isPendingDeadLetter } from '../tables/ends.ts';
 import { eachRow } from '../tables/rows.ts';

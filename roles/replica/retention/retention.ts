@@ -8,12 +8,12 @@
 //    when those peers have the copies, usually in the next sweep.
 // 4. Deletes the rows and blobs of events that have no records left, and forgets logs that have ended and are empty.
 
-import { sumBy } from '../../../lib/sum.ts';
-import { type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
-import { LIMITS } from '../../../protocols/names.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import type { DecodedRecord } from '../../../protocols/records/record.ts';
-import { timestamp } from '../../../protocols/time.ts';
+import { sumBy } from '#lib/sum.ts';
+import { type LogId, logKey, type PeerId, type Position } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import type { DecodedRecord } from '#protocols/records/record.ts';
+import { timestamp } from '#protocols/time.ts';
 import { type Repeater, repeatWork } from '../../background/work-queue.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { BlobStore } from '../../ports/store/blobs.ts';

@@ -1,5 +1,5 @@
-import { comparePositions, type EventId, logKey, type Position } from '../../../protocols/ids.ts';
-import { type DecodedRecord, isKeepable, type KeptRecord, type MeshRecord } from '../../../protocols/records/record.ts';
+import { comparePositions, type EventId, logKey, type Position } from '#protocols/ids.ts';
+import { type DecodedRecord, isKeepable, type KeptRecord, type MeshRecord } from '#protocols/records/record.ts';
 import { tableKey } from '../../ports/store/tables.ts';
 import {
   type ClosedParts,

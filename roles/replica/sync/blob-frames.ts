@@ -1,8 +1,8 @@
-import { type BlobFrame, BlobFrameSchema, type BlobName } from '../../../protocols/blob.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { decodeFrame, encodeFrame } from '../../../protocols/wire/frames.ts';
-import { describeZodError } from '../../../protocols/zod-error.ts';
+import { type BlobFrame, BlobFrameSchema, type BlobName } from '#protocols/blob.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { decodeFrame, encodeFrame } from '#protocols/wire/frames.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 
 export function encodeWant(name: BlobName): Uint8Array {
   return encodeFrame({ type: 'want', name });

@@ -1,7 +1,7 @@
-import { BLOB_PART_BYTES, type BlobName } from '../../../protocols/blob.ts';
-import { computeBlobName } from '../../../protocols/blob-name.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
+import { BLOB_PART_BYTES, type BlobName } from '#protocols/blob.ts';
+import { computeBlobName } from '#protocols/blob-name.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import type { LinkHandler } from '../../ports/mesh/links.ts';
 import { decodeBlobFrame } from './blob-frames.ts';
 

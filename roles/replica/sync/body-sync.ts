@@ -1,7 +1,7 @@
-import type { BlobName } from '../../../protocols/blob.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import { decodeRecord } from '../../../protocols/records/record.ts';
+import type { BlobName } from '#protocols/blob.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { EventId, PeerId } from '#protocols/ids.ts';
+import { decodeRecord } from '#protocols/records/record.ts';
 import { type QueueRuntime, WorkQueue } from '../../background/work-queue.ts';
 import type { BlobSync } from './blob-sync.ts';
 

@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import { rendezvousOrder } from '../../policy/rendezvous.ts';
 
 /** Maximum number of links that a node reads from (L6). */

@@ -8,9 +8,9 @@
 // 4. Otherwise wait until every link has responded, among them the writer or a second peer with a floor; at most 45 s.
 // 5. Jump to the lowest floor, which loses the least, and ask the peers that sent floors for the rest of the log.
 
-import { errorMessage } from '../../../protocols/errors.ts';
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Floors } from '../log/floors.ts';
 import type { Replica } from '../replica.ts';

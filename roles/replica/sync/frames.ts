@@ -1,15 +1,15 @@
-import { createParser } from '../../../protocols/compiled-parser.ts';
-import { MeshError } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { decodeFrame, encodeFrame } from '../../../protocols/wire/frames.ts';
+import { createParser } from '#protocols/compiled-parser.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { decodeFrame, encodeFrame } from '#protocols/wire/frames.ts';
 import {
   type BatchHeader,
   type FloorHeader,
   type Have,
   LogFrameSchema,
   type StoredLengths,
-} from '../../../protocols/wire/log-sync.ts';
+} from '#protocols/wire/log-sync.ts';
 import type { Batch } from '../../ports/store/disk.ts';
 import type { Floor } from '../tables/floor-credentials.ts';
 

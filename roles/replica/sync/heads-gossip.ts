@@ -1,8 +1,8 @@
-import { BoundedMap } from '../../../lib/bounded-map.ts';
-import { createThrottler, type Throttler } from '../../../lib/throttle.ts';
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import { TOPICS, WIRE_VERSION } from '../../../protocols/names.ts';
-import type { HeadsMessage } from '../../../protocols/wire/log-sync.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { createThrottler, type Throttler } from '#lib/throttle.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import { TOPICS, WIRE_VERSION } from '#protocols/names.ts';
+import type { HeadsMessage } from '#protocols/wire/log-sync.ts';
 import type { Mesh } from '../../ports/mesh/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Replica } from '../replica.ts';

@@ -1,7 +1,7 @@
-import { exponentialBackoff, withEqualJitter } from '../../../lib/backoff.ts';
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { PeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../protocols/names.ts';
+import { exponentialBackoff, withEqualJitter } from '#lib/backoff.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
 import type { Mesh } from '../../ports/mesh/links.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { chooseLinks, MAX_LINKS } from './choose-links.ts';

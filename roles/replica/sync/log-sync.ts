@@ -9,11 +9,11 @@
 // node that has less asks for the rest. Each node also sends `have` to a random peer from time to time.
 // If a peer has already dropped the missing records, floor-wait.ts decides whether to continue without them.
 
-import { compareText, type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../protocols/names.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import { DEFERRED_LENGTH, type Have } from '../../../protocols/wire/log-sync.ts';
+import { compareText, type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import { DEFERRED_LENGTH, type Have } from '#protocols/wire/log-sync.ts';
 import type { Link, LinkHandler, Mesh } from '../../ports/mesh/links.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { Copies } from '../../ports/store/copies.ts';

@@ -1,6 +1,6 @@
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
-import type { StoredLengths } from '../../../protocols/wire/log-sync.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import type { StoredLengths } from '#protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 
 /** A peer that has been unreachable, or has made no progress on a log, for this long does not block retention (L10). */

@@ -1,5 +1,5 @@
-import { createThrottler, type Throttler } from '../../../lib/throttle.ts';
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
+import { createThrottler, type Throttler } from '#lib/throttle.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { OwnLogEnd } from '../../ports/store/copies.ts';
 

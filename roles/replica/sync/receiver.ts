@@ -1,7 +1,7 @@
-import { asMeshError, errorMessage, hasCode, MeshError } from '../../../protocols/errors.ts';
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { CATCH_UP_WINDOW, type Have, type StoredLengths } from '../../../protocols/wire/log-sync.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { CATCH_UP_WINDOW, type Have, type StoredLengths } from '#protocols/wire/log-sync.ts';
 import type { Link, LinkHandler } from '../../ports/mesh/links.ts';
 import { SendBacklog } from '../../ports/mesh/send-backlog.ts';
 import type { Logger, Meter } from '../../ports/runtime.ts';

@@ -1,7 +1,7 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { errorMessage, MeshError } from '../../../protocols/errors.ts';
-import { type LogId, logKey, type PeerId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import { sumBy } from '#lib/sum.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type LogId, logKey, type PeerId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import {
   BATCHES_IN_FLIGHT,
   CATCH_UP_BYTES,
@@ -9,7 +9,7 @@ import {
   type Have,
   QUARANTINED_LENGTH,
   type StoredLengths,
-} from '../../../protocols/wire/log-sync.ts';
+} from '#protocols/wire/log-sync.ts';
 import type { Link, LinkHandler } from '../../ports/mesh/links.ts';
 import { SendBacklog } from '../../ports/mesh/send-backlog.ts';
 import type { Meter } from '../../ports/runtime.ts';

@@ -1,5 +1,5 @@
-import { logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
-import type { StoredLengths } from '../../../protocols/wire/log-sync.ts';
+import { logKey, type PeerId, type Position } from '#protocols/ids.ts';
+import type { StoredLengths } from '#protocols/wire/log-sync.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Copies, CopyRequirement, OwnLogEnd } from '../../ports/store/copies.ts';
 import type { Replica } from '../replica.ts';

@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 import { sortable, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';

@@ -1,4 +1,4 @@
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 import type { BulkTables, KeyRange, Rows, TableOp } from '../../ports/store/tables.ts';
 import { compareKeys } from '../../ports/store/tables.ts';
 

@@ -1,4 +1,4 @@
-import { logKey } from '../../../protocols/ids.ts';
+import { logKey } from '#protocols/ids.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type Projection, remove } from './projection.ts';

@@ -1,6 +1,6 @@
-import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import type { EventId, LogId, Position } from '#protocols/ids.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { KEY_SEPARATOR, type Tables } from '../../ports/store/tables.ts';
 import { getKeptCopies } from './kept.ts';
 import { listRecordPositions } from './record-positions.ts';

@@ -1,7 +1,7 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { compareText } from '../../../protocols/ids.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText } from '#protocols/ids.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { isFromForge, isPolled } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { byType, type Projection, put } from './projection.ts';

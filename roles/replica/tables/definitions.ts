@@ -1,5 +1,5 @@
-import { toSetHeader } from '../../../protocols/definitions/signed-set.ts';
-import { comparePositions } from '../../../protocols/ids.ts';
+import { toSetHeader } from '#protocols/definitions/signed-set.ts';
+import { comparePositions } from '#protocols/ids.ts';
 import { byType, type Projection, put } from './projection.ts';
 
 /**

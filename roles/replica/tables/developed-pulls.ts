@@ -1,5 +1,5 @@
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import type { MeshEvent, PullRequest, Trust } from '../../../protocols/events/event.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import type { MeshEvent, PullRequest, Trust } from '#protocols/events/event.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { resolveKnownName } from './repository-names.ts';

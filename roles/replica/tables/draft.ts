@@ -1,4 +1,4 @@
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 import type { TableOp, Tables } from '../../ports/store/tables.ts';
 import type { RowReader } from './projection.ts';
 import { getRow, type Row } from './rows.ts';

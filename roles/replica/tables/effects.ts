@@ -1,4 +1,4 @@
-import { compareText } from '../../../protocols/ids.ts';
+import { compareText } from '#protocols/ids.ts';
 import { tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord } from './nodes.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader } from './projection.ts';

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
-import type { EventId, Position, SlotId } from '../../../protocols/ids.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { EventId, Position, SlotId } from '#protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isLowerPosition } from './events.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';

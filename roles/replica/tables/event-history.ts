@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import type { EventId, PeerId, Position, SlotId } from '../../../protocols/ids.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId, PeerId, Position, SlotId } from '#protocols/ids.ts';
 import type {
   DistributionRecord,
   EffectRecord,
@@ -7,9 +7,9 @@ import type {
   MeshRecord,
   RecordType,
   SlotPlan,
-} from '../../../protocols/records/record.ts';
-import type { Result } from '../../../protocols/work/result.ts';
-import type { TASK_STATES } from '../../../protocols/work/task-states.ts';
+} from '#protocols/records/record.ts';
+import type { Result } from '#protocols/work/result.ts';
+import type { TASK_STATES } from '#protocols/work/task-states.ts';
 
 /**
  * A record about an event. Records come from many logs in any order, and some of them twice. So a history is a set of

@@ -1,7 +1,7 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { comparePositions, type Position } from '../../../protocols/ids.ts';
-import type { RecordType } from '../../../protocols/records/record.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { comparePositions, type Position } from '#protocols/ids.ts';
+import type { RecordType } from '#protocols/records/record.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import type { Sweep } from './projection.ts';

@@ -1,6 +1,6 @@
-import { type EventId, EventIdSchema } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
-import { EVENT_TABLES, TASK_TABLES } from '../../../protocols/tables/tables.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
+import { EVENT_TABLES, TASK_TABLES } from '#protocols/tables/tables.ts';
 import { type BulkTables, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { isEventClosed, isEventKnown, isWithoutRecords, loadActiveEventIds } from './closed.ts';
 import { macId } from './events.ts';

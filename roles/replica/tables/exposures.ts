@@ -1,5 +1,5 @@
-import { compareText, type EventId } from '../../../protocols/ids.ts';
-import type { Exposure, ExposureEnd } from '../../../protocols/records/experiment-records.ts';
+import { compareText, type EventId } from '#protocols/ids.ts';
+import type { Exposure, ExposureEnd } from '#protocols/records/experiment-records.ts';
 import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { byType, type Projection, put, type RowReader } from './projection.ts';
 import { getRow, type Row } from './rows.ts';

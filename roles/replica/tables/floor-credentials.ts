@@ -1,5 +1,5 @@
-import type { LogId } from '../../../protocols/ids.ts';
-import type { SignedHead } from '../../../protocols/records/log-chain.ts';
+import type { LogId } from '#protocols/ids.ts';
+import type { SignedHead } from '#protocols/records/log-chain.ts';
 import { type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { put, type RowReader } from './projection.ts';
 import { getRow, type Row } from './rows.ts';

@@ -1,4 +1,4 @@
-import { comparePositions, type Position } from '../../../protocols/ids.ts';
+import { comparePositions, type Position } from '#protocols/ids.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { byType, type Projection, positionKey, put } from './projection.ts';
 import { getRow, type Row } from './rows.ts';

@@ -1,5 +1,5 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { comparePositions, compareText, type EventId } from '../../../protocols/ids.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { comparePositions, compareText, type EventId } from '#protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { isNewerRecord, isRowCut, isValidTime } from './nodes.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';

@@ -1,7 +1,7 @@
-import type { EventId, LogId, Position } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
-import type { DecodedRecord, MeshRecord, RecordType } from '../../../protocols/records/record.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
+import type { EventId, LogId, Position } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import type { DecodedRecord, MeshRecord, RecordType } from '#protocols/records/record.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { BulkTables, Tables } from '../../ports/store/tables.ts';
 import { sortable, type TableOp, tableKey } from '../../ports/store/tables.ts';

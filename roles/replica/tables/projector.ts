@@ -1,6 +1,6 @@
-import { errorMessage } from '../../../protocols/errors.ts';
-import type { LogId, PeerId, Position } from '../../../protocols/ids.ts';
-import type { DecodedRecord } from '../../../protocols/records/record.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { LogId, PeerId, Position } from '#protocols/ids.ts';
+import type { DecodedRecord } from '#protocols/records/record.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import type { Draft } from './draft.ts';
 import { type Projection, type ProjectionEntry, put } from './projection.ts';

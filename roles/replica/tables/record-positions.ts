@@ -1,6 +1,6 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { compareText, type EventId, type LogId, type Position, type SlotId } from '../../../protocols/ids.ts';
-import type { MeshRecord, RecordType } from '../../../protocols/records/record.ts';
+import { sumBy } from '#lib/sum.ts';
+import { compareText, type EventId, type LogId, type Position, type SlotId } from '#protocols/ids.ts';
+import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { getRow, type Row } from './rows.ts';
 

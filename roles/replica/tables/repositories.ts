@@ -1,5 +1,5 @@
-import { compareText } from '../../../protocols/ids.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { compareText } from '#protocols/ids.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { isNewHead, isPullRequestProposed } from '../../policy/forges/forges.ts';
 import type { TableOp } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';

@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 
 /** What an event says about its repository. */
 export type RepositoryFacts = Pick<MeshEvent, 'source' | 'repository' | 'type' | 'data'>;

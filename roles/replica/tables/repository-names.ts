@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../protocols/events/event.ts';
-import { parseRepositoryName, withHostOf, withoutHost } from '../../../protocols/repositories/repository-name.ts';
-import { parseSubjectSuffix } from '../../../protocols/repositories/subject-name.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { parseRepositoryName, withHostOf, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
 import { isRepositoryRenamed } from '../../policy/forges/forges.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { findRepositoryRow, type RepositoryFacts, repositoryIdKey, toIdKey } from './repository-keys.ts';

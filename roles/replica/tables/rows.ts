@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import { createParser } from '../../../protocols/compiled-parser.ts';
-import type { TableName } from '../../../protocols/tables/tables.ts';
-import { ROWS } from '../../../protocols/tables/tables.ts';
+import { createParser } from '#protocols/compiled-parser.ts';
+import type { TableName } from '#protocols/tables/tables.ts';
+import { ROWS } from '#protocols/tables/tables.ts';
 import type { KeyRange, Rows, Tables } from '../../ports/store/tables.ts';
 
 export type Row<T extends TableName> = z.infer<(typeof ROWS)[T]>;

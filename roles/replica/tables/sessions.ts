@@ -1,5 +1,5 @@
-import { omitUndefined } from '../../../lib/omit-undefined.ts';
-import { comparePositions } from '../../../protocols/ids.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { comparePositions } from '#protocols/ids.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader, remove } from './projection.ts';
 import type { Row } from './rows.ts';

@@ -1,6 +1,6 @@
-import { effectKey } from '../../../protocols/effects/effects.ts';
-import type { EventId, SlotId } from '../../../protocols/ids.ts';
-import type { UsageRecord, UsageTotalsRecord } from '../../../protocols/records/agent-records.ts';
+import { effectKey } from '#protocols/effects/effects.ts';
+import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { UsageRecord, UsageTotalsRecord } from '#protocols/records/agent-records.ts';
 import { KEY_SEPARATOR, newestFirst, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
 import { PULL_REQUEST_EFFECT } from './developed-pulls.ts';
 import { byType, type Projection, put, type RowReader, remove } from './projection.ts';

@@ -1,4 +1,4 @@
-import { comparePositions, type EventId, type Position, type SlotId } from '../../../protocols/ids.ts';
+import { comparePositions, type EventId, type Position, type SlotId } from '#protocols/ids.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from './event-history.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';

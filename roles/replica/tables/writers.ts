@@ -1,11 +1,11 @@
-import { compareText, type LogId, logKey, type PeerId, type Position } from '../../../protocols/ids.ts';
+import { compareText, type LogId, logKey, type PeerId, type Position } from '#protocols/ids.ts';
 import {
   type DecodedRecord,
   decodeRecord,
   type LogLengths,
   type MeshRecord,
   type RevokedLogs,
-} from '../../../protocols/records/record.ts';
+} from '#protocols/records/record.ts';
 import { findCopyProblem, findRecordProblem } from '../../policy/record-rights.ts';
 import type { LoggedCredential, LoggedRights, WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { TableOp, Tables } from '../../ports/store/tables.ts';

@@ -1,4 +1,4 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import { listEdits, parseHunks } from './hunks.ts';
 
 /** Without a space, `#if`, `//go:build` and `*pointer` are code. So is whatever follows the end of a comment. */

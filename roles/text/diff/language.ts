@@ -1,4 +1,4 @@
-import { sumBy } from '../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 
 /** File extension → language name. */
 const LANGUAGES: Readonly<Record<string, string>> = {

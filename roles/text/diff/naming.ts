@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { expandBraces, matchesPath } from '../patterns/path-pattern.ts';
 import { isPathReadable } from '../patterns/selection.ts';
 import { type Attribute, findUnsetAttributes } from './attributes.ts';

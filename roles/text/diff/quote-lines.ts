@@ -1,5 +1,5 @@
-import { truncate } from '../../../lib/truncate.ts';
-import type { ReviewFinding } from '../../../protocols/api/review.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { ReviewFinding } from '#protocols/api/review.ts';
 
 const NEIGHBOUR_LINES = 1;
 const MAX_CODE_LINES = 40;

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../lib/sum.ts';
-import { truncateGraphemes } from '../../../lib/truncate.ts';
+import { sumBy } from '#lib/sum.ts';
+import { truncateGraphemes } from '#lib/truncate.ts';
 import { type CodeBlock, findCodeBlocks, findCodeSpans, isSuggestion, splitLines } from './code.ts';
 
 const ELLIPSIS = '…';

@@ -1,4 +1,4 @@
-import { plural } from '../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 
 /** What is removed from a text because people do not see it, and its name in messages. */
 const HIDDEN_KINDS = {

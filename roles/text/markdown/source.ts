@@ -1,4 +1,4 @@
-import { normalizeNewlines } from '../../../protocols/settings/text.ts';
+import { normalizeNewlines } from '#protocols/settings/text.ts';
 import { type CleanResult, cleanPlain } from './untrusted.ts';
 
 const CODE = /```[\s\S]*?(?:```|$)|`[^`\n]*`/g;

@@ -1,5 +1,5 @@
-import { parseEffectKey } from '../../../protocols/effects/marker.ts';
-import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { stripHidden } from './hidden.ts';
 import { stripInvisible } from './invisible.ts';
 import { formatRemovalNote, type RemovalCounts, RemovalTally } from './removals.ts';

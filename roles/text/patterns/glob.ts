@@ -1,5 +1,5 @@
-import { parseForgeHost, toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
-import { readRepositoryPattern, repositoryKey } from '../../../protocols/repositories/repository-pattern.ts';
+import { parseForgeHost, toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { readRepositoryPattern, repositoryKey } from '#protocols/repositories/repository-pattern.ts';
 
 /**
  * Patterns of names: `*` matches any text without `/`, `**` any text, `?` one character except `/`, `[a-z]` one of a

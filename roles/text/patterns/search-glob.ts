@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { matchesGlob } from './glob.ts';
 import { ANY_FOLDERS, expandBraces, matchesSegments } from './path-pattern.ts';
 

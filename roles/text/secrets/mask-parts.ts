@@ -1,4 +1,4 @@
-import { MAX_KEY_CHARS } from '../../../protocols/secrets/private-keys.ts';
+import { MAX_KEY_CHARS } from '#protocols/secrets/private-keys.ts';
 import type { Redact } from './redact.ts';
 
 /** About ten milliseconds of work. */

@@ -1,4 +1,4 @@
-import { OWN_SECRET_MASK } from '../../../protocols/secrets/own-secret-mask.ts';
+import { OWN_SECRET_MASK } from '#protocols/secrets/own-secret-mask.ts';
 
 /** Shorter values occur in unrelated texts. */
 const MIN_CHARS = 6;

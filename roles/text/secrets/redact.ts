@@ -1,9 +1,9 @@
-import { parseJson } from '../../../lib/json.ts';
-import { VARIANT } from '../../../protocols/secrets/named-forms.ts';
-import { OWN_SECRET_MASK } from '../../../protocols/secrets/own-secret-mask.ts';
-import { RANDOM_TOKEN_KIND } from '../../../protocols/secrets/random-tokens.ts';
-import { formatMask, MASKS, replaceSecrets } from '../../../protocols/secrets/replace-secrets.ts';
-import { EXAMPLE_KINDS } from '../../../protocols/secrets/secret-patterns.ts';
+import { parseJson } from '#lib/json.ts';
+import { VARIANT } from '#protocols/secrets/named-forms.ts';
+import { OWN_SECRET_MASK } from '#protocols/secrets/own-secret-mask.ts';
+import { RANDOM_TOKEN_KIND } from '#protocols/secrets/random-tokens.ts';
+import { formatMask, MASKS, replaceSecrets } from '#protocols/secrets/replace-secrets.ts';
+import { EXAMPLE_KINDS } from '#protocols/secrets/secret-patterns.ts';
 import { OwnSecrets } from './own-secrets.ts';
 
 /**

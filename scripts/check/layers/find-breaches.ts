@@ -1,7 +1,7 @@
 import { isBuiltin } from 'node:module';
-import { posix } from 'node:path';
 import { findFileCycles, findFolderCycles } from './find-cycles.ts';
 import type { SourceFile } from './read-source.ts';
+import { resolveImport } from './resolve-import.ts';
 import { type LayerRules, OWN, type Room } from './rules.ts';
 
 export const BreachKind = {
@@ -9,6 +9,7 @@ export const BreachKind = {
   index: 'is an index file: import the file that holds the thing',
   computed: 'imports what is only known at run time',
   direction: 'may not import this part',
+  form: "must name another top-level directory as in '#roles/ports/runtime.ts', and its own by a relative path",
   builtin: 'may not import this part of Node: it comes through roles/ports/',
   homeless: 'imports a package that has no home in scripts/check/layers/rules.ts',
   home: 'imports a package that has its home elsewhere',
@@ -77,9 +78,11 @@ function judgeComputed(file: string, rules: LayerRules): Breach['kind'] | undefi
 }
 
 function judgeImport(file: string, specifier: string, room: Room, rules: LayerRules): Breach['kind'] | undefined {
-  if (specifier.startsWith('.')) {
-    const target = posix.join(posix.dirname(file), specifier);
-    return isUnder(target, rules.common) || mayImport(file, target, room) ? undefined : 'direction';
+  const target = resolveImport(file, specifier);
+  if (target !== undefined) {
+    if (!isUnder(target, rules.common) && !mayImport(file, target, room)) return 'direction';
+    const layer = rules.layers.find((each) => file.startsWith(each));
+    return layer === undefined || target.startsWith(layer) !== specifier.startsWith('#') ? undefined : 'form';
   }
   if (isBuiltin(specifier))
     return !isUnder(file, rules.pure) || rules.pureBuiltins.includes(specifier) ? undefined : 'builtin';

@@ -1,5 +1,5 @@
-import { posix } from 'node:path';
 import type { SourceFile } from './read-source.ts';
+import { resolveImport } from './resolve-import.ts';
 
 /** An import from one file or subdirectory into another. */
 export interface Edge {
@@ -32,7 +32,7 @@ export function findFileCycles(files: readonly SourceFile[]): Edge[] {
     const imports = unvisited.get(file) ?? [];
     unvisited.delete(file);
     return imports.flatMap(({ specifier = '', line }) => {
-      const to = posix.join(file, '..', specifier);
+      const to = resolveImport(file, specifier) ?? '';
       return importers.includes(to) ? [{ from: file, to, file, line, specifier }] : visit(to, [...importers, file]);
     });
   };
@@ -43,7 +43,7 @@ function listEdges({ file, imports }: SourceFile, parent: string): Edge[] {
   const from = findSubFolder(file, parent);
   if (from === undefined) return [];
   return imports.flatMap(({ specifier = '', line }) => {
-    const to = specifier.startsWith('.') ? findSubFolder(posix.join(file, '..', specifier), parent) : undefined;
+    const to = findSubFolder(resolveImport(file, specifier) ?? '', parent);
     return to === undefined || to === from ? [] : [{ from, to, file, line, specifier }];
   });
 }

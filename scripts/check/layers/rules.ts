@@ -13,6 +13,8 @@ export interface Room {
 
 export interface LayerRules {
   readonly rooms: readonly Room[];
+  /** The top-level directories of the source. Others import them by the names that `imports` in package.json gives. */
+  readonly layers: readonly string[];
   /** Prefixes of the paths that every room may import. */
   readonly common: readonly string[];
   /** Prefixes of the files that access time, chance and the outside world only through roles/ports/. */
@@ -85,6 +87,7 @@ const command = (path: string, more: readonly string[]): Room => ({
 const GITHUB_CODES = Object.keys(ERRORS).filter((code) => code.startsWith('github-'));
 
 export const LAYER_RULES: LayerRules = {
+  layers: ['lib/', 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   rooms: [
     { path: 'lib/', imports: [OWN] },
     { path: 'protocols/', imports: [OWN] },

@@ -1,5 +1,5 @@
-import { type Tables, tableKey } from '../../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../../roles/replica/tables/rows.ts';
+import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /**
  * Returns the login of whoever approved the issue in a comment, to request their review. The name on a CLI approval is

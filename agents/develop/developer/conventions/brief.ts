@@ -1,6 +1,6 @@
-import { hasCode } from '../../../../protocols/errors.ts';
-import type { Forge } from '../../../../roles/ports/forge/forge.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { followLinks } from '../../../context/settings/follow-links.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';

@@ -1,4 +1,4 @@
-import type { Forge } from '../../../../roles/ports/forge/forge.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
 import { loadRepositorySettings } from '../../../context/settings/repository-settings.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { type RunTask, RunTaskSchema } from '../../../../protocols/work/run.ts';
-import type { Workflow } from '../../../../roles/general/workflow/workflow.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
+import type { Workflow } from '#roles/general/workflow/workflow.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { DeveloperState, ReviewFeedback } from '../state.ts';
 
 /** State of a fix that a coding agent makes. */

@@ -1,6 +1,6 @@
-import { hasTrait } from '../../../../protocols/generals.ts';
-import type { HandlerSelector } from '../../../../roles/general/workflow/runner.ts';
-import { toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { toAgentHandler } from '#roles/general/workflow/runner.ts';
 import { isByApprover } from '../../../context/task/actor-permission.ts';
 import { hasFixCommand, isFeedbackOnOwnPull } from '../../routing/fix-request.ts';
 import type { DevelopmentParts } from '../parts.ts';

@@ -1,7 +1,7 @@
-import type { TaskContext } from '../../../../roles/general/workflow/workflow.ts';
-import { type ApproverOptions, scopeApprovers } from '../../../../roles/policy/approvers.ts';
-import { canWrite, isTrustedAssociation } from '../../../../roles/policy/trust.ts';
-import type { Forge, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
+import { canWrite, isTrustedAssociation } from '#roles/policy/trust.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 
 interface ObstacleParts {

@@ -1,7 +1,7 @@
-import { plural } from '../../../../lib/plural.ts';
-import type { ReviewBody } from '../../../../protocols/effects/effect-bodies.ts';
-import { isWait, type Wait } from '../../../../roles/general/workflow/waits.ts';
-import type { Forge } from '../../../../roles/ports/forge/forge.ts';
+import { plural } from '#lib/plural.ts';
+import type { ReviewBody } from '#protocols/effects/effect-bodies.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
 import { renderBlocks, renderCode, renderCodeBlock, renderSuggestion } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';

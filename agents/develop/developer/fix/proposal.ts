@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { UsageSchema } from '../../../../protocols/work/result.ts';
+import { UsageSchema } from '#protocols/work/result.ts';
 import { ReviewSchema } from '../pull/feedback.ts';
 
 export const MAX_SUGGESTIONS = 20;

@@ -1,4 +1,4 @@
-import type { Message } from '../../../../roles/ports/models/model.ts';
+import type { Message } from '#roles/ports/models/model.ts';
 import { withInstructions } from '../../../context/prompts/customised.ts';
 import { loadSettingsWithProblems } from '../../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';

@@ -1,8 +1,8 @@
-import { showsBehaviour } from '../../../../protocols/display/proof-text.ts';
-import type { Proof } from '../../../../protocols/work/proof.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import { listSide, parseHunks } from '../../../../roles/text/diff/hunks.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { showsBehaviour } from '#protocols/display/proof-text.ts';
+import type { Proof } from '#protocols/work/proof.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import { listSide, parseHunks } from '#roles/text/diff/hunks.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.ts';
 import { createFileReader } from '../../../review/note.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';

@@ -1,7 +1,7 @@
-import { parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { parseRemarkId } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { withResolvedThreads } from '../../../review/dismissals/resolved-threads.ts';
 import type { PullRecords } from '../../../review/pull-records.ts';

@@ -1,5 +1,5 @@
-import { parseCommands } from '../../../../roles/policy/commands.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { parseCommands } from '#roles/policy/commands.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import { describeFailedChecks, FIX_CHECKS_PROMPT, listFailedChecks } from '../../checks/failed-checks.ts';
 import type { AssignedTask, ReviewParts } from '../publish.ts';

@@ -1,5 +1,5 @@
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../../context/prompts/fence.ts';
 
 /** Cleans, masks and fences text from a repository, a test run or the model. Empty text stays empty. */

@@ -1,5 +1,5 @@
-import type { Message } from '../../../../roles/ports/models/model.ts';
-import { cleanPlain, presentMarkdown } from '../../../../roles/text/markdown/untrusted.ts';
+import type { Message } from '#roles/ports/models/model.ts';
+import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import { applyCustomisations, buildPromptFacts } from '../../../context/prompts/customised.ts';
 import { fenceUntrusted } from '../../../context/prompts/fence.ts';

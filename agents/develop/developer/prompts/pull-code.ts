@@ -1,4 +1,4 @@
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { createReadableFilter, filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { formatChange } from '../../../repository/diff/page-text.ts';

@@ -1,6 +1,6 @@
-import { sleep } from '../../../../lib/sleep.ts';
-import type { Forge, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { sleep } from '#lib/sleep.ts';
+import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import type { ReviewFeedback } from './feedback.ts';
 

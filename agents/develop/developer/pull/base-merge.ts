@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import type { StepResult, Workflow } from '../../../../roles/general/workflow/workflow.ts';
-import type { Workspace } from '../../../../roles/ports/code/workspace.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
+import type { Workspace } from '#roles/ports/code/workspace.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import { hasConflictMarker } from '../../../repository/diff/merge-texts.ts';
 import type { DeveloperParts } from '../developer.ts';

@@ -1,9 +1,9 @@
-import { parseEffectKey, parseHops } from '../../../../protocols/effects/marker.ts';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { canCommentApprove, scopeApprovers } from '../../../../roles/policy/approvers.ts';
-import { isAddressed, isOnlyCommands } from '../../../../roles/policy/commands.ts';
-import { isReply } from '../../../../roles/policy/review.ts';
-import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '../../../../roles/ports/forge/forge.ts';
+import { parseEffectKey, parseHops } from '#protocols/effects/marker.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
+import { isAddressed, isOnlyCommands } from '#roles/policy/commands.ts';
+import { isReply } from '#roles/policy/review.ts';
+import type { Forge, ForgeComment, ForgePullRequest, ForgeReview } from '#roles/ports/forge/forge.ts';
 import { fitComments } from '../../../context/prompts/fit-comments.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';
 import { fetchPermissions } from '../../../repository/issues/permissions.ts';

@@ -1,5 +1,5 @@
-import type { DescriptionBody } from '../../../../protocols/effects/effect-bodies.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
+import type { DescriptionBody } from '#protocols/effects/effect-bodies.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { renderBlocks, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { sanitizeDescription } from '../names.ts';
 import type { AssignedTask, PublishParts } from '../publish.ts';

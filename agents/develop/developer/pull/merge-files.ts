@@ -1,4 +1,4 @@
-import type { BaseFile } from '../../../../roles/ports/code/workspace.ts';
+import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import { mergeTexts } from '../../../repository/diff/merge-texts.ts';
 import { findProtectionReason } from '../protected-paths.ts';
 

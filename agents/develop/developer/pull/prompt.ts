@@ -1,5 +1,5 @@
-import { cleanPlain, presentMarkdown } from '../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import { fenceUntrusted } from '../../../context/prompts/fence.ts';
 import { truncateAtLine } from '../../../repository/briefing/document.ts';

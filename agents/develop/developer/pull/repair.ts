@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { Wait } from '../../../../roles/general/workflow/waits.ts';
-import type { ForgeCheck, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import { getBrief, getVerdict } from '../../../../roles/replica/queries/proposals.ts';
-import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
-import type { DevelopedPull } from '../../../../roles/replica/tables/developed-pulls.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Wait } from '#roles/general/workflow/waits.ts';
+import type { ForgeCheck, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import { getBrief, getVerdict } from '#roles/replica/queries/proposals.ts';
+import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
+import type { DevelopedPull } from '#roles/replica/tables/developed-pulls.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
 import { describeRequests } from '../../../repository/briefing/requests/text.ts';
 import type { Remark as ReviewerRemark } from '../../../review/remarks/remarks.ts';

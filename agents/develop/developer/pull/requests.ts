@@ -1,5 +1,5 @@
-import type { TaskContext } from '../../../../roles/general/workflow/workflow.ts';
-import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import { loadRequests } from '../../../repository/briefing/requests/load.ts';
 import { loadRecordedStatements } from '../../../repository/briefing/requests/recorded.ts';
 import type { Requests } from '../../../repository/briefing/requests/text.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { AuditedAction } from '../../../../roles/general/workflow/workflow.ts';
-import type { Tables } from '../../../../roles/ports/store/tables.ts';
-import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
 import type { AskedPlaces } from './places.ts';
 
 /** Ends a loop with a bot that appears to be a human approver. */

@@ -1,5 +1,5 @@
-import { isWait, type Wait } from '../../../../roles/general/workflow/waits.ts';
-import type { AuditedAction } from '../../../../roles/general/workflow/workflow.ts';
+import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { act } from '../../../runtime/loop/act.ts';
 import { ANSWER_DEADLINE_SHARE } from '../../../runtime/loop/budget.ts';

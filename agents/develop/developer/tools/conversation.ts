@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { asObject, parseJson } from '../../../../lib/json.ts';
+import { asObject, parseJson } from '#lib/json.ts';
 import { REMOVED_RESULT } from '../../../runtime/loop/context-window.ts';
 import {
   type CallResult,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { shutdownError } from '../../../../roles/policy/failure.ts';
-import type { SandboxResult } from '../../../../roles/ports/code/workspace.ts';
-import { stripTerminalCodes } from '../../../../roles/text/terminal-codes.ts';
+import { shutdownError } from '#roles/policy/failure.ts';
+import type { SandboxResult } from '#roles/ports/code/workspace.ts';
+import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import { SandboxUnavailableError } from '../../../repository/testing/unavailable.ts';
 import { defineTool } from '../../../runtime/tools/tool.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';

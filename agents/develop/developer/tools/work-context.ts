@@ -1,5 +1,5 @@
-import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
-import { splitLines } from '../../../../roles/text/diff/hunks.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
+import { splitLines } from '#roles/text/diff/hunks.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { mapLineIndexes } from '../../../repository/diff/line-indexes.ts';

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import { hasCode } from '../../../../protocols/errors.ts';
-import type { BaseFile, Workspace } from '../../../../roles/ports/code/workspace.ts';
+import { sumBy } from '#lib/sum.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
 import type { Change, FileEdit } from '../form.ts';
 import { isProtectedFile } from '../protected-paths.ts';
 import { applyChanges } from '../rework.ts';

@@ -1,4 +1,4 @@
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import type { Change } from '../form.ts';
 import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';

@@ -1,6 +1,6 @@
-import { createNoteAnalysis } from '../../../../roles/general/workflow/analysis.ts';
-import { isWait } from '../../../../roles/general/workflow/waits.ts';
-import type { StepResult } from '../../../../roles/general/workflow/workflow.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import { CODE_DIGITS } from '../../routing/approval-code.ts';
 import { parseRelayFacts } from '../../tables/development-rule.ts';
 import { listPartIssues } from '../../tables/issue-plan.ts';

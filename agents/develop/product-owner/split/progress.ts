@@ -1,5 +1,5 @@
-import { issueTextHash } from '../../../../roles/policy/text-hash.ts';
-import type { ForgeIssue } from '../../../../roles/ports/forge/forge.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import type { ForgeIssue } from '#roles/ports/forge/forge.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import { CODE_DIGITS } from '../../routing/approval-code.ts';
 

@@ -1,9 +1,9 @@
-import type { IssuePlan, PlanPart } from '../../../../protocols/work/issue-plan.ts';
-import { tableKey } from '../../../../roles/ports/store/tables.ts';
-import { getRow } from '../../../../roles/replica/tables/rows.ts';
-import { cleanSource } from '../../../../roles/text/markdown/source.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { IssuePlan, PlanPart } from '#protocols/work/issue-plan.ts';
+import { tableKey } from '#roles/ports/store/tables.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
+import { cleanSource } from '#roles/text/markdown/source.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderBlocks, renderInline } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';

@@ -1,4 +1,4 @@
-import { computeDigest } from '../../../../protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
 import { formatHeading, joinBlocks } from '../../../context/markdown/result-comment.ts';
 import { createStepContext } from '../../../context/task/step-context.ts';
 import { filterServedOutputs, performPlan } from '../../../review/default-workflow/publish.ts';

@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../../lib/json.ts';
-import { matchesGlob } from '../../../../roles/text/patterns/glob.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { matchesGlob } from '#roles/text/patterns/glob.ts';
 import { parseRunnerCall, type RunnerCall } from './runners.ts';
 import { parseScript, type ShellCommand, unquote } from './shell.ts';
 

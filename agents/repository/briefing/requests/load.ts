@@ -1,13 +1,8 @@
-import { parseHops } from '../../../../protocols/effects/marker.ts';
-import type { Permission } from '../../../../protocols/repositories/permission.ts';
-import {
-  type ApproverOptions,
-  canApprove,
-  canCommentApprove,
-  scopeApprovers,
-} from '../../../../roles/policy/approvers.ts';
-import type { Forge, ForgeComment, ForgeReview, IssueRef } from '../../../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { parseHops } from '#protocols/effects/marker.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import { type ApproverOptions, canApprove, canCommentApprove, scopeApprovers } from '#roles/policy/approvers.ts';
+import type { Forge, ForgeComment, ForgeReview, IssueRef } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { fetchPermissions } from '../../issues/permissions.ts';
 import { isRequest } from '../../issues/pull-feedback.ts';

@@ -1,11 +1,11 @@
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { EventId } from '../../../../protocols/ids.ts';
-import type { Permission } from '../../../../protocols/repositories/permission.ts';
-import { isWrittenByPerson } from '../../../../roles/policy/approvers.ts';
-import { type EventHistoryParts, loadFacts } from '../../../../roles/replica/queries/event-histories.ts';
-import { getAuthorLookup, getPermissionLookup } from '../../../../roles/replica/queries/permissions.ts';
-import { getEventRow, loadDecidedEvents } from '../../../../roles/replica/queries/subject-events.ts';
-import { getRow } from '../../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import { isWrittenByPerson } from '#roles/policy/approvers.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { getAuthorLookup, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
+import { getEventRow, loadDecidedEvents } from '#roles/replica/queries/subject-events.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** A comment or review, as an event reports that its own author wrote, edited or deleted it. */
 export interface RecordedStatement {

@@ -1,6 +1,6 @@
-import { plural } from '../../../../lib/plural.ts';
-import { cleanPlain, presentMarkdown } from '../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { plural } from '#lib/plural.ts';
+import { cleanPlain, presentMarkdown } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { fitComments, formatOmissionNote } from '../../../context/prompts/fit-comments.ts';
 
 /** A comment or review by somebody who may approve. */

@@ -1,9 +1,9 @@
-import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
-import { formatCause } from '../../../../protocols/work/incomplete.ts';
-import type { Answer, Result } from '../../../../protocols/work/result.ts';
-import { formatAddressee } from '../../../../roles/policy/asking/directory.ts';
-import { findLastFailure, type Task } from '../../../../roles/replica/tables/event-history.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import type { Answer, Result } from '#protocols/work/result.ts';
+import { formatAddressee } from '#roles/policy/asking/directory.ts';
+import { findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import type { Child } from './round.ts';
 

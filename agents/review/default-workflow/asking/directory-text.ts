@@ -1,6 +1,6 @@
-import { mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';
-import { type Addressee, getOwnName, listAddressees } from '../../../../roles/policy/asking/directory.ts';
-import { loadDirectoryFacts } from '../../../../roles/replica/queries/questions.ts';
+import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import { type Addressee, getOwnName, listAddressees } from '#roles/policy/asking/directory.ts';
+import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 

@@ -1,15 +1,10 @@
-import { computeDigest, type EventId, type SlotId } from '../../../../protocols/ids.ts';
-import { buildQuestionId } from '../../../../protocols/work/question.ts';
-import { mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';
-import { describeAbsence, resolveAddress } from '../../../../roles/policy/asking/addressing.ts';
-import {
-  type Addressee,
-  canRouteQuestions,
-  formatAddressee,
-  listAddressees,
-} from '../../../../roles/policy/asking/directory.ts';
-import type { Roster } from '../../../../roles/ports/mesh/roster.ts';
-import { loadAskedRecords, loadDirectoryFacts } from '../../../../roles/replica/queries/questions.ts';
+import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import { buildQuestionId } from '#protocols/work/question.ts';
+import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import { describeAbsence, resolveAddress } from '#roles/policy/asking/addressing.ts';
+import { type Addressee, canRouteQuestions, formatAddressee, listAddressees } from '#roles/policy/asking/directory.ts';
+import type { Roster } from '#roles/ports/mesh/roster.ts';
+import { loadAskedRecords, loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { computeSpent } from '../../../runtime/loop/budget.ts';
 import type { Transcript } from '../../../runtime/loop/transcript.ts';

@@ -1,9 +1,9 @@
-import { formatCause } from '../../../../protocols/work/incomplete.ts';
-import { getQuestionText } from '../../../../protocols/work/question.ts';
-import type { Incomplete } from '../../../../protocols/work/result.ts';
-import type { Analysis } from '../../../../roles/general/workflow/analysis.ts';
-import type { AgentHandler } from '../../../../roles/general/workflow/runner.ts';
-import { isWait } from '../../../../roles/general/workflow/waits.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import { getQuestionText } from '#protocols/work/question.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { AgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
 
 /** Wraps a workflow to mark a question as not done if no model answered it. Fixed rules cannot answer questions. */
 export function withoutRuleAnswers(loop: AgentHandler): AgentHandler {

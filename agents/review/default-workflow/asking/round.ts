@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { EventIdSchema } from '../../../../protocols/ids.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
 
 const ChildSchema = z.object({
   id: EventIdSchema,

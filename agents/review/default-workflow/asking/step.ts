@@ -1,7 +1,7 @@
-import { MAX_HOPS } from '../../../../protocols/effects/marker.ts';
-import { getQuestionText } from '../../../../protocols/work/question.ts';
-import { canAgentWrite, mayUseNodeTools } from '../../../../roles/policy/allowed-tools.ts';
-import { isFromOtherOrg } from '../../../../roles/policy/orgs/questions.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
+import { getQuestionText } from '#protocols/work/question.ts';
+import { canAgentWrite, mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
 import { isForChat } from '../../../context/prompts/reply.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import type { Transcript } from '../../../runtime/loop/transcript.ts';

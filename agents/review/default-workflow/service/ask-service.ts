@@ -1,8 +1,8 @@
-import { sleep } from '../../../../lib/sleep.ts';
-import { runWithTimeout } from '../../../../lib/timeout.ts';
-import { asMeshError, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isUnavailable, shutdownError } from '../../../../roles/policy/failure.ts';
-import type { Endpoint, ServiceReply } from '../../../../roles/ports/endpoints.ts';
+import { sleep } from '#lib/sleep.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
+import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import { isUnavailable, shutdownError } from '#roles/policy/failure.ts';
+import type { Endpoint, ServiceReply } from '#roles/ports/endpoints.ts';
 import { type StepContext, shouldReadDiff } from '../../../context/task/step-context.ts';
 import type { ReviewScope } from '../../../repository/diff/scope.ts';
 import { loadChanges, type ThinkResult } from '../analyse.ts';

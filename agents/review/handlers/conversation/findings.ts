@@ -1,5 +1,5 @@
-import { parseFindingId } from '../../../../protocols/work/finding-id.ts';
-import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
+import { parseFindingId } from '#protocols/work/finding-id.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { bySeverityDesc } from '../../publishing/plan.ts';
 import { readPublished } from '../../publishing/published.ts';

@@ -1,10 +1,10 @@
-import { type EffectKey, sharedKey } from '../../../../protocols/effects/effects.ts';
-import { type Analysis, createNoteAnalysis } from '../../../../roles/general/workflow/analysis.ts';
-import type { HandlerSelector } from '../../../../roles/general/workflow/runner.ts';
-import { toAgentHandler } from '../../../../roles/general/workflow/runner.ts';
-import { isWait } from '../../../../roles/general/workflow/waits.ts';
-import type { StepResult, TaskContext, Workflow } from '../../../../roles/general/workflow/workflow.ts';
-import { canAnswerQuestions, parseQuestion } from '../../../../roles/policy/question.ts';
+import { type EffectKey, sharedKey } from '#protocols/effects/effects.ts';
+import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import type { HandlerSelector } from '#roles/general/workflow/runner.ts';
+import { toAgentHandler } from '#roles/general/workflow/runner.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
+import { canAnswerQuestions, parseQuestion } from '#roles/policy/question.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';
 import { createStepContext, pinToHead, type StepContext } from '../../../context/task/step-context.ts';
 import { toIssueRef } from '../../../context/task/tool-context.ts';

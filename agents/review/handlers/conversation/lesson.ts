@@ -1,8 +1,8 @@
-import { computeDigest } from '../../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../../protocols/names.ts';
-import { LESSON_ID_DIGITS, LESSON_LIMITS, type Lesson } from '../../../../protocols/records/lesson-record.ts';
-import { timestamp } from '../../../../protocols/time.ts';
-import { listOwnParagraphs } from '../../../../roles/text/markdown/own-paragraphs.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import { WIRE_VERSION } from '#protocols/names.ts';
+import { LESSON_ID_DIGITS, LESSON_LIMITS, type Lesson } from '#protocols/records/lesson-record.ts';
+import { timestamp } from '#protocols/time.ts';
+import { listOwnParagraphs } from '#roles/text/markdown/own-paragraphs.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { getLessonRepository, getLessonRow, loadEventLessons } from '../../../repository/lessons/queries.ts';
 import type { Conversation, Verdict } from './state.ts';

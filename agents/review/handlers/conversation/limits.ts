@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { AuditedAction } from '../../../../roles/general/workflow/workflow.ts';
-import type { Tables } from '../../../../roles/ports/store/tables.ts';
-import { loadSubjectActions } from '../../../../roles/replica/queries/subject-actions.ts';
+import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadSubjectActions } from '#roles/replica/queries/subject-actions.ts';
 import type { OpenedConversation } from './open.ts';
 import type { Conversation } from './state.ts';
 

@@ -1,8 +1,8 @@
-import type { ToolName } from '../../../../protocols/manifest.ts';
-import { formatFindingId } from '../../../../protocols/work/finding-id.ts';
-import { TOOL_ACCESS } from '../../../../roles/policy/allowed-tools.ts';
-import type { Message, ToolSpec } from '../../../../roles/ports/models/model.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
+import type { ToolName } from '#protocols/manifest.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import { TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
+import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { withInstructions } from '../../../context/prompts/customised.ts';
 import { fenceUntrusted } from '../../../context/prompts/fence.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';

@@ -1,6 +1,6 @@
-import { LESSON_LIMITS, type Lesson } from '../../../../protocols/records/lesson-record.ts';
-import { formatFindingId } from '../../../../protocols/work/finding-id.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import { LESSON_LIMITS, type Lesson } from '#protocols/records/lesson-record.ts';
+import { formatFindingId } from '#protocols/work/finding-id.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderBlocks, renderCode, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { LessonOutcome } from './lesson.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { StoredAnalysisSchema } from '../../../../roles/general/workflow/analysis.ts';
+import { StoredAnalysisSchema } from '#roles/general/workflow/analysis.ts';
 import { TranscriptSchema } from '../../../runtime/loop/transcript.ts';
 
 const count = z.int().nonnegative();

@@ -1,7 +1,7 @@
-import type { Budget } from '../../../../protocols/manifest.ts';
-import { createNoteAnalysis } from '../../../../roles/general/workflow/analysis.ts';
-import { isWait } from '../../../../roles/general/workflow/waits.ts';
-import type { StepResult } from '../../../../roles/general/workflow/workflow.ts';
+import type { Budget } from '#protocols/manifest.ts';
+import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
+import { isWait } from '#roles/general/workflow/waits.ts';
+import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import { loadSettingsWithProblems } from '../../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { act } from '../../../runtime/loop/act.ts';

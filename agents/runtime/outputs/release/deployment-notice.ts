@@ -1,5 +1,5 @@
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
 import { toSafeUrl } from '../../../context/markdown/web-address.ts';
 

@@ -1,5 +1,5 @@
-import type { ForgeCommit, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { ForgeCommit, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
 
 export interface ReleaseContents {

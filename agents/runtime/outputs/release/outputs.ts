@@ -1,5 +1,5 @@
-import type { Analysis } from '../../../../roles/general/workflow/analysis.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { renderInline } from '../../../context/markdown/outgoing.ts';
 import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';

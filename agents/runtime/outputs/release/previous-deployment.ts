@@ -1,10 +1,10 @@
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { isDeploymentStatus } from '../../../../roles/policy/forges/forges.ts';
-import type { Journal } from '../../../../roles/ports/store/journal.ts';
-import type { Tables } from '../../../../roles/ports/store/tables.ts';
-import { loadStoredEvent } from '../../../../roles/replica/queries/stored-records.ts';
-import { isInRepository } from '../../../../roles/replica/tables/repository-names.ts';
-import { eachRow } from '../../../../roles/replica/tables/rows.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadStoredEvent } from '#roles/replica/queries/stored-records.ts';
+import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 import { classifyDeployment } from './deployment-notice.ts';
 
 export interface PreviousDeploymentParts {

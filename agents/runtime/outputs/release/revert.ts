@@ -1,7 +1,7 @@
-import type { BranchBody, PullRequestBody } from '../../../../protocols/effects/effect-bodies.ts';
-import type { Effect } from '../../../../roles/ports/effects.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { BranchBody, PullRequestBody } from '#protocols/effects/effect-bodies.ts';
+import type { Effect } from '#roles/ports/effects.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 

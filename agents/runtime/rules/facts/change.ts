@@ -1,6 +1,6 @@
-import type { Finding } from '../../../../protocols/work/result.ts';
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../../roles/text/diff/lines.ts';
+import type { Finding } from '#protocols/work/result.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
 
 /**
  * A certain finding about a change, with its location. The title identifies its remark across commits: after rewording

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../../roles/text/diff/lines.ts';
+import { parseJson } from '#lib/json.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
 import type { ChangeUnderReview, FactRule, LineFinding, NewLine } from './change.ts';
 
 /** A manifest, its lock files, and how to find the dependencies in its new lines. */

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { bySeverityDesc } from '../signal.ts';
 import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
 import { findCodeFacts } from './code.ts';

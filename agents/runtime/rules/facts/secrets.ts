@@ -1,8 +1,8 @@
-import { replaceLongWords } from '../../../../protocols/secrets/long-words.ts';
-import { PRIVATE_KEY_KIND, replacePrivateKeys } from '../../../../protocols/secrets/private-keys.ts';
-import { EXAMPLE_KINDS } from '../../../../protocols/secrets/secret-patterns.ts';
-import { parseDiffLines } from '../../../../roles/text/diff/lines.ts';
-import { detectSecretKinds } from '../../../../roles/text/secrets/redact.ts';
+import { replaceLongWords } from '#protocols/secrets/long-words.ts';
+import { PRIVATE_KEY_KIND, replacePrivateKeys } from '#protocols/secrets/private-keys.ts';
+import { EXAMPLE_KINDS } from '#protocols/secrets/secret-patterns.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
+import { detectSecretKinds } from '#roles/text/secrets/redact.ts';
 import { classifyPath } from '../paths.ts';
 import type { FactRule, LineFinding, NewLine } from './change.ts';
 

@@ -1,4 +1,4 @@
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { ChangeUnderReview, FactRule, LineFinding, NewLines } from './change.ts';
 import { isWorkflow, parseWorkflow } from './workflow.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseSettings, type SettingsDocument } from '../../../../protocols/settings/document.ts';
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import { parseSettings, type SettingsDocument } from '#protocols/settings/document.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { ChangeUnderReview } from './change.ts';
 
 const WORKFLOW_PATH = /^\.(?:github|gitea|forgejo)\/workflows\/[^/]+\.ya?ml$/;

@@ -1,5 +1,5 @@
-import { plural } from '../../../../lib/plural.ts';
-import type { Finding } from '../../../../protocols/work/result.ts';
+import { plural } from '#lib/plural.ts';
+import type { Finding } from '#protocols/work/result.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import { countTopFolders, type TouchedPath } from '../paths.ts';

@@ -1,6 +1,6 @@
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { shortTypeOf } from '../../../../roles/policy/forges/forges.ts';
-import { maskSecrets } from '../../../../roles/text/secrets/redact.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { shortTypeOf } from '#roles/policy/forges/forges.ts';
+import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 

@@ -1,4 +1,4 @@
-import { plural } from '../../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import { formatList, type SignalId } from '../signal.ts';

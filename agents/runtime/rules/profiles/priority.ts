@@ -1,5 +1,5 @@
-import type { Severity } from '../../../../protocols/events/event.ts';
-import { PRIORITIES, type Priority } from '../../../../protocols/work/dispatch.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { PRIORITIES, type Priority } from '#protocols/work/dispatch.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import type { Signal, SignalId } from '../signal.ts';

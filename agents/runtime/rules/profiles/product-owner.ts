@@ -1,4 +1,4 @@
-import type { Finding } from '../../../../protocols/work/result.ts';
+import type { Finding } from '#protocols/work/result.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 import type { SignalId } from '../signal.ts';

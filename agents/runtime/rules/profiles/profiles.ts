@@ -1,4 +1,4 @@
-import { UNROUTED_GENERAL } from '../../../../protocols/generals.ts';
+import { UNROUTED_GENERAL } from '#protocols/generals.ts';
 import type { RuleProfile } from '../answer.ts';
 import { ANALYTICS } from './analytics.ts';
 import { ARCHITECTURE } from './architecture.ts';

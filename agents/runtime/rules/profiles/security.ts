@@ -1,4 +1,4 @@
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Judgement, RuleProfile } from '../answer.ts';
 import type { EventSignals } from '../event-signals.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { truncate } from '../../../../lib/truncate.ts';
-import { DAY_MS } from '../../../../protocols/time.ts';
-import type { ChangedFile, Forge, Listing, RepositoryActivity } from '../../../../roles/ports/forge/forge.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
+import { truncate } from '#lib/truncate.ts';
+import { DAY_MS } from '#protocols/time.ts';
+import type { ChangedFile, Forge, Listing, RepositoryActivity } from '#roles/ports/forge/forge.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { getEventTime, type ToolContext } from '../../../context/task/tool-context.ts';
 import type { FileOutcome } from '../files/file-tool.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { Thread, ThreadFilter } from '../../../../roles/ports/forge/activity.ts';
-import { cleanJson } from '../../../../roles/text/markdown/untrusted.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Thread, ThreadFilter } from '#roles/ports/forge/activity.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { FileOutcome } from '../files/file-tool.ts';
 import { readComments } from '../read-tools.ts';

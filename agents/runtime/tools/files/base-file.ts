@@ -1,5 +1,5 @@
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
-import { revertPatch, splitLines } from '../../../../roles/text/diff/hunks.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import { lacksPatch } from '../../../repository/diff/changed-files.ts';
 import type { FileContext } from './file-tool.ts';

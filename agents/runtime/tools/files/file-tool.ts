@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
-import { UNSHARED } from '../../../../roles/ports/forge/share-read.ts';
-import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '../../../../roles/text/patterns/search-glob.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '#roles/text/patterns/search-glob.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';

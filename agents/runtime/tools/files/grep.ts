@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { LineMatch } from '../../../../roles/ports/code/git-reader.ts';
-import { splitLines } from '../../../../roles/text/diff/hunks.ts';
-import { selectPaths } from '../../../../roles/text/patterns/search-glob.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
+import { splitLines } from '#roles/text/diff/hunks.ts';
+import { selectPaths } from '#roles/text/patterns/search-glob.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { dropSecretMatches, maskMatches } from '../../../repository/code/mask-matches.ts';
 import { countFitting, formatTextResult } from '../tool-result.ts';
 import {

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { truncateWithCount } from '../../../../lib/truncate.ts';
-import { withoutTrailer } from '../../../../protocols/effects/marker.ts';
-import type { LineChange, LineCommit } from '../../../../roles/ports/code/git-reader.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { withoutTrailer } from '#protocols/effects/marker.ts';
+import type { LineChange, LineCommit } from '#roles/ports/code/git-reader.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { formatTextResult } from '../tool-result.ts';
 import {
   defineFileTool,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { plural } from '../../../../lib/plural.ts';
-import { selectPaths } from '../../../../roles/text/patterns/search-glob.ts';
+import { plural } from '#lib/plural.ts';
+import { selectPaths } from '#roles/text/patterns/search-glob.ts';
 import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../tool-result.ts';
 import { defineFileTool, NO_FILE_REFUSAL, PlaceSchema } from './file-tool.ts';
 

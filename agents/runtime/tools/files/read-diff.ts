@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { filterReadableFiles, filterReviewedFiles } from '../../../context/task/reviewed-paths.ts';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { formatDiffPage } from '../../../repository/diff/page-text.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { fetchChangedFiles } from '../../../repository/diff/changed-files.ts';

@@ -1,4 +1,4 @@
-import { asList, asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
 
 /** Reads JSON of other services by dotted paths. What is missing, or has another type, is empty. */
 

@@ -1,5 +1,5 @@
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
-import { asList, asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
 
 /** The subset of JSON Schema that all providers accept. */
 export type PlainSchema = {

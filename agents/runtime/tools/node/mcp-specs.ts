@@ -1,10 +1,10 @@
-import { truncate } from '../../../../lib/truncate.ts';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { ToolSpec } from '../../../../roles/ports/models/model.ts';
-import { MCP_TOOL_PREFIX, type McpConnection, type McpToolInfo } from '../../../../roles/ports/node-tools.ts';
-import { cleanJson } from '../../../../roles/text/markdown/untrusted.ts';
-import { type Redact, redactTexts } from '../../../../roles/text/secrets/redact.ts';
+import { truncate } from '#lib/truncate.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ToolSpec } from '#roles/ports/models/model.ts';
+import { MCP_TOOL_PREFIX, type McpConnection, type McpToolInfo } from '#roles/ports/node-tools.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
+import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
 import { mapSubschemas, type PlainSchema, type RepairedSchema, repairSchema } from './mcp-schema.ts';
 import { maskText } from './node-tool.ts';
 

@@ -1,8 +1,8 @@
-import { truncateWithCount } from '../../../../lib/truncate.ts';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { cleanPlain } from '../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
-import { redactJson } from '../../../../roles/text/secrets/redact.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { redactJson } from '#roles/text/secrets/redact.ts';
 import type { NodeAccess, ToolContext } from '../../../context/task/tool-context.ts';
 import { defineTool, type TextResult, type Tool, type ToolOptions } from '../tool.ts';
 import { formatTextResult } from '../tool-result.ts';

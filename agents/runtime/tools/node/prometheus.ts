@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../lib/json.ts';
-import { asList } from '../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { asList } from '#lib/json.ts';
 import { readObject, readObjects, readText } from './fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from './node-tool.ts';
 

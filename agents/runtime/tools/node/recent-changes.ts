@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { HOUR_MS } from '../../../../protocols/time.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import { listRecentChanges, type RecentChange } from '../../../repository/recent-changes.ts';
 import { defineNodeTool, formatTime, joinParts } from './node-tool.ts';

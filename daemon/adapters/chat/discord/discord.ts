@@ -1,7 +1,7 @@
 import { DiscordAPIError, RateLimitError, REST } from '@discordjs/rest';
 import type * as z from 'zod';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 

@@ -1,10 +1,10 @@
 import { DiscordAPIError } from '@discordjs/rest';
 import * as z from 'zod';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../protocols/effects/marker.ts';
-import { NoticeSchema, NoticeTargetSchema } from '../../../../protocols/effects/notice.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { ConvergingAdapter } from '../../../../roles/ports/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import { NoticeSchema, NoticeTargetSchema } from '#protocols/effects/notice.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { type Clock, Discord, type DiscordCall, type DiscordOptions } from './discord.ts';
 import { buildMessage } from './message.ts';
 

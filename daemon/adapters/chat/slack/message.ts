@@ -1,8 +1,8 @@
-import { escapeControls } from '../../../../lib/control-characters.ts';
-import { truncate } from '../../../../lib/truncate.ts';
-import type { EffectKey } from '../../../../protocols/effects/effects.ts';
-import type { Notice } from '../../../../protocols/effects/notice.ts';
-import { listLinkSpans, type Span, splitText, toWebUrl } from '../../../../protocols/effects/notice-text.ts';
+import { escapeControls } from '#lib/control-characters.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { EffectKey } from '#protocols/effects/effects.ts';
+import type { Notice } from '#protocols/effects/notice.ts';
+import { listLinkSpans, type Span, splitText, toWebUrl } from '#protocols/effects/notice-text.ts';
 
 const MAX_TITLE_CHARS = 256;
 

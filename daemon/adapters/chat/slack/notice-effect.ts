@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../protocols/effects/marker.ts';
-import { NoticeSchema, NoticeTargetSchema } from '../../../../protocols/effects/notice.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { compareText } from '../../../../protocols/ids.ts';
-import type { ConvergingAdapter } from '../../../../roles/ports/effects.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import { NoticeSchema, NoticeTargetSchema } from '#protocols/effects/notice.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { buildMessage } from './message.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 

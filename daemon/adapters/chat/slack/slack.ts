@@ -7,8 +7,8 @@ import {
   WebClient,
 } from '@slack/web-api';
 import type * as z from 'zod';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 

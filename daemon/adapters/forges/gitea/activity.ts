@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { type DatedCommit, MAX_ACTIVITY_ITEMS, type ThreadFilter } from '../../../../roles/ports/forge/activity.ts';
-import type { Forge, Listing, RepositoryActivity } from '../../../../roles/ports/forge/forge.ts';
+import { type DatedCommit, MAX_ACTIVITY_ITEMS, type ThreadFilter } from '#roles/ports/forge/activity.ts';
+import type { Forge, Listing, RepositoryActivity } from '#roles/ports/forge/forge.ts';
 import { bindRepository, openActivity, type RepositoryApi } from '../shared/activity.ts';
 import { DatedCommitSchema, ThreadSchema, toTimeParameter } from '../shared/activity-shapes.ts';
 import { ifFound, type RestApi, type RestParameters } from '../shared/rest.ts';

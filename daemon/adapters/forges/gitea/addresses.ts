@@ -1,5 +1,5 @@
-import { toForgeHost, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
-import type { ForgeAddresses } from '../../../../roles/ports/forge/platform.ts';
+import { toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import type { ForgeAddresses } from '#roles/ports/forge/platform.ts';
 import { parseFileUrl } from '../shared/file-url.ts';
 
 const FILE_VIEW = /^\/(?:src|raw|media)\/(?:(?:branch|tag|commit)\/)?(?=.+\/)/;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { BaseLag, ChangedFile, IssueRef } from '../../../../roles/ports/forge/forge.ts';
-import { parseHunkHeader } from '../../../../roles/text/diff/lines.ts';
+import type { BaseLag, ChangedFile, IssueRef } from '#roles/ports/forge/forge.ts';
+import { parseHunkHeader } from '#roles/text/diff/lines.ts';
 import { ifVisible, type RestApi, splitRepository } from '../shared/rest.ts';
 import type { GiteaDiffs } from './diffs.ts';
 import { REPOSITORY_PATH, readPull } from './pulls.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { findActionsRun } from '../../../../protocols/repositories/actions-run.ts';
-import type { CheckOutput, CheckRef } from '../../../../roles/ports/forge/forge.ts';
+import { findActionsRun } from '#protocols/repositories/actions-run.ts';
+import type { CheckOutput, CheckRef } from '#roles/ports/forge/forge.ts';
 import { ifVisible, type RestApi, splitRepository } from '../shared/rest.ts';
 import { REPOSITORY_PATH } from './pulls.ts';
 

@@ -1,10 +1,10 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { describeZodError } from '../../../../protocols/zod-error.ts';
-import type { Listing } from '../../../../roles/ports/forge/forge.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 import { limitJobLogs } from '../shared/job-log-limit.ts';

@@ -1,6 +1,6 @@
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
-import type { Clone } from '../../../../roles/ports/forge/clones.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Clone } from '#roles/ports/forge/clones.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../shared/branches/git-objects.ts';
 
 /** How many commits below a tip are searched for an earlier commit. */

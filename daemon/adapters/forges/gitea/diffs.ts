@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
-import { SingleFlight } from '../../../../lib/single-flight.ts';
-import { withoutHost } from '../../../../protocols/repositories/repository-name.ts';
-import type { Diffs } from '../../../../roles/ports/forge/diffs.ts';
-import type { ChangedFile, CommitRange, Comparison } from '../../../../roles/ports/forge/forge.ts';
+import { SingleFlight } from '#lib/single-flight.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import type { Diffs } from '#roles/ports/forge/diffs.ts';
+import type { ChangedFile, CommitRange, Comparison } from '#roles/ports/forge/forge.ts';
 import { estimateSize, hasBinaryName } from '../shared/changed-files.ts';
 import { type RestApi, splitRepository } from '../shared/rest.ts';
 import { BARE_COMMITS, REPOSITORY_PATH } from './pulls.ts';

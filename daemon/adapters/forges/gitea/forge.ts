@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Diffs } from '../../../../roles/ports/forge/diffs.ts';
+import type { Diffs } from '#roles/ports/forge/diffs.ts';
 import type {
   ChangedFile,
   CheckRef,
@@ -15,8 +15,8 @@ import type {
   ForgeReview,
   IssueRef,
   Listing,
-} from '../../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+} from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { readNames } from '../shared/activity.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../shared/file-content.ts';

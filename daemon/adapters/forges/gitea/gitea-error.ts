@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { ifFound, truncateMessage } from '../shared/rest.ts';
 
 const MessageSchema = z.object({ message: z.string().min(1) });

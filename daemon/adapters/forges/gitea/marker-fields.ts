@@ -1,4 +1,4 @@
-import { parseEffectKey } from '../../../../protocols/effects/marker.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
 
 /**
  * Data that Gitea cannot store is kept in the marker of a text:

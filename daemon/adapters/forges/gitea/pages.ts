@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { RestApi } from '../shared/rest.ts';
 
 export const MAX_PAGES = 1_000;

@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache';
 import * as z from 'zod';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import type { Association } from '../../../../protocols/events/event.ts';
-import type { Permission } from '../../../../protocols/repositories/permission.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import type { Association } from '#protocols/events/event.ts';
+import type { Permission } from '#protocols/repositories/permission.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { isSameLogin } from '../shared/own-account.ts';
 import { ifFound, ifVisible, type RestParameters, splitRepository } from '../shared/rest.ts';
 import type { GiteaClient } from './client.ts';

@@ -1,5 +1,5 @@
-import type { Clones } from '../../../../roles/ports/forge/clones.ts';
-import type { GitAuth, PlatformClient } from '../../../../roles/ports/forge/platform.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
+import type { GitAuth, PlatformClient } from '#roles/ports/forge/platform.ts';
 import type { Config } from '../../../node/config/config.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { listOwnHookEvents } from '../shared/own-hooks.ts';

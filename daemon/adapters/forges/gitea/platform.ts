@@ -1,4 +1,4 @@
-import type { Platform } from '../../../../roles/ports/forge/platform.ts';
+import type { Platform } from '#roles/ports/forge/platform.ts';
 import { createGiteaAddresses } from './addresses.ts';
 import type { GiteaPlatformOptions, GiteaPlatformParts } from './platform-client.ts';
 

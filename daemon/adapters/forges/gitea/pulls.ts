@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ForgeCommit, IssueRef, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { ForgeCommit, IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { ifFound, type RestApi, type RestParameters, splitRepository, toPullParameters } from '../shared/rest.ts';
 import { type GiteaPull, isFromFork, PullSchema } from './shapes.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { IssueRef, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import { AccountSchema } from '../shared/polled-thread.ts';
 import type { RestApi } from '../shared/rest.ts';
 import { readPull } from './pulls.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import type { EffectKey } from '../../../../protocols/effects/effects.ts';
-import { parseEffectKey, parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import { hasResolvedNote, RESOLVED_LINE, withoutNote } from '../../../../protocols/effects/remark-note.ts';
-import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
-import type { ReviewThread, ReviewThreads } from '../../../../roles/ports/forge/review-threads.ts';
+import type { EffectKey } from '#protocols/effects/effects.ts';
+import { parseEffectKey, parseRemarkId } from '#protocols/effects/marker.ts';
+import { hasResolvedNote, RESOLVED_LINE, withoutNote } from '#protocols/effects/remark-note.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
+import type { ReviewThread, ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import { isBareRequest } from '../shared/bare-request.ts';
 import { listOwnComments } from '../shared/effects/comment.ts';
 import { isSameLogin, type OwnAccount } from '../shared/own-account.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseRemarkId } from '../../../../protocols/effects/marker.ts';
-import type { IssueRef, Listing } from '../../../../roles/ports/forge/forge.ts';
+import { parseRemarkId } from '#protocols/effects/marker.ts';
+import type { IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import { isSameLogin, type OwnAccount } from '../shared/own-account.ts';
 import { byId, ifFound, type RestApi, toPullParameters } from '../shared/rest.ts';
 import { parseField } from './marker-fields.ts';

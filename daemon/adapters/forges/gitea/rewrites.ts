@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
-import type { IssueRef, PullRewrites } from '../../../../roles/ports/forge/forge.ts';
+import { parseJson } from '#lib/json.ts';
+import type { IssueRef, PullRewrites } from '#roles/ports/forge/forge.ts';
 import { TimeSchema } from '../shared/polled-thread.ts';
 import type { RestApi } from '../shared/rest.ts';
 import { listTimelineEntries } from './timeline-entries.ts';

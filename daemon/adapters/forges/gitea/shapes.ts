@@ -1,12 +1,6 @@
 import * as z from 'zod';
-import { parseRepositoryName } from '../../../../protocols/repositories/repository-name.ts';
-import type {
-  ForgeCheck,
-  ForgeComment,
-  ForgeIssue,
-  ForgePullRequest,
-  ForgeReview,
-} from '../../../../roles/ports/forge/forge.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
+import type { ForgeCheck, ForgeComment, ForgeIssue, ForgePullRequest, ForgeReview } from '#roles/ports/forge/forge.ts';
 
 // Schemas for the fields that are read from Gitea's responses, and their conversion to the port's types.
 

@@ -1,5 +1,5 @@
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
-import { parseDiffLines } from '../../../../roles/text/diff/lines.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
 
 interface LinePosition {
   readonly path: string;

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { sumBy } from '../../../../lib/sum.ts';
-import type { IssueRef } from '../../../../roles/ports/forge/forge.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import {
   formatRequest,
   ifVisible,

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { TimelineEntry, WebhookLookups } from '../../../../roles/ports/forge/webhook-lookups.ts';
+import type { TimelineEntry, WebhookLookups } from '#roles/ports/forge/webhook-lookups.ts';
 import type { RestApi } from '../shared/rest.ts';
 import type { GiteaPermissions } from './permissions.ts';
 import { UserSchema } from './shapes.ts';

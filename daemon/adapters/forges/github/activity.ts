@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Forge, RepositoryActivity } from '../../../../roles/ports/forge/forge.ts';
+import type { Forge, RepositoryActivity } from '#roles/ports/forge/forge.ts';
 import { bindRepository, openActivity } from '../shared/activity.ts';
 import { DatedCommitSchema, ThreadSchema, toTimeParameter } from '../shared/activity-shapes.ts';
 import { type RestApi, splitRepository } from '../shared/rest.ts';

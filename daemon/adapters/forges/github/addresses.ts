@@ -1,4 +1,4 @@
-import type { ForgeAddresses } from '../../../../roles/ports/forge/platform.ts';
+import type { ForgeAddresses } from '#roles/ports/forge/platform.ts';
 import { parseFileUrl } from '../shared/file-url.ts';
 
 /** GitHub redirects `tree` to `blob` for a file. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { BaseLag, IssueRef } from '../../../../roles/ports/forge/forge.ts';
+import type { BaseLag, IssueRef } from '#roles/ports/forge/forge.ts';
 import { splitRepository, toPullParameters } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';
 import { fetchOne } from './fetch-one.ts';

@@ -1,8 +1,8 @@
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
-import type { Listing } from '../../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import type { GitHub } from './client.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { CheckOutput, CheckRef } from '../../../../roles/ports/forge/forge.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { CheckOutput, CheckRef } from '#roles/ports/forge/forge.ts';
 import { IdSchema, splitRepository } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
 import { fetchOne } from './fetch-one.ts';

@@ -1,8 +1,8 @@
 import { createPrivateKey } from 'node:crypto';
 import type { Octokit } from '@octokit/core';
 import * as z from 'zod';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import type { GitAccess } from '../../../../roles/ports/forge/platform.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { GitAccess } from '#roles/ports/forge/platform.ts';
 import type { KeyState } from '../../../node/config/secret.ts';
 import { formatRequest, splitRepository } from '../shared/rest.ts';
 import { ConditionalFetch } from './conditional-fetch.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Deliveries, DeliveryPage, HookDelivery } from '../../../../roles/ports/forge/deliveries.ts';
+import type { Deliveries, DeliveryPage, HookDelivery } from '#roles/ports/forge/deliveries.ts';
 import type { SweepTarget } from '../../../node/config/sections/sweep.ts';
 import { IdSchema } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters, GitHubResponse } from './client.ts';

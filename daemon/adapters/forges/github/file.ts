@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import * as z from 'zod';
-import type { ForgeFile } from '../../../../roles/ports/forge/forge.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../shared/file-content.ts';
 import { ifFound, splitRepository } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';

@@ -1,11 +1,5 @@
 import * as z from 'zod';
-import type {
-  ForgeCheck,
-  ForgeComment,
-  ForgeIssue,
-  ForgePullRequest,
-  ForgeReview,
-} from '../../../../roles/ports/forge/forge.ts';
+import type { ForgeCheck, ForgeComment, ForgeIssue, ForgePullRequest, ForgeReview } from '#roles/ports/forge/forge.ts';
 import { IdSchema } from '../shared/rest.ts';
 
 // Schemas for the fields that are read from GitHub's responses, and their conversion to the port's types.

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { PERMISSIONS } from '../../../../protocols/repositories/permission.ts';
+import { PERMISSIONS } from '#protocols/repositories/permission.ts';
 import type {
   ChangedFile,
   ChangeRef,
@@ -16,7 +16,7 @@ import type {
   ForgeReview,
   IssueRef,
   Listing,
-} from '../../../../roles/ports/forge/forge.ts';
+} from '#roles/ports/forge/forge.ts';
 import { readNames } from '../shared/activity.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { ifFound, type RestApi, splitRepository, toIssueParameters, toPullParameters } from '../shared/rest.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hasCode } from '../../../../protocols/errors.ts';
+import { hasCode } from '#protocols/errors.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../shared/branches/git-objects.ts';
 import { ifFound } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { truncateMessage } from '../shared/rest.ts';
 
 /**

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { GitHub, GitHubResponse } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { hasCode } from '../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../roles/ports/effects.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';
 import { mutate, requestGraphql } from './graphql.ts';

@@ -2,7 +2,7 @@ import { createAppAuth } from '@octokit/auth-app';
 import { Octokit } from '@octokit/core';
 import { handleWhen, IterableBackoff, retry } from 'cockatiel';
 import * as z from 'zod';
-import type { Logger, Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Logger, Runtime } from '#roles/ports/runtime.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 import { limitJobLogs } from '../shared/job-log-limit.ts';
 import { formatRequest } from '../shared/rest.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import type { OwnAccount } from '../shared/own-account.ts';
 import type { RestApi } from '../shared/rest.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseEffectKey } from '../../../../protocols/effects/marker.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
 import { isSameLogin } from '../shared/own-account.ts';
 import { byId, IdSchema } from '../shared/rest.ts';
 import type { GitHubParameters } from './client.ts';

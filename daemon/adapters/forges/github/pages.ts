@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import { formatRequest, type PaginationOptions } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';
 import { decodeResponse } from './decode-response.ts';

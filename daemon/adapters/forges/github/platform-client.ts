@@ -1,6 +1,6 @@
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
-import type { GitAccess, GitAuth, PlatformClient } from '../../../../roles/ports/forge/platform.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { GitAccess, GitAuth, PlatformClient } from '#roles/ports/forge/platform.ts';
 import type { Config } from '../../../node/config/config.ts';
 import type { SweepTarget } from '../../../node/config/sections/sweep.ts';
 import { withOwnIssues } from '../shared/own-issues.ts';

@@ -1,4 +1,4 @@
-import type { Platform } from '../../../../roles/ports/forge/platform.ts';
+import type { Platform } from '#roles/ports/forge/platform.ts';
 import type { PlatformParts } from '../shared/platform-parts.ts';
 import { createGitHubAddresses } from './addresses.ts';
 import type { PlatformOptions } from './platform-client.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { IssueRef, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import { AccountSchema, ThreadSchema, TimeSchema } from '../shared/polled-thread.ts';
 import { splitRepository, toPullParameters } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { exponentialBackoff } from '../../../../lib/backoff.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { HOUR_MS } from '../../../../protocols/time.ts';
-import { BACKGROUND_SHARE } from '../../../../protocols/work/dispatch.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { exponentialBackoff } from '#lib/backoff.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { HOUR_MS } from '#protocols/time.ts';
+import { BACKGROUND_SHARE } from '#protocols/work/dispatch.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** A response, or the error that `@octokit/request` wraps it in. */
 const HeadersSchema = z.record(z.string(), z.union([z.string(), z.number(), z.undefined()]));

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ListedRepository } from '../../../../roles/ports/forge/platform.ts';
+import type { ListedRepository } from '#roles/ports/forge/platform.ts';
 import { REPOSITORY_LIST } from '../shared/repository-list.ts';
 import { ifFound } from '../shared/rest.ts';
 import { type GitHub, INSTALLATION_REPOSITORIES } from './client.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import { hasCode } from '../../../../protocols/errors.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { hasCode } from '#protocols/errors.ts';
 import { RETRACTION_NOTE } from '../shared/effects/review-text.ts';
 import { IdSchema, ifFound, type toPullParameters } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';

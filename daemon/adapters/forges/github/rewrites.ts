@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { IssueRef, PullRewrites } from '../../../../roles/ports/forge/forge.ts';
+import type { IssueRef, PullRewrites } from '#roles/ports/forge/forge.ts';
 import { POLL_LIMITS, TimeSchema } from '../shared/polled-thread.ts';
 import { toIssueParameters } from '../shared/rest.ts';
 import type { GitHub } from './client.ts';

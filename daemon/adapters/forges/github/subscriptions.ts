@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Subscriptions } from '../../../../roles/ports/forge/platform.ts';
+import type { Subscriptions } from '#roles/ports/forge/platform.ts';
 import { listOwnHookEvents } from '../shared/own-hooks.ts';
 import { splitRepository } from '../shared/rest.ts';
 import { HOOKS, HookSchema } from '../shared/token-setup.ts';

@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface ThrottleOptions {
   /** Maximum number of concurrent requests. */

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /**
  * Writing files below this path requires a separate permission.

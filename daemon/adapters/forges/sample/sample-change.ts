@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ChangedFile, ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import type { ChangedFile, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 
 /** No account can own it: `.example` is reserved (RFC 2606), and GitHub allows no dot in a login. */
 const REPOSITORY = 'acme.example/shop';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Forge, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { Forge, Listing } from '#roles/ports/forge/forge.ts';
 import { COPY_DELAY_MS, copySamplePull, loadSampleFiles, SAMPLE_PULL } from './sample-change.ts';
 
 /** The sample's repository with its forge, which needs neither git nor a network. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { DatedCommit, Thread } from '../../../../roles/ports/forge/activity.ts';
+import type { DatedCommit, Thread } from '#roles/ports/forge/activity.ts';
 import { CommitSchema } from './commit-shape.ts';
 
 // The fields that the lists of GitHub and Gitea have in common.

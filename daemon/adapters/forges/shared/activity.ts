@@ -1,13 +1,13 @@
 import * as z from 'zod';
-import { withHostOf, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
+import { withHostOf, withoutHost } from '#protocols/repositories/repository-name.ts';
 import {
   type CommitFilter,
   type DatedCommit,
   MAX_ACTIVITY_ITEMS,
   type Tag,
   type Thread,
-} from '../../../../roles/ports/forge/activity.ts';
-import type { CommitRange, Listing, RepositoryActivity, RepositoryNames } from '../../../../roles/ports/forge/forge.ts';
+} from '#roles/ports/forge/activity.ts';
+import type { CommitRange, Listing, RepositoryActivity, RepositoryNames } from '#roles/ports/forge/forge.ts';
 import { NamedSchema, ReleaseSchema, ThreadSchema } from './activity-shapes.ts';
 import { ifFound, type PaginationOptions, type RestApi, type RestParameters, splitRepository } from './rest.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ForgeCommit } from '../../../../roles/ports/forge/forge.ts';
+import type { ForgeCommit } from '#roles/ports/forge/forge.ts';
 
 /**
  * https://docs.github.com/rest/commits/commits; the author is the account if there is one, otherwise the name in the

@@ -1,5 +1,5 @@
-import { decodeText } from '../../../../protocols/settings/text.ts';
-import type { ForgeFile } from '../../../../roles/ports/forge/forge.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 
 export const UNREADABLE_FILE: ForgeFile = { text: '', cut: true };
 

@@ -1,4 +1,4 @@
-import type { FileLink } from '../../../../roles/ports/forge/platform.ts';
+import type { FileLink } from '#roles/ports/forge/platform.ts';
 
 const REPOSITORY = /^[\w.-]+\/[\w.-]+(?=\/)/;
 /** Decoding can produce segments that the parser of URLs has not resolved. */

@@ -1,4 +1,4 @@
-import { classifyFailure, LOG_GAP, stripLogDecoration } from '../../../../roles/text/ci-log.ts';
+import { classifyFailure, LOG_GAP, stripLogDecoration } from '#roles/text/ci-log.ts';
 
 const LOG_PATH = /\/actions\/jobs\/\d+\/logs$/;
 /** A log can be gigabytes long. `earlier` is for its start, and for the failures before its end. */

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Forge, OwnIssue } from '../../../../roles/ports/forge/forge.ts';
+import type { Forge, OwnIssue } from '#roles/ports/forge/forge.ts';
 import { bindRepository, type RepositoryApi } from './activity.ts';
 import { isSameLogin, type OwnAccount } from './own-account.ts';
 import { splitRepository } from './rest.ts';

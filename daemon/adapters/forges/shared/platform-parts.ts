@@ -1,6 +1,6 @@
-import type { Diffs } from '../../../../roles/ports/forge/diffs.ts';
-import type { GitAuth } from '../../../../roles/ports/forge/platform.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Diffs } from '#roles/ports/forge/diffs.ts';
+import type { GitAuth } from '#roles/ports/forge/platform.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface PlatformParts {
   readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;

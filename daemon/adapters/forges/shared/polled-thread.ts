@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../lib/json.ts';
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '../../../../roles/ports/forge/feed.ts';
-import type { Webhook } from '../../../../roles/ports/ingest.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Act, FeedThread, ThreadState, ThreadUpdate, Timeline } from '#roles/ports/forge/feed.ts';
+import type { Webhook } from '#roles/ports/ingest.ts';
 import { IdSchema } from './rest.ts';
 
 /** Limits of the lists that a poll reads. */

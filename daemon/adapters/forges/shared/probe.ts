@@ -1,4 +1,4 @@
-import { hasCategory, type MeshError } from '../../../../protocols/errors.ts';
+import { hasCategory, type MeshError } from '#protocols/errors.ts';
 
 /** Awaits a request that only tests a token, and returns the forge's rejection, if any. Throws on an outage. */
 export async function probe(request: Promise<unknown>): Promise<MeshError | undefined> {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MAX_LISTED_REPOSITORIES } from '../../../../roles/ports/forge/platform.ts';
+import { MAX_LISTED_REPOSITORIES } from '#roles/ports/forge/platform.ts';
 
 /** How to read a list of repositories. */
 export const REPOSITORY_LIST = {

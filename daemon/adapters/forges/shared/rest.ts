@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { ignoreError } from '../../../../lib/ignore-error.ts';
-import { truncate } from '../../../../lib/truncate.ts';
-import type { EffectRef } from '../../../../protocols/effects/effects.ts';
-import { hasCategory, MeshError } from '../../../../protocols/errors.ts';
-import { parseRepositoryName } from '../../../../protocols/repositories/repository-name.ts';
-import { describeZodError } from '../../../../protocols/zod-error.ts';
-import type { IssueRef, Listing } from '../../../../roles/ports/forge/forge.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { EffectRef } from '#protocols/effects/effects.ts';
+import { hasCategory, MeshError } from '#protocols/errors.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
+import type { IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 
 /** Values for the placeholders in the route. The others become the query of a GET or the body. */
 export type RestParameters = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { ForgeSetup, TokenCheck } from '../../../../roles/ports/forge/forge-setup.ts';
+import type { ForgeSetup, TokenCheck } from '#roles/ports/forge/forge-setup.ts';
 import { type RestApi, type RestParameters, splitRepository } from './rest.ts';
 
 /** https://docs.github.com/rest/repos/webhooks */

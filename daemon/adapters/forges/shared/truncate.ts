@@ -1,4 +1,4 @@
-import { clipMarkdown } from '../../../../roles/text/markdown/clip-markdown.ts';
+import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
 
 /**
  * GitHub accepts a body of 65 536 characters, and a check summary of 65 535 bytes. This leaves room for the marker and

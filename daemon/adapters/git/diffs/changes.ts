@@ -1,9 +1,9 @@
-import { omitUndefined } from '../../../../lib/omit-undefined.ts';
-import { sumBy } from '../../../../lib/sum.ts';
-import { isPointer, parseGitMode } from '../../../../protocols/repositories/file-mode.ts';
-import type { DiffRequest } from '../../../../roles/ports/forge/diffs.ts';
-import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
-import { rankFiles } from '../../../../roles/text/diff/rank.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { sumBy } from '#lib/sum.ts';
+import { isPointer, parseGitMode } from '#protocols/repositories/file-mode.ts';
+import type { DiffRequest } from '#roles/ports/forge/diffs.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
+import { rankFiles } from '#roles/text/diff/rank.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 import { storeAsUtf8 } from './utf16.ts';
 

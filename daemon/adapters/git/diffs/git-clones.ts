@@ -1,6 +1,6 @@
-import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
-import type { Clones } from '../../../../roles/ports/forge/clones.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../origin/forge-origin.ts';
 import { toCloneUrl } from '../refs.ts';
 import { type ScratchClone, withScratchClone } from './scratch-clone.ts';

@@ -1,5 +1,5 @@
-import type { CommitHistory, DiffRequest, Diffs } from '../../../../roles/ports/forge/diffs.ts';
-import type { ChangedFile, CommitRange, Listing } from '../../../../roles/ports/forge/forge.ts';
+import type { CommitHistory, DiffRequest, Diffs } from '#roles/ports/forge/diffs.ts';
+import type { ChangedFile, CommitRange, Listing } from '#roles/ports/forge/forge.ts';
 import { validateSha } from '../refs.ts';
 import { type ChangeBounds, computeChanges } from './changes.ts';
 import { type CloneBounds, GitClones, type GitClonesOptions, type GitClonesParts } from './git-clones.ts';

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { MINUTE_MS } from '../../../../protocols/time.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import {
   type CommitDifference,
   type LinkedCommit,
   type OwnCommits,
   SHORT_HASH_CHARS,
-} from '../../../../roles/ports/code/own-commits.ts';
-import type { Listing } from '../../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+} from '#roles/ports/code/own-commits.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { validateSha } from '../refs.ts';
 import { GitClones, type GitClonesParts } from './git-clones.ts';
 import { isRangeShallow } from './history.ts';

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { CommitHistory } from '../../../../roles/ports/forge/diffs.ts';
-import type { CommitRange } from '../../../../roles/ports/forge/forge.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { CommitHistory } from '#roles/ports/forge/diffs.ts';
+import type { CommitRange } from '#roles/ports/forge/forge.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 
 /** Fetch depths below both commits, tried in order. */

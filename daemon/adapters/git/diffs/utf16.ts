@@ -1,4 +1,4 @@
-import { decodeText } from '../../../../protocols/settings/text.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import type { ScratchClone } from './scratch-clone.ts';
 
 /**

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
-import { hasCode } from '../../../../protocols/errors.ts';
-import { parseRepositoryName, withHostOf, withoutHost } from '../../../../protocols/repositories/repository-name.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
-import type { Forge } from '../../../../roles/ports/forge/forge.ts';
-import type { GitLogin } from '../../../../roles/ports/forge/platform.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { parseRepositoryName, withHostOf, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { GitLogin } from '#roles/ports/forge/platform.ts';
 import { SYSTEM_TIMERS } from '../../network/timers.ts';
 import { type ScratchClone, withScratchClone } from '../diffs/scratch-clone.ts';
 import type { GitCredential } from '../git.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import type { GitCredential } from '../git.ts';
 import type { LfsObject, OpenLfsObject } from './origin.ts';
 

@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import * as z from 'zod';
-import { errorMessage, hasCode } from '../../../../protocols/errors.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Git } from '../git.ts';
 import { splitSafePath } from '../safe-path.ts';
 import { listCommitFiles } from '../shallow-clone.ts';

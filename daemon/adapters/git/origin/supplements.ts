@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
+import { parseJson } from '#lib/json.ts';
 import type { Snapshot } from '../snapshots.ts';
 import { findLfsFiles, LfsStore } from './lfs.ts';
 import { markUnchanged, writeMinimalGit } from './minimal-git.ts';

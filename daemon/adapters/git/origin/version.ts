@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Origin } from './origin.ts';
 
 /** Higher than any minimum that a plugin or the project's own configuration requires. */

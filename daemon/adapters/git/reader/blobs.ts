@@ -1,5 +1,5 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Git } from '../git.ts';
 import { listCommitFiles, type TreeFile } from '../shallow-clone.ts';
 import type { LocalCommit } from './git-directories.ts';

@@ -1,10 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { Outages } from '../../../../lib/outages.ts';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { isUnavailable } from '../../../../roles/policy/failure.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { Outages } from '#lib/outages.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../origin/forge-origin.ts';
 import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
 import { listWithinBounds, type TreeFile } from '../shallow-clone.ts';

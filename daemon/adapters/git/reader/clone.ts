@@ -1,8 +1,8 @@
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { gitTimeoutError } from '../../../../roles/policy/failure.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { gitTimeoutError } from '#roles/policy/failure.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { Git, type GitCredential } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
 import { isSha } from '../refs.ts';

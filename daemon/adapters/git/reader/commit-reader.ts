@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type {
   FilesQuery,
   GitReader,
@@ -6,8 +6,8 @@ import type {
   GrepResult,
   LineCommit,
   LineHistoryQuery,
-} from '../../../../roles/ports/code/git-reader.ts';
-import type { Listing } from '../../../../roles/ports/forge/forge.ts';
+} from '#roles/ports/code/git-reader.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import { deadlineSignal } from '../../network/timers.ts';
 import { readTextFiles } from './blobs.ts';
 import type { CommitRequest, GitDirectories, LocalCommit } from './git-directories.ts';

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { Git } from '../git.ts';
 
 /** In the C locale, `.` matches one byte and case folding is ASCII-only. */

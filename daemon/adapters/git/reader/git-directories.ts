@@ -1,4 +1,4 @@
-import type { Revision } from '../../../../roles/ports/code/git-reader.ts';
+import type { Revision } from '#roles/ports/code/git-reader.ts';
 import type { Git } from '../git.ts';
 import type { TreeFile } from '../shallow-clone.ts';
 

@@ -1,6 +1,6 @@
-import { MeshError } from '../../../../protocols/errors.ts';
-import { compareText } from '../../../../protocols/ids.ts';
-import type { GrepQuery, GrepResult, LineMatch } from '../../../../roles/ports/code/git-reader.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { GrepQuery, GrepResult, LineMatch } from '#roles/ports/code/git-reader.ts';
 import { listCommitFiles } from '../shallow-clone.ts';
 import { filterLines, NO_MATCH_CODE, patternError, TEXT_LOCALE } from './filter-lines.ts';
 import type { LocalCommit } from './git-directories.ts';

@@ -1,5 +1,5 @@
-import type { LineChange } from '../../../../roles/ports/code/git-reader.ts';
-import { type DiffLine, parseDiffLines } from '../../../../roles/text/diff/lines.ts';
+import type { LineChange } from '#roles/ports/code/git-reader.ts';
+import { type DiffLine, parseDiffLines } from '#roles/text/diff/lines.ts';
 import { readTextFiles } from './blobs.ts';
 import type { LocalCommit } from './git-directories.ts';
 

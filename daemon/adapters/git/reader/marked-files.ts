@@ -1,6 +1,6 @@
-import { decodeText } from '../../../../protocols/settings/text.ts';
-import type { LineMatch } from '../../../../roles/ports/code/git-reader.ts';
-import { splitLines } from '../../../../roles/text/diff/hunks.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import type { LineMatch } from '#roles/ports/code/git-reader.ts';
+import { splitLines } from '#roles/text/diff/hunks.ts';
 import { readTextFiles } from './blobs.ts';
 import type { LocalCommit } from './git-directories.ts';
 

@@ -1,5 +1,5 @@
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** Counted from the start of the fetch, so that a task with many calls waits only once. */
 export const MAX_WAIT_MS = 30_000;

@@ -1,13 +1,7 @@
 import type { Node } from 'web-tree-sitter';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { errorMessage, hasCode } from '../../../../protocols/errors.ts';
-import type {
-  FileKind,
-  IndexedFile,
-  IndexUpdate,
-  Retrieval,
-  SearchHit,
-} from '../../../../roles/ports/code/retrieval.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
+import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '#roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
 import { MAX_CHUNK_LINES, mergeSmallChunks, splitIntoBlocks } from './code-chunk.ts';
 import { FileIndex } from './file-index.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 
 /** Turns texts into unit vectors with the same number of dimensions. */

@@ -1,11 +1,5 @@
 import MiniSearch, { type SearchResult } from 'minisearch';
-import type {
-  FileKind,
-  IndexedFile,
-  IndexUpdate,
-  SkippedFile,
-  SkipReason,
-} from '../../../../roles/ports/code/retrieval.ts';
+import type { FileKind, IndexedFile, IndexUpdate, SkippedFile, SkipReason } from '#roles/ports/code/retrieval.ts';
 import { classifyFile, findExclusionByName, findExclusionByText } from './file-kinds.ts';
 import type { RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';

@@ -1,4 +1,4 @@
-import type { FileKind, SkipReason } from '../../../../roles/ports/code/retrieval.ts';
+import type { FileKind, SkipReason } from '#roles/ports/code/retrieval.ts';
 
 const LOCK_FILES =
   /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lockb?|deno\.lock|Cargo\.lock|Gemfile\.lock|poetry\.lock|uv\.lock|Pipfile\.lock|composer\.lock|mix\.lock|go\.sum|flake\.lock|packages\.lock\.json)$/;

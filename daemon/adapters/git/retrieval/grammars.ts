@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Language, Parser, type Tree } from 'web-tree-sitter';
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 
 /** File extension → grammar of @vscode/tree-sitter-wasm. */
 const GRAMMARS: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import type { Snippet } from '../../../../roles/ports/code/retrieval.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Snippet } from '#roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
 import { extractTerms } from './terms.ts';
 

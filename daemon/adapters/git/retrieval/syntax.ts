@@ -1,6 +1,6 @@
 import type { Node } from 'web-tree-sitter';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { SourcePlace, Syntax, SyntaxProblem } from '../../../../roles/ports/code/syntax.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { SourcePlace, Syntax, SyntaxProblem } from '#roles/ports/code/syntax.ts';
 import type { Grammars } from './grammars.ts';
 
 /** Further problems usually follow from the first ones. */

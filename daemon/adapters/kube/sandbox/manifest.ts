@@ -1,5 +1,5 @@
-import { omitUndefined } from '../../../../lib/omit-undefined.ts';
-import type { TestService } from '../../../../protocols/repositories/test-environment.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { TestService } from '#protocols/repositories/test-environment.ts';
 import { LEASE_DIR, type SandboxPodSpec, STORE_DIR } from '../../sandbox/shared/pods.ts';
 import { buildPodMetadata, buildRestrictedPodSpec, CONTAINER_SECURITY, type Placement } from '../job-manifest.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { truncate } from '../../../../lib/truncate.ts';
+import { truncate } from '#lib/truncate.ts';
 import type { PodLoss } from '../../sandbox/shared/pods.ts';
 import { KubePodSchema } from '../object-schemas.ts';
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { type SandboxPod, type SandboxPodSpec, type SandboxPods, toLossError } from '../../sandbox/shared/pods.ts';
 import type { KubeClient } from '../client.ts';
 import { buildSandboxJob, SANDBOX_LABEL, type SandboxJobSettings } from './manifest.ts';

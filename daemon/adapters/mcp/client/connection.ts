@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CallToolResult, Client } from '@modelcontextprotocol/client';
-import type { Clock } from '../../../../lib/clock.ts';
-import { isObject, type JsonObject, parseJson } from '../../../../lib/json.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { McpConnection, McpResult, McpToolInfo } from '../../../../roles/ports/node-tools.ts';
+import type { Clock } from '#lib/clock.ts';
+import { isObject, type JsonObject, parseJson } from '#lib/json.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { McpConnection, McpResult, McpToolInfo } from '#roles/ports/node-tools.ts';
 import type { McpEndpoint } from './session.ts';
 
 export interface McpServerOptions extends Omit<McpEndpoint, 'allowed' | 'startTimeoutMs'> {

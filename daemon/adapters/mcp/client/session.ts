@@ -1,6 +1,6 @@
 import { Client, StreamableHTTPClientTransport, type Transport } from '@modelcontextprotocol/client';
 import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
-import { asObject } from '../../../../lib/json.ts';
+import { asObject } from '#lib/json.ts';
 import type { Secret } from '../../../node/config/secret.ts';
 import { repairToolList } from './tool-list.ts';
 

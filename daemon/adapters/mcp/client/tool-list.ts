@@ -1,5 +1,5 @@
 import type { JSONRPCMessage } from '@modelcontextprotocol/client';
-import { asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
+import { asObject, isObject, type JsonObject } from '#lib/json.ts';
 
 /**
  * Reduces a list of tools to the allowed ones, in a form that the SDK accepts: it rejects the whole list for one invalid

@@ -1,7 +1,7 @@
-import { errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import type { ConnectionProblem } from '../../../../roles/ports/orgs/border.ts';
-import type { KnownOrg } from '../../../../roles/ports/orgs/org-policy.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { ConnectionProblem } from '#roles/ports/orgs/border.ts';
+import type { KnownOrg } from '#roles/ports/orgs/org-policy.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import { computeDialBackoffMs } from '../backoff.ts';
 import { explainDialError } from '../dial.ts';

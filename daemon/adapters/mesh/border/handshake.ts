@@ -1,9 +1,9 @@
 import type { Connection, Stream } from '@libp2p/interface';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
-import type { Link } from '../../../../roles/ports/mesh/links.ts';
-import type { CredentialHolder } from '../../../../roles/ports/orgs/credentials.ts';
-import type { Logger } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import type { Link } from '#roles/ports/mesh/links.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import type { FrameLimits } from '../frame-splitter.ts';
 import { StreamLink } from '../link.ts';
 import { MEMBER_LIMITS } from './limits.ts';

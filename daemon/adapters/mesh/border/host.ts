@@ -2,10 +2,10 @@ import type { Connection, ConnectionGater, Libp2p, PrivateKey, Stream } from '@l
 import type { Multiaddr } from '@multiformats/multiaddr';
 import { multiaddr } from '@multiformats/multiaddr';
 import { createLibp2p } from 'libp2p';
-import { withTimeout } from '../../../../lib/timeout.ts';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import { BORDER_PROTOCOL } from '../../../../protocols/orgs/border.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { withTimeout } from '#lib/timeout.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { BORDER_PROTOCOL } from '#protocols/orgs/border.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { type HostPort, parseHostPort, toListenError, toMultiaddr, withoutPeer } from '../addresses.ts';
 import type { Networks } from '../networks.ts';
 import { PendingHandshakes } from './pending-handshakes.ts';

@@ -1,4 +1,4 @@
-import { BORDER_LIMITS } from '../../../../protocols/orgs/border.ts';
+import { BORDER_LIMITS } from '#protocols/orgs/border.ts';
 import type { FrameLimits } from '../frame-splitter.ts';
 
 /** Limits for connections with other orgs. Times are in milliseconds. */

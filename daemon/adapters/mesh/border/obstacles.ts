@@ -1,5 +1,5 @@
-import type { ConnectionProblem } from '../../../../roles/ports/orgs/border.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { ConnectionProblem } from '#roles/ports/orgs/border.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** A partner redials within a minute, so an older obstacle is stale. */
 const OBSTACLE_TTL_MS = 90_000;

@@ -1,10 +1,10 @@
-import { asMeshError, errorMessage, hasCode, MeshError } from '../../../../protocols/errors.ts';
-import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '../../../../protocols/orgs/border.ts';
-import type { SignedRevocations } from '../../../../protocols/orgs/credential.ts';
-import { decodeBorderFrame, encodeBorderFrame } from '../../../../protocols/wire/border-frames.ts';
-import type { Link } from '../../../../roles/ports/mesh/links.ts';
-import type { CredentialHolder } from '../../../../roles/ports/orgs/credentials.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { asMeshError, errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { BORDER_LIMITS, type BorderReply, type BorderRequest } from '#protocols/orgs/border.ts';
+import type { SignedRevocations } from '#protocols/orgs/credential.ts';
+import { decodeBorderFrame, encodeBorderFrame } from '#protocols/wire/border-frames.ts';
+import type { Link } from '#roles/ports/mesh/links.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 import type { OrgLimiter } from './org-limiter.ts';
 

@@ -1,7 +1,7 @@
-import type { BorderReply, BorderRequest } from '../../../../protocols/orgs/border.ts';
-import type { Border } from '../../../../roles/ports/orgs/border.ts';
-import type { CredentialHolder } from '../../../../roles/ports/orgs/credentials.ts';
-import type { Meter, Runtime } from '../../../../roles/ports/runtime.ts';
+import type { BorderReply, BorderRequest } from '#protocols/orgs/border.ts';
+import type { Border } from '#roles/ports/orgs/border.ts';
+import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 
 export type BorderRequestHandler = Parameters<Border['serve']>[0];

@@ -1,6 +1,6 @@
 import type { Connection } from '@libp2p/interface';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { LIMITS } from './limits.ts';
 
 export interface PendingHandshakesParts {

@@ -1,8 +1,8 @@
 import { isIP } from 'node:net';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import { computeDigest, type PeerId } from '../../../../protocols/ids.ts';
-import { isNewer, type Presence, presenceIntervalMs } from '../../../../protocols/presence.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { computeDigest, type PeerId } from '#protocols/ids.ts';
+import { isNewer, type Presence, presenceIntervalMs } from '#protocols/presence.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { parseHostPort } from '../addresses.ts';
 import { MAX_ADDRESSES } from '../own-addresses.ts';
 

@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 import type { AddressBook } from './address-book.ts';
 import type { Discovery } from './discovery.ts';
 

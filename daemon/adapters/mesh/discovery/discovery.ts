@@ -1,4 +1,4 @@
-import type { PeerId } from '../../../../protocols/ids.ts';
+import type { PeerId } from '#protocols/ids.ts';
 
 /** A peer that this node may connect with. */
 export interface KnownPeer {

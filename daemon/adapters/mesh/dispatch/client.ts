@@ -1,10 +1,10 @@
-import { asMeshError, MeshError } from '../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { LIMITS, PROTOCOLS } from '../../../../protocols/names.ts';
-import { decodeDispatchReply, encodeNote, encodeOffer } from '../../../../protocols/wire/dispatch-frames.ts';
-import type { Note, Offer, OfferReply } from '../../../../protocols/work/dispatch.ts';
-import type { Link, Mesh } from '../../../../roles/ports/mesh/links.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { LIMITS, PROTOCOLS } from '#protocols/names.ts';
+import { decodeDispatchReply, encodeNote, encodeOffer } from '#protocols/wire/dispatch-frames.ts';
+import type { Note, Offer, OfferReply } from '#protocols/work/dispatch.ts';
+import type { Link, Mesh } from '#roles/ports/mesh/links.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface DispatchClientOptions {
   readonly inFlight: number;

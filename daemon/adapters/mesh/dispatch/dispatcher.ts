@@ -1,9 +1,9 @@
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../../protocols/names.ts';
-import { OFFER_DEADLINE_MS } from '../../../../protocols/work/dispatch.ts';
-import type { Dispatcher, DispatchHandler } from '../../../../roles/ports/mesh/dispatcher.ts';
-import type { Mesh } from '../../../../roles/ports/mesh/links.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { OFFER_DEADLINE_MS } from '#protocols/work/dispatch.ts';
+import type { Dispatcher, DispatchHandler } from '#roles/ports/mesh/dispatcher.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { DispatchClient } from './client.ts';
 import { serveDispatch } from './server.ts';
 

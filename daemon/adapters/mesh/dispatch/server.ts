@@ -1,10 +1,10 @@
-import { asMeshError, errorMessage } from '../../../../protocols/errors.ts';
-import { decodeDispatchRequest, encodeDispatchReply } from '../../../../protocols/wire/dispatch-frames.ts';
-import type { Offer, OfferReply } from '../../../../protocols/work/dispatch.ts';
-import type { DispatchHandler } from '../../../../roles/ports/mesh/dispatcher.ts';
-import type { Link, LinkHandler } from '../../../../roles/ports/mesh/links.ts';
-import { SendBacklog } from '../../../../roles/ports/mesh/send-backlog.ts';
-import type { Logger } from '../../../../roles/ports/runtime.ts';
+import { asMeshError, errorMessage } from '#protocols/errors.ts';
+import { decodeDispatchRequest, encodeDispatchReply } from '#protocols/wire/dispatch-frames.ts';
+import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
+import type { DispatchHandler } from '#roles/ports/mesh/dispatcher.ts';
+import type { Link, LinkHandler } from '#roles/ports/mesh/links.ts';
+import { SendBacklog } from '#roles/ports/mesh/send-backlog.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 
 /** Offers from one peer that are processed at once; a well-behaved peer keeps far fewer in flight. */
 const MAX_CONCURRENT_OFFERS = 256;

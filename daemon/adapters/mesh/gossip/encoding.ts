@@ -1,6 +1,6 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { LIMITS } from '../../../../protocols/names.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { LIMITS } from '#protocols/names.ts';
 
 /** The built-in generals of protocols/generals.ts at the time when this version of the wire format was defined. */
 const SPECIALISATIONS = {

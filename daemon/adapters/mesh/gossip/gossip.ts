@@ -1,18 +1,14 @@
 import { setImmediate } from 'node:timers/promises';
 import { type GossipSub, type Message, TopicValidatorResult } from '@libp2p/gossipsub';
 import type { Stream } from '@libp2p/interface';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { type PeerId, parsePeerId } from '../../../../protocols/ids.ts';
-import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '../../../../protocols/names.ts';
-import type { NodeCard } from '../../../../protocols/presence.ts';
-import { decodeFrame } from '../../../../protocols/wire/frames.ts';
-import {
-  type GossipMessages,
-  type GossipVerdict,
-  validateGossip,
-} from '../../../../protocols/wire/gossip-validation.ts';
-import type { Mesh } from '../../../../roles/ports/mesh/links.ts';
-import type { Meter, Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { type PeerId, parsePeerId } from '#protocols/ids.ts';
+import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '#protocols/names.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { decodeFrame } from '#protocols/wire/frames.ts';
+import { type GossipMessages, type GossipVerdict, validateGossip } from '#protocols/wire/gossip-validation.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
 import { DirectReach } from '../direct-reach.ts';
 import { GRAYLIST_SCORE, setHeartbeat } from '../libp2p-settings.ts';

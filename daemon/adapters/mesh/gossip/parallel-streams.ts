@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Connection, Stream, Topology } from '@libp2p/interface';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { Logger } from '../../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 
 type Registrar = GossipSubComponents['registrar'];
 type StreamRequest = Parameters<Connection['newStream']>;

@@ -1,9 +1,9 @@
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../../protocols/names.ts';
-import { encodeFrame } from '../../../../protocols/wire/frames.ts';
-import type { Link, LinkHandler, Mesh } from '../../../../roles/ports/mesh/links.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { encodeFrame } from '#protocols/wire/frames.ts';
+import type { Link, LinkHandler, Mesh } from '#roles/ports/mesh/links.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface PresenceLinksParts {
   readonly streams: Pick<Mesh, 'open'>;

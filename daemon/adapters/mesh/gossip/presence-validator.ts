@@ -1,7 +1,7 @@
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { TOPICS } from '../../../../protocols/names.ts';
-import type { Presence } from '../../../../protocols/presence.ts';
-import { type GossipVerdict, validateGossip } from '../../../../protocols/wire/gossip-validation.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { TOPICS } from '#protocols/names.ts';
+import type { Presence } from '#protocols/presence.ts';
+import { type GossipVerdict, validateGossip } from '#protocols/wire/gossip-validation.ts';
 
 /** The two fields that differ between any two presences, as a node writes them. */
 const COUNTER_AND_CLOCK = /,"counter":(0|[1-9]\d{0,14}),"clock":(0|[1-9]\d{0,14}),/;

@@ -1,7 +1,7 @@
 import type { Connection, Stream } from '@libp2p/interface';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import type { Meter, Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import type { Admission } from '../admission.ts';
 import type { Connections } from '../connections.ts';
 import { IDENTIFY_TIMEOUT_MS } from '../libp2p-settings.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { errorMessage } from '../../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { ControlServer } from './machine-list.ts';
 import type { Machine } from './machines.ts';
 

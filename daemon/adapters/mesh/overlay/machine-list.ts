@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Machine, OverlayPath } from './machines.ts';
 
 /** Lists the machines of a tailnet. */

@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { HostPort } from '../addresses.ts';
 import type { AddressSource } from '../discovery/address-source.ts';
 import type { JoinProblem } from '../discovery/finder.ts';

@@ -1,6 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import * as z from 'zod';
-import { errorMessage } from '../../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { ControlServer } from './machine-list.ts';
 import type { Machine } from './machines.ts';
 

@@ -1,4 +1,4 @@
-import type { ModelCall } from '../../../../roles/ports/models/model-provider.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import type { RequestTerms } from '../protocol.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { ChatCompletionMessageParam } from 'openai/resources/chat/completions';
-import type { Message } from '../../../../roles/ports/models/model.ts';
-import type { ModelCall } from '../../../../roles/ports/models/model-provider.ts';
+import type { Message } from '#roles/ports/models/model.ts';
+import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { toMessageParam } from '../chat-message.ts';
 import type { RequestTerms } from '../protocol.ts';
 import { CACHE_MARK, type CachePlan } from './cache-plan.ts';

@@ -1,15 +1,15 @@
 import { APIConnectionError, APIConnectionTimeoutError, APIError } from 'openai';
-import { asObject, parseJson } from '../../../../lib/json.ts';
-import { sumBy } from '../../../../lib/sum.ts';
-import { truncate } from '../../../../lib/truncate.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
+import { asObject, parseJson } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
+import { truncate } from '#lib/truncate.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import {
   contextOverflowError,
   keyRefusedError,
   policyRefusalError,
   type TokenCounts,
-} from '../../../../roles/ports/models/model-provider.ts';
+} from '#roles/ports/models/model-provider.ts';
 import { describeRefusal, findErrorRefusal } from './policy-refusals.ts';
 import {
   findExceededTokenRate,

@@ -1,5 +1,5 @@
-import { asList, asObject, type JsonObject, parseJson } from '../../../../lib/json.ts';
-import { truncate } from '../../../../lib/truncate.ts';
+import { asList, asObject, type JsonObject, parseJson } from '#lib/json.ts';
+import { truncate } from '#lib/truncate.ts';
 import { getErrorText, getUpstreamError, type ServerError, unwrapError } from './server-errors.ts';
 
 /** A safety classifier, a content filter or the model itself declined the content of a request. */

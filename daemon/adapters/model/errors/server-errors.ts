@@ -1,5 +1,5 @@
 import { APIError } from 'openai';
-import { asList, asObject, isObject, type JsonObject } from '../../../../lib/json.ts';
+import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
 
 export type ServerError = InstanceType<typeof APIError>;
 

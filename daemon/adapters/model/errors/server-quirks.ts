@@ -1,6 +1,6 @@
-import { asObject } from '../../../../lib/json.ts';
-import type { ToolSpec } from '../../../../roles/ports/models/model.ts';
-import type { ContextOverflow } from '../../../../roles/ports/models/model-provider.ts';
+import { asObject } from '#lib/json.ts';
+import type { ToolSpec } from '#roles/ports/models/model.ts';
+import type { ContextOverflow } from '#roles/ports/models/model-provider.ts';
 import type { OptionalPart, ProtocolName } from '../protocol.ts';
 import { findExceededTokenRate, getErrorText, type ServerError } from './server-errors.ts';
 

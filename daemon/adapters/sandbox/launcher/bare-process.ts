@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { BubblewrapEnd, BubblewrapHandlers } from '../shared/bubblewrap.ts';
 import type { BubblewrapLimits } from '../shared/bubblewrap-args.ts';
 import { findMarkedPids, killNow, killOrphans, SANDBOX_MARK, terminate } from '../shared/orphans.ts';

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { JobSpec } from '../../../../roles/ports/runs/jobs.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { JobSpec } from '#roles/ports/runs/jobs.ts';
 
 export interface JobSecrets {
   /** Contents of files for git, by Secret name and key. */

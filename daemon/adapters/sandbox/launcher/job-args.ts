@@ -1,5 +1,5 @@
 import { basename, delimiter, dirname, join } from 'node:path';
-import { JOB_PATHS, type JobSpec } from '../../../../roles/ports/runs/jobs.ts';
+import { JOB_PATHS, type JobSpec } from '#roles/ports/runs/jobs.ts';
 import { buildCaVariables, CA_BUNDLE_FILE } from '../../network/child-variables.ts';
 import {
   type BubblewrapLimits,

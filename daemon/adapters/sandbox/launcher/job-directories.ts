@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { chown, lstat, mkdir, open, readdir, rm, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { JobName, JobSpec } from '../../../../roles/ports/runs/jobs.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { JobName, JobSpec } from '#roles/ports/runs/jobs.ts';
 import { CA_BUNDLE_FILE } from '../../network/child-variables.ts';
 
 /** Directories of one job on this machine. */

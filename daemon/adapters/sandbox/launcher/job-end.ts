@@ -1,4 +1,4 @@
-import type { ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
+import type { ObservedJob } from '#roles/ports/runs/jobs.ts';
 import type { BubblewrapEnd } from '../shared/bubblewrap.ts';
 
 /** Why the launcher ended a job. */

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { JobSpec, ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { JobSpec, ObservedJob } from '#roles/ports/runs/jobs.ts';
 import { Bubblewrap } from '../shared/bubblewrap.ts';
 import type { SandboxPaths } from '../shared/bubblewrap-args.ts';
 import { Tail } from '../shared/tail.ts';

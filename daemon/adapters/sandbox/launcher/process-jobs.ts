@@ -1,7 +1,7 @@
-import { asMeshError, MeshError } from '../../../../protocols/errors.ts';
-import type { Trust } from '../../../../protocols/events/event.ts';
-import type { RunId } from '../../../../protocols/work/run.ts';
-import type { JobName, JobSpec, Jobs, ObservedJob } from '../../../../roles/ports/runs/jobs.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
+import type { Trust } from '#protocols/events/event.ts';
+import type { RunId } from '#protocols/work/run.ts';
+import type { JobName, JobSpec, Jobs, ObservedJob } from '#roles/ports/runs/jobs.ts';
 import { killOrphans } from '../shared/orphans.ts';
 import { resolveSandboxPaths } from '../shared/sandbox-paths.ts';
 import { type JobSecrets, readSecrets } from './host-secrets.ts';

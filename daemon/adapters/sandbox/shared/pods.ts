@@ -1,6 +1,6 @@
 import type { Readable, Writable } from 'node:stream';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { TestService } from '../../../../protocols/repositories/test-environment.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { TestService } from '#protocols/repositories/test-environment.ts';
 
 /** Starts the Pods of sandboxes. */
 export interface SandboxPods {

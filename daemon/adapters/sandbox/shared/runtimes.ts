@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { glob, realpath } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { compareVersions } from '../../../../lib/versions.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { Toolchain } from './bubblewrap-args.ts';
 import { type HostEnvironment, toToolchain } from './toolchains.ts';
 

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /** Returns the value of a kernel setting such as `user.max_user_namespaces`; undefined if there is none. */
 export type ReadSysctl = (name: string) => Promise<string | undefined>;

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { sumBy } from '../../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { BubblewrapLimits } from './bubblewrap-args.ts';
 
 export type ExceededLimit = 'memory' | 'processes';

@@ -1,6 +1,6 @@
 import { lstat, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DAY_MS } from '../../../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 
 /**
  * Removes the matching entries of a directory that were last modified over a day ago. Nothing closes the workspace of

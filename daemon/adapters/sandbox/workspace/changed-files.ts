@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import type { CommandChanges, SandboxCommand, SandboxResult } from '../../../../roles/ports/code/workspace.ts';
+import type { CommandChanges, SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
 import { MAX_REPORT_BYTES, START_MARKER, WORK_DIR } from './sandbox-args.ts';
 
 const [REMOVED, TOO_LARGE, END] = ['-', '!', 'end'];

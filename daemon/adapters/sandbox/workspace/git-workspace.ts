@@ -1,16 +1,10 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
-import { hasCode } from '../../../../protocols/errors.ts';
-import type { GrepQuery, GrepResult } from '../../../../roles/ports/code/git-reader.ts';
-import type {
-  AddedPackages,
-  BaseFile,
-  SandboxCommand,
-  SandboxResult,
-  Workspace,
-} from '../../../../roles/ports/code/workspace.ts';
-import type { ChangedFile, Listing } from '../../../../roles/ports/forge/forge.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { GrepQuery, GrepResult } from '#roles/ports/code/git-reader.ts';
+import type { AddedPackages, BaseFile, SandboxCommand, SandboxResult, Workspace } from '#roles/ports/code/workspace.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { computeChanges } from '../../git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
 import type { Git } from '../../git/git.ts';

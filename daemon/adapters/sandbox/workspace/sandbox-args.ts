@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import type { SandboxCommand } from '../../../../roles/ports/code/workspace.ts';
+import type { SandboxCommand } from '#roles/ports/code/workspace.ts';
 import {
   type BubblewrapLimits,
   buildBubblewrapArgs,

@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { sumBy } from '../../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import { TAR_BLOCKS, WORK_DIR } from './sandbox-args.ts';
 
 const PAGE_BYTES = 4_096;

@@ -1,4 +1,4 @@
-import { IMAGE_NOTE, type SandboxResult, type WorkspaceSpec } from '../../../../roles/ports/code/workspace.ts';
+import { IMAGE_NOTE, type SandboxResult, type WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import { explainExhaustedLimits } from './exhausted-limits.ts';
 
 export type Unsupported = Pick<WorkspaceSpec, 'image' | 'services'>;

@@ -1,7 +1,7 @@
 import type { Server } from 'node:http';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { TestService } from '../../../../protocols/repositories/test-environment.ts';
-import type { SandboxCommand, SandboxResult } from '../../../../roles/ports/code/workspace.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { TestService } from '#protocols/repositories/test-environment.ts';
+import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
 import type { Toolchain } from '../shared/bubblewrap-args.ts';
 import type { InstalledRuntime, RuntimeKind } from '../shared/runtimes.ts';
 

@@ -1,7 +1,7 @@
 import { constants, type Stats } from 'node:fs';
 import { lstat, mkdir, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { splitSafePath } from '../../git/safe-path.ts';
 
 export interface TreeBounds {

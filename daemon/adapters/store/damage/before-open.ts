@@ -1,5 +1,5 @@
 import { Level } from 'level';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { toOpenError } from '../failures.ts';
 import { surveyStore } from '../files/survey.ts';
 import { describeDamage } from '../files/verify.ts';

@@ -1,8 +1,8 @@
 import { copyFile, link, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Level } from 'level';
-import { logKey } from '../../../../protocols/ids.ts';
-import { chainHash, genesisHash, type SignedHead } from '../../../../protocols/records/log-chain.ts';
+import { logKey } from '#protocols/ids.ts';
+import { chainHash, genesisHash, type SignedHead } from '#protocols/records/log-chain.ts';
 import { isJournal, isTableFile } from '../files/names.ts';
 import { findBadBlocks, invalidateBlocks } from '../files/table-file.ts';
 import { asDamage } from '../files/verify.ts';

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { Logger, Runtime } from '../../../../roles/ports/runtime.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { Logger, Runtime } from '#roles/ports/runtime.ts';
 import { type FileBackedDatabase, listTableFiles } from '../files/live-files.ts';
 import { CURRENT, isJournal, isManifest } from '../files/names.ts';
 import { describeDamage, FILE_MISSING, type FileDamage } from '../files/verify.ts';

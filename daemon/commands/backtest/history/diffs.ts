@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import { type Hunk, listSide, parseHunks } from '../../../../roles/text/diff/hunks.ts';
-import { classifyGenerated } from '../../../../roles/text/diff/rank.ts';
+import { sumBy } from '#lib/sum.ts';
+import { type Hunk, listSide, parseHunks } from '#roles/text/diff/hunks.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import type { Commit } from './commit-graph.ts';
 import type { Repository } from './repository.ts';
 import { isSourcePath, stripFormatting } from './source-code.ts';

@@ -1,4 +1,4 @@
-import type { BacktestSample, FixKind } from '../../../../protocols/api/backtest.ts';
+import type { BacktestSample, FixKind } from '#protocols/api/backtest.ts';
 
 /**
  * How sure it is that a change introduced the bug that a fix corrected.

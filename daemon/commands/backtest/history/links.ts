@@ -1,5 +1,5 @@
-import { plural } from '../../../../lib/plural.ts';
-import { sumBy } from '../../../../lib/sum.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { Blame, BlamedLine, BlameParts } from './blame.ts';
 import type { Commit, CommitGraph } from './commit-graph.ts';
 import { exceeds, type SourceChange } from './diffs.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { Git } from '../../../adapters/git/git.ts';
 import type { Checkout } from '../../review/checkout/checkout.ts';
 import { GIT_TIMEOUT_MS, MAX_OUTPUT_BYTES } from './limits.ts';

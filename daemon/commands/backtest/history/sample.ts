@@ -1,5 +1,5 @@
-import { type BacktestSample, type FixKind, SAMPLE_LINES } from '../../../../protocols/api/backtest.ts';
-import type { Hunk } from '../../../../roles/text/diff/hunks.ts';
+import { type BacktestSample, type FixKind, SAMPLE_LINES } from '#protocols/api/backtest.ts';
+import type { Hunk } from '#roles/text/diff/hunks.ts';
 import type { Change, Culprit, Fix, History, SkippedFix, SkipReason } from './history.ts';
 import { MAX_BUGS_PER_COMMIT } from './limits.ts';
 import { isCode } from './source-code.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Checkout } from '../../review/checkout/checkout.ts';
 import { Blame, type BlameParts } from './blame.ts';
 import { type Commit, CommitGraph } from './commit-graph.ts';

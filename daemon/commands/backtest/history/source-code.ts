@@ -1,5 +1,5 @@
-import { isTestPath } from '../../../../agents/repository/code/changed-names.ts';
-import { classifyGenerated } from '../../../../roles/text/diff/rank.ts';
+import { isTestPath } from '#agents/repository/code/changed-names.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 
 const NOT_SOURCE = [
   // Tests and their data.

@@ -1,4 +1,4 @@
-import { type Edit, type Hunk, listEdits } from '../../../../roles/text/diff/hunks.ts';
+import { type Edit, type Hunk, listEdits } from '#roles/text/diff/hunks.ts';
 import type { SourceChange } from './diffs.ts';
 import { isCode, isStatement } from './source-code.ts';
 

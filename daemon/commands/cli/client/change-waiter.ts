@@ -1,4 +1,4 @@
-import { sleep } from '../../../../lib/sleep.ts';
+import { sleep } from '#lib/sleep.ts';
 import { SYSTEM_TIMERS } from '../../../adapters/network/timers.ts';
 import type { OperatorClient } from './client.ts';
 

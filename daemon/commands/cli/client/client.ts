@@ -2,27 +2,22 @@ import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { buffer, text } from 'node:stream/consumers';
 import type * as z from 'zod';
-import type { AccessRole } from '../../../../protocols/api/access.ts';
-import type { Calls, Endpoints } from '../../../../protocols/api/endpoint.ts';
-import {
-  LIVE_PATH,
-  type LiveMessage,
-  LiveMessageSchema,
-  type LiveQuerySchema,
-} from '../../../../protocols/api/live.ts';
-import type { EventLine, EventsQuery, RoutingView } from '../../../../protocols/api/operator.ts';
+import type { AccessRole } from '#protocols/api/access.ts';
+import type { Calls, Endpoints } from '#protocols/api/endpoint.ts';
+import { LIVE_PATH, type LiveMessage, LiveMessageSchema, type LiveQuerySchema } from '#protocols/api/live.ts';
+import type { EventLine, EventsQuery, RoutingView } from '#protocols/api/operator.ts';
 import {
   type ListName,
   type ListPage,
   type ListQuery,
   OPERATOR_API,
   STREAM_PATHS,
-} from '../../../../protocols/api/operator-api.ts';
-import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '../../../../protocols/api/run.ts';
-import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '../../../../protocols/api/sign-in.ts';
-import { TrialMessageSchema, type TrialRequest, type TrialView } from '../../../../protocols/api/trial.ts';
-import { hasCode, MeshError } from '../../../../protocols/errors.ts';
-import type { TrialControl } from '../../../../protocols/wire/trial-frames.ts';
+} from '#protocols/api/operator-api.ts';
+import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '#protocols/api/run.ts';
+import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '#protocols/api/sign-in.ts';
+import { TrialMessageSchema, type TrialRequest, type TrialView } from '#protocols/api/trial.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { TrialControl } from '#protocols/wire/trial-frames.ts';
 import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
 import { parseErrorResponse } from './error-response.ts';
 import { parseEventStream } from './event-stream.ts';

@@ -1,12 +1,12 @@
 import type { IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import type * as z from 'zod';
-import { asObject } from '../../../../lib/json.ts';
-import type { Endpoint } from '../../../../protocols/api/endpoint.ts';
-import { NEXT_CURSOR, type Page } from '../../../../protocols/api/page.ts';
-import { JITLESS } from '../../../../protocols/compiled-parser.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { describeZodError } from '../../../../protocols/zod-error.ts';
+import { asObject } from '#lib/json.ts';
+import type { Endpoint } from '#protocols/api/endpoint.ts';
+import { NEXT_CURSOR, type Page } from '#protocols/api/page.ts';
+import { JITLESS } from '#protocols/compiled-parser.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 import { invalidResponseError } from './error-response.ts';
 import type { Transport } from './transport.ts';
 

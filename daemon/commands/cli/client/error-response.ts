@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
-import { truncate } from '../../../../lib/truncate.ts';
-import { ERRORS, MeshError } from '../../../../protocols/errors.ts';
+import { parseJson } from '#lib/json.ts';
+import { truncate } from '#lib/truncate.ts';
+import { ERRORS, MeshError } from '#protocols/errors.ts';
 
 /** The fields of a problem (RFC 9457) that a command shows. */
 const ProblemSchema = z.object({ code: z.string(), detail: z.string(), fix: z.string() });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parseEnv } from 'node:util';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { exists } from '../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../node/config/paths.ts';
 import { type Args, getString } from '../args.ts';

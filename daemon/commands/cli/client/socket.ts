@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { exists } from '../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../node/config/paths.ts';
 import { type Args, getString, usageError } from '../args.ts';

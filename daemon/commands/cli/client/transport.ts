@@ -1,5 +1,5 @@
 import { type ClientRequest, type RequestOptions, request } from 'node:http';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { OriginConnection } from '../../../adapters/network/process-wide.ts';
 import { invalidResponseError, isProblem, parseErrorResponse } from './error-response.ts';
 

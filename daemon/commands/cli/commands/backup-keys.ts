@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { DecryptionKeys, EncryptionKeys } from '../../../adapters/backup/age.ts';
 import { resolveArgPath } from '../../../node/config/paths.ts';
 import { type Args, getList, getString, usageError } from '../args.ts';

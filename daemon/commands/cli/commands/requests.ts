@@ -1,9 +1,9 @@
-import type { EventsQuery } from '../../../../protocols/api/operator.ts';
-import type { ListQuery } from '../../../../protocols/api/operator-api.ts';
-import type { DeadLetterSelection } from '../../../../protocols/api/work.ts';
-import { KINDS, SEVERITIES } from '../../../../protocols/events/event-constants.ts';
-import { resolveGeneralName } from '../../../../protocols/generals.ts';
-import { DAY_MS } from '../../../../protocols/time.ts';
+import type { EventsQuery } from '#protocols/api/operator.ts';
+import type { ListQuery } from '#protocols/api/operator-api.ts';
+import type { DeadLetterSelection } from '#protocols/api/work.ts';
+import { KINDS, SEVERITIES } from '#protocols/events/event-constants.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import type { OperatorClient } from '../client/client.ts';
 import type { Terminal } from '../terminal.ts';
@@ -74,7 +74,7 @@ export function resolveActor(args: Args, { env }: Pick<Terminal, 'env'>): { read
 /** `--wait 30s` as milliseconds. @throws MeshError `usage` */
 export async function parseWait(args: Args, fallback: string): Promise<number> {
   const text = getString(args, 'wait') ?? fallback;
-  const { parseDuration } = await import('../../../../protocols/settings/units.ts');
+  const { parseDuration } = await import('#protocols/settings/units.ts');
   const ms = text === '0' ? 0 : parseDuration(text);
   if (ms === undefined) throw usageError(`--wait takes a duration like 30s or 10m, not ${text}`);
   return ms;
@@ -85,7 +85,7 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
   const text = getString(args, 'since');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
-  const { parseDuration } = await import('../../../../protocols/settings/units.ts');
+  const { parseDuration } = await import('#protocols/settings/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a duration like 2h or 7d, not ${text}`);
   return { since: Math.max(0, Date.now() - ms) };
@@ -95,7 +95,7 @@ export async function parseSince(args: Args): Promise<{ readonly since?: number 
 export async function parseSinceDay(args: Args): Promise<string | undefined> {
   const text = getString(args, 'since');
   if (text === undefined || (/^\d{4}-\d{2}-\d{2}$/.test(text) && !Number.isNaN(Date.parse(text)))) return text;
-  const { parseDuration } = await import('../../../../protocols/settings/units.ts');
+  const { parseDuration } = await import('#protocols/settings/units.ts');
   const ms = parseDuration(text);
   if (ms === undefined) throw usageError(`--since takes a date like 2026-11-01 or a duration like 7d, not ${text}`);
   return new Date(Math.max(0, Date.now() - Math.max(0, ms - DAY_MS))).toISOString().slice(0, 10);

@@ -1,4 +1,4 @@
-import type { ListName, ListPage } from '../../../../protocols/api/operator-api.ts';
+import type { ListName, ListPage } from '#protocols/api/operator-api.ts';
 import type { Command } from '../command.ts';
 import type { Rendering } from '../output/rendering.ts';
 import type { FetchView, ListNote, QueryBuilder } from './view-handler.ts';

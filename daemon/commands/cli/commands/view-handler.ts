@@ -1,5 +1,5 @@
-import { plural } from '../../../../lib/plural.ts';
-import type { ListName, ListPage, ListQuery } from '../../../../protocols/api/operator-api.ts';
+import { plural } from '#lib/plural.ts';
+import type { ListName, ListPage, ListQuery } from '#protocols/api/operator-api.ts';
 import { type Args, getString, isOn, usageError } from '../args.ts';
 import { createChangeWaiter } from '../client/change-waiter.ts';
 import type { OperatorClient } from '../client/client.ts';
@@ -124,7 +124,7 @@ export function diffOutput(previous: string, next: string, format: Format): stri
 }
 
 async function parseInterval(args: Args): Promise<number> {
-  const { parseDuration } = await import('../../../../protocols/settings/units.ts');
+  const { parseDuration } = await import('#protocols/settings/units.ts');
   const text = getString(args, 'interval') ?? '2s';
   const ms = parseDuration(text);
   if (ms === undefined || ms < 100) {

@@ -1,4 +1,4 @@
-import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 
 /** Formats numbers and times for people. */
 

@@ -1,4 +1,4 @@
-import { unicodeEscape } from '../../../../lib/control-characters.ts';
+import { unicodeEscape } from '#lib/control-characters.ts';
 
 /**
  * Makes untrusted text (titles, labels, error messages) safe for a terminal: control characters could move the cursor,

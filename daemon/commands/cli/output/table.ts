@@ -1,5 +1,5 @@
 import stringWidth from 'string-width';
-import { sumBy } from '../../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { Paint } from './paint.ts';
 import type { Display } from './rendering.ts';
 import { sanitize } from './sanitize.ts';

@@ -1,4 +1,4 @@
-import { findNearest } from '../../../../protocols/settings/nearest.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
 import type { Option } from '../command.ts';
 import type { CommandNode } from './command-tree.ts';
 

@@ -1,4 +1,4 @@
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { type Args, getList, getString, usageError } from '../args.ts';
 import type { Command, Operand, Option } from '../command.ts';
 import { findNode, loadOptions } from './command-tree.ts';

@@ -1,6 +1,6 @@
-import { truncate } from '../../../../lib/truncate.ts';
-import type { AskedTree, ChildLine } from '../../../../protocols/api/ask.ts';
-import { formatUsd } from '../../../../protocols/work/cost.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { AskedTree, ChildLine } from '#protocols/api/ask.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { wrapHanging } from '../output/wrap.ts';

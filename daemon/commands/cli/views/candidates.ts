@@ -1,4 +1,4 @@
-import type { Candidate } from '../../../../protocols/records/record.ts';
+import type { Candidate } from '#protocols/records/record.ts';
 import { shortPeer } from '../output/humanize.ts';
 import type { Display } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';

@@ -1,5 +1,5 @@
-import { CAPABILITY_NAMES, formatEquipment } from '../../../../protocols/display/capability-text.ts';
-import type { Equipment } from '../../../../protocols/work/capabilities.ts';
+import { CAPABILITY_NAMES, formatEquipment } from '#protocols/display/capability-text.ts';
+import type { Equipment } from '#protocols/work/capabilities.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { type Column, renderTable } from '../output/table.ts';

@@ -1,5 +1,5 @@
-import type { FindingProof } from '../../../../protocols/api/review.ts';
-import { labelProof, showsBehaviour } from '../../../../protocols/display/proof-text.ts';
+import type { FindingProof } from '#protocols/api/review.ts';
+import { labelProof, showsBehaviour } from '#protocols/display/proof-text.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { wrapHanging } from '../output/wrap.ts';

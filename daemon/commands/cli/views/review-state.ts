@@ -1,4 +1,4 @@
-import type { ReviewView } from '../../../../protocols/api/review-view.ts';
+import type { ReviewView } from '#protocols/api/review-view.ts';
 import { formatShortDuration, formatTimestamp } from '../output/humanize.ts';
 import type { Display } from '../output/rendering.ts';
 

@@ -1,14 +1,9 @@
-import { plural } from '../../../../lib/plural.ts';
-import type {
-  LocalGeneralReview,
-  LocalReviewView,
-  ReviewFinding,
-  ReviewUsage,
-} from '../../../../protocols/api/review.ts';
-import { isAtLeast } from '../../../../protocols/events/event-constants.ts';
-import { hasTrait } from '../../../../protocols/generals.ts';
-import { formatUsd } from '../../../../protocols/work/cost.ts';
-import { formatUnreadFiles } from '../../../../protocols/work/incomplete.ts';
+import { plural } from '#lib/plural.ts';
+import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { hasTrait } from '#protocols/generals.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
+import { formatUnreadFiles } from '#protocols/work/incomplete.ts';
 import { formatElapsed } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';
 import type { Display, Rendering } from '../output/rendering.ts';

@@ -1,5 +1,5 @@
-import { plural } from '../../../../lib/plural.ts';
-import type { SessionLine, SessionOrderResult, SessionView } from '../../../../protocols/api/people.ts';
+import { plural } from '#lib/plural.ts';
+import type { SessionLine, SessionOrderResult, SessionView } from '#protocols/api/people.ts';
 import { optionalRow, renderFacts } from '../output/facts.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import type { Paint } from '../output/paint.ts';

@@ -1,14 +1,14 @@
-import { plural } from '../../../../lib/plural.ts';
-import type { EffectView, TaskView } from '../../../../protocols/api/operator.ts';
-import type { RunLine } from '../../../../protocols/api/run.ts';
-import { formatSetStamp } from '../../../../protocols/definitions/set-stamp.ts';
-import { describeAwaited, describeOtherNodes, formatNeeds } from '../../../../protocols/display/capability-text.ts';
-import { describeContextFull } from '../../../../protocols/display/context-text.ts';
-import { describeEffect } from '../../../../protocols/display/effect-text.ts';
-import { describeLargestFiles } from '../../../../protocols/display/explain-text.ts';
-import { describeOfflineHolder } from '../../../../protocols/display/offline-text.ts';
-import { describeTeamwork } from '../../../../protocols/display/specialist-text.ts';
-import { formatUsd } from '../../../../protocols/work/cost.ts';
+import { plural } from '#lib/plural.ts';
+import type { EffectView, TaskView } from '#protocols/api/operator.ts';
+import type { RunLine } from '#protocols/api/run.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
+import { describeAwaited, describeOtherNodes, formatNeeds } from '#protocols/display/capability-text.ts';
+import { describeContextFull } from '#protocols/display/context-text.ts';
+import { describeEffect } from '#protocols/display/effect-text.ts';
+import { describeLargestFiles } from '#protocols/display/explain-text.ts';
+import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
+import { describeTeamwork } from '#protocols/display/specialist-text.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import {
   findReachedLimit,
   formatCause,
@@ -16,8 +16,8 @@ import {
   NOT_NEEDED,
   toDisplayState,
   toTaskDisplayState,
-} from '../../../../protocols/work/incomplete.ts';
-import type { Answer, Finding, LentBy, Result } from '../../../../protocols/work/result.ts';
+} from '#protocols/work/incomplete.ts';
+import type { Answer, Finding, LentBy, Result } from '#protocols/work/result.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../output/humanize.ts';
 import { indent, narrowDisplay } from '../output/indent.ts';
 import type { Paint } from '../output/paint.ts';

@@ -1,4 +1,4 @@
-import type { TestCheckView } from '../../../../protocols/api/test-check.ts';
+import type { TestCheckView } from '#protocols/api/test-check.ts';
 import type { Rendering } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 import { textWidth, wrapHanging } from '../output/wrap.ts';

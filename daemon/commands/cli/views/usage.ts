@@ -1,6 +1,6 @@
-import type { UsageLine, UsageView } from '../../../../protocols/api/usage.ts';
-import { describeUsageNames } from '../../../../protocols/display/usage-text.ts';
-import { formatNanoUsd } from '../../../../protocols/work/cost.ts';
+import type { UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { describeUsageNames } from '#protocols/display/usage-text.ts';
+import { formatNanoUsd } from '#protocols/work/cost.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 

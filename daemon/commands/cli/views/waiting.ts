@@ -1,5 +1,5 @@
-import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import { borrowedName } from '../../../../protocols/orgs/lent-work.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { Display } from '../output/rendering.ts';
 import { sanitize } from '../output/sanitize.ts';
 

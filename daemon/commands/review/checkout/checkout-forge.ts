@@ -1,6 +1,6 @@
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { REPOSITORY_SETTINGS_FILE } from '../../../../protocols/repositories/repository-settings.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
 import type {
   ChangedFile,
   CommitRange,
@@ -12,7 +12,7 @@ import type {
   ForgePullRequest,
   IssueRef,
   Listing,
-} from '../../../../roles/ports/forge/forge.ts';
+} from '#roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../../../adapters/forges/shared/file-content.ts';
 import { computeChanges } from '../../../adapters/git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../../adapters/git/diffs/git-diffs.ts';

@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { fenceCode } from '../../../../agents/context/markdown/outgoing.ts';
-import { truncateAtLine } from '../../../../agents/repository/briefing/document.ts';
-import type { ReviewRequest } from '../../../../protocols/api/review.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { fenceCode } from '#agents/context/markdown/outgoing.ts';
+import { truncateAtLine } from '#agents/repository/briefing/document.ts';
+import type { ReviewRequest } from '#protocols/api/review.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { GitDirectories } from '../../../adapters/git/reader/git-directories.ts';
 import { LocalDirectory } from '../../../adapters/git/reader/local-directory.ts';
 import type { Config } from '../../../node/config/config.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { CommitRange } from '../../../../roles/ports/forge/forge.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { CommitRange } from '#roles/ports/forge/forge.ts';
 import type { Checkout } from './checkout.ts';
 import { commitTree } from './snapshot.ts';
 

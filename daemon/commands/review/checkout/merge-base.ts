@@ -1,4 +1,4 @@
-import { plural } from '../../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Checkout } from './checkout.ts';
 
 /** Returns the commit where `head` branched off; undefined if the clone contains none. */

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Checkout } from './checkout.ts';
 import { commitEmptyTree, commitTree } from './snapshot.ts';
 

@@ -1,9 +1,9 @@
 import { lstat, readFile, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fetchSettingsFile } from '../../../../agents/context/settings/repository-settings.ts';
-import type { ParsedRepositorySettings } from '../../../../protocols/repositories/read-repository-settings.ts';
-import { DEFAULT_REPOSITORY_SETTINGS } from '../../../../protocols/repositories/repository-settings.ts';
-import type { ForgeFile } from '../../../../roles/ports/forge/forge.ts';
+import { fetchSettingsFile } from '#agents/context/settings/repository-settings.ts';
+import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
+import { DEFAULT_REPOSITORY_SETTINGS } from '#protocols/repositories/repository-settings.ts';
+import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../../../adapters/forges/shared/file-content.ts';
 import type { Checkout } from './checkout.ts';
 import { MAX_FILE_BYTES, readCommitFile } from './checkout-forge.ts';

@@ -1,6 +1,6 @@
 import { accessSync, constants, lstatSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import { findPackageDirectory } from '../../../../roles/text/diff/rank.ts';
+import { findPackageDirectory } from '#roles/text/diff/rank.ts';
 import { isResultFile } from '../reuse/result-directory.ts';
 import type { Checkout, CheckoutCall } from './checkout.ts';
 

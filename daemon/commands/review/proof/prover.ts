@@ -1,9 +1,9 @@
-import { findRunObstacle } from '../../../../agents/develop/developer/fix/obstacles.ts';
-import type { HandlerParts } from '../../../../agents/handlers.ts';
-import { loadProofs } from '../../../../agents/review/queries/proofs.ts';
-import type { ReviewFinding } from '../../../../protocols/api/review.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { Proof } from '../../../../protocols/work/proof.ts';
+import { findRunObstacle } from '#agents/develop/developer/fix/obstacles.ts';
+import type { HandlerParts } from '#agents/handlers.ts';
+import { loadProofs } from '#agents/review/queries/proofs.ts';
+import type { ReviewFinding } from '#protocols/api/review.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Proof } from '#protocols/work/proof.ts';
 import type { ReviewTarget, TargetParts } from '../target.ts';
 import { type ProofRun, proveFindings } from './prove-findings.ts';
 import { prepareWorkspaces } from './workspaces.ts';

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { Git } from '../../../adapters/git/git.ts';
 import { toBranchRef, toCloneUrl } from '../../../adapters/git/refs.ts';
 import { withCache } from '../cached-forge.ts';

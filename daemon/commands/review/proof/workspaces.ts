@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { MeshError } from '../../../../protocols/errors.ts';
-import type { Workspaces } from '../../../../roles/ports/code/workspace.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { Workspaces } from '#roles/ports/code/workspace.ts';
 import { toSiteUrl } from '../../../adapters/forges/github/addresses.ts';
 import { removeAbandoned } from '../../../adapters/sandbox/workspace/abandoned.ts';
 import { GitWorkspaces } from '../../../adapters/sandbox/workspace/git-workspaces.ts';

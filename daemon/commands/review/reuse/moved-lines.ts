@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { createLineMapper } from '../../../../agents/review/remarks/follow-line.ts';
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
-import { findCommentableLines } from '../../../../roles/text/diff/lines.ts';
+import { createLineMapper } from '#agents/review/remarks/follow-line.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { findCommentableLines } from '#roles/text/diff/lines.ts';
 
 /** Enough to find a line again without the reviewed commit, which a clone does not have after a force push. */
 export const LineAnchorsSchema = z.array(

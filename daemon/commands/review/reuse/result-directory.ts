@@ -2,8 +2,8 @@ import { createHmac, randomUUID, timingSafeEqual } from 'node:crypto';
 import { lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../../lib/json.ts';
-import { errorMessage } from '../../../../protocols/errors.ts';
+import { parseJson } from '#lib/json.ts';
+import { errorMessage } from '#protocols/errors.ts';
 
 export const MAX_RESULT_FILES = 50;
 export const MAX_RESULT_BYTES = 2 ** 20;

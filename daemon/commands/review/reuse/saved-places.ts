@@ -1,14 +1,14 @@
-import { filterReviewedFiles } from '../../../../agents/context/task/reviewed-paths.ts';
-import type { ToolContext } from '../../../../agents/context/task/tool-context.ts';
+import { filterReviewedFiles } from '#agents/context/task/reviewed-paths.ts';
+import type { ToolContext } from '#agents/context/task/tool-context.ts';
 import {
   isIdentical,
   loadPlacements,
   matchHunks,
   type Placement,
   toPlacement,
-} from '../../../../agents/repository/diff/hunk-places.ts';
-import { hasPlaces } from '../../../../agents/repository/diff/interdiff.ts';
-import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+} from '#agents/repository/diff/hunk-places.ts';
+import { hasPlaces } from '#agents/repository/diff/interdiff.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 
 /** Returns where the reviewed hunks are, to be saved with their review. */
 export async function capturePlaces(files: readonly ChangedFile[], toolContext: ToolContext): Promise<Placement[]> {

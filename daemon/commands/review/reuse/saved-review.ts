@@ -1,11 +1,11 @@
 import * as z from 'zod';
-import { type Placement, PlacementSchema } from '../../../../agents/repository/diff/hunk-places.ts';
-import { deriveRemarkId, isFact, isOpenRemark, listIds } from '../../../../agents/review/remarks/remarks.ts';
-import { SEVERITIES } from '../../../../protocols/events/event-constants.ts';
-import { type Proof, ProofSchema } from '../../../../protocols/work/proof.ts';
-import { type Finding, type Result, ResultSchema } from '../../../../protocols/work/result.ts';
-import { JudgementSchema } from '../../../../protocols/work/verdicts.ts';
-import type { ForgePullRequest } from '../../../../roles/ports/forge/forge.ts';
+import { type Placement, PlacementSchema } from '#agents/repository/diff/hunk-places.ts';
+import { deriveRemarkId, isFact, isOpenRemark, listIds } from '#agents/review/remarks/remarks.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { type Proof, ProofSchema } from '#protocols/work/proof.ts';
+import { type Finding, type Result, ResultSchema } from '#protocols/work/result.ts';
+import { JudgementSchema } from '#protocols/work/verdicts.ts';
+import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { CollectedFindings } from '../findings.ts';
 import {
   anchorLines,

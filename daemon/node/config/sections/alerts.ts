@@ -1,11 +1,8 @@
 import * as z from 'zod';
-import {
-  DEFAULT_CLUSTER_LABEL,
-  DEFAULT_INVESTIGATIONS_PER_HOUR,
-} from '../../../../protocols/events/event-constants.ts';
-import { isSingleRepository, readRepositoryPattern } from '../../../../protocols/repositories/repository-pattern.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { repositoryPattern } from '../../../../protocols/settings/values.ts';
+import { DEFAULT_CLUSTER_LABEL, DEFAULT_INVESTIGATIONS_PER_HOUR } from '#protocols/events/event-constants.ts';
+import { isSingleRepository, readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { repositoryPattern } from '#protocols/settings/values.ts';
 import type { Section } from '../section.ts';
 
 /** They are on the node's card, which must fit into a gossip message. */

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { listOrOff, RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { repositoryPattern } from '../../../../protocols/settings/values.ts';
-import { MAX_WAIVERS } from '../../../../protocols/work/waiver.ts';
+import { listOrOff, RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { repositoryPattern } from '#protocols/settings/values.ts';
+import { MAX_WAIVERS } from '#protocols/work/waiver.ts';
 import type { Section } from '../section.ts';
 import { login } from '../values.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { BORDER_PORT } from '../../../../protocols/orgs/border.ts';
-import { listOrOff, RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { BORDER_PORT } from '#protocols/orgs/border.ts';
+import { listOrOff, RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, cidr, hostAndPort, listenHost, port } from '../values.ts';
 

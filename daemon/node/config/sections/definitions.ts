@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { ALL_ORCHESTRATORS } from '../../../../protocols/definitions/set-report.ts';
-import { PeerIdSchema } from '../../../../protocols/ids.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { ALL_ORCHESTRATORS } from '#protocols/definitions/set-report.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import type { Section } from '../section.ts';
 import { asList } from '../values.ts';
 

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { duration } from '../../../../protocols/settings/values.ts';
+import { duration } from '#protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { DEFAULT_CONCURRENCY } from '../../../../protocols/generals.ts';
-import { GENERAL_NAME } from '../../../../protocols/manifest.ts';
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { DEFAULT_CONCURRENCY } from '#protocols/generals.ts';
+import { GENERAL_NAME } from '#protocols/manifest.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { serviceUrl } from '../values.ts';

@@ -5,9 +5,9 @@ import {
   findGeneralKind,
   GENERALS,
   resolveGeneralName,
-} from '../../../../protocols/generals.ts';
-import { findNearest } from '../../../../protocols/settings/nearest.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+} from '#protocols/generals.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asText } from '../values.ts';
 

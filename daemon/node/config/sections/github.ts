@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts';
+import { TYPE_HINTS } from '#protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { webUrl } from '../values.ts';

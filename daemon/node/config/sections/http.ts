@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { TokenRoleSchema } from '../../../../protocols/api/access.ts';
-import { PORTS } from '../../../../protocols/names.ts';
+import { TokenRoleSchema } from '#protocols/api/access.ts';
+import { PORTS } from '#protocols/names.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, listenHost, port, portNumber } from '../values.ts';
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration } from '../../../../protocols/settings/values.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration } from '#protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, cidr, size, webUrl } from '../values.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts';
+import { TYPE_HINTS } from '#protocols/settings/type-hints.ts';
 
 /** Kubernetes quantities: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
 function quantity(pattern: RegExp, problem: string) {

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { PeerIdSchema } from '../../../../protocols/ids.ts';
-import { PORTS } from '../../../../protocols/names.ts';
-import { listOrOff, optionalOrOff, RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { slug } from '../../../../protocols/settings/values.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
+import { PORTS } from '#protocols/names.ts';
+import { listOrOff, optionalOrOff, RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { slug } from '#protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asList, asNumber, asText, cidr, hostAndPort, listenHost, multiaddr, port } from '../values.ts';

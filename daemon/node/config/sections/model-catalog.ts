@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { listOf, TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts';
-import { tokenCount } from '../../../../protocols/settings/values.ts';
+import { listOf, TYPE_HINTS } from '#protocols/settings/type-hints.ts';
+import { tokenCount } from '#protocols/settings/values.ts';
 
 const price = z.number().nonnegative().optional();
 

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { listOf, TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts';
-import { duration, slug, tokenCount } from '../../../../protocols/settings/values.ts';
+import { listOf, TYPE_HINTS } from '#protocols/settings/type-hints.ts';
+import { duration, slug, tokenCount } from '#protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
 import { webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';

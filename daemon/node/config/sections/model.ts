@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { duration, tokenCount } from '../../../../protocols/settings/values.ts';
+import { duration, tokenCount } from '#protocols/settings/values.ts';
 import { secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asNumber, asText, size } from '../values.ts';

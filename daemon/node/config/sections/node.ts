@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { ROLES } from '../../../../protocols/names.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration, slug } from '../../../../protocols/settings/values.ts';
+import { ROLES } from '#protocols/names.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration, slug } from '#protocols/settings/values.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, size } from '../values.ts';
 

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { KindSchema } from '../../../../protocols/events/event.ts';
-import { MatchersSchema } from '../../../../protocols/settings/matchers.ts';
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { KindSchema } from '#protocols/events/event.ts';
+import { MatchersSchema } from '#protocols/settings/matchers.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';

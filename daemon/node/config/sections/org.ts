@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { CREDENTIAL_ROLES, KeyIdSchema } from '../../../../protocols/orgs/credential.ts';
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { CREDENTIAL_ROLES, KeyIdSchema } from '#protocols/orgs/credential.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import type { ParseText, Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { ROLES } from '../../../../protocols/names.ts';
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
+import { ROLES } from '#protocols/names.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asList, asPath, asText, webUrl } from '../values.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration } from '../../../../protocols/settings/values.ts';
-import { HOUR_MS } from '../../../../protocols/time.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration } from '#protocols/settings/values.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 
 export const MAX_POLLED_REPOSITORIES = 500;
 const MIN_INTERVAL_MS = 100;

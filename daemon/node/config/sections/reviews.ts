@@ -1,4 +1,4 @@
-import { ReviewDefaultsSchema } from '../../../../protocols/repositories/review-defaults.ts';
+import { ReviewDefaultsSchema } from '#protocols/repositories/review-defaults.ts';
 import type { Section } from '../section.ts';
 
 export const reviewsSection = {

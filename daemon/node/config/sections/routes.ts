@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { UNROUTED_GENERAL } from '../../../../protocols/generals.ts';
-import { generalNameSchema, RouteSchema } from '../../../../protocols/settings/route-schema.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration } from '../../../../protocols/settings/values.ts';
-import { REVIEWER_MODES } from '../../../../protocols/work/review-team.ts';
+import { UNROUTED_GENERAL } from '#protocols/generals.ts';
+import { generalNameSchema, RouteSchema } from '#protocols/settings/route-schema.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration } from '#protocols/settings/values.ts';
+import { REVIEWER_MODES } from '#protocols/work/review-team.ts';
 import type { Section } from '../section.ts';
 import { asText } from '../values.ts';
 

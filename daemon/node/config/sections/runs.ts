@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { repositoryPattern } from '../../../../protocols/settings/values.ts';
-import { RUN_SOURCES } from '../../../../protocols/work/run.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { repositoryPattern } from '#protocols/settings/values.ts';
+import { RUN_SOURCES } from '#protocols/work/run.ts';
 import type { Section } from '../section.ts';
 
 const RuleSchema = z.strictObject({

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import packageJson from '../../../../package.json' with { type: 'json' };
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration } from '../../../../protocols/settings/values.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration } from '#protocols/settings/values.ts';
 import type { Section } from '../section.ts';
 import { size, webUrl } from '../values.ts';
 import { cores, memory, namespaceName, secretName } from './kubernetes-values.ts';

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { listOf } from '../../../../protocols/settings/type-hints.ts';
-import { duration } from '../../../../protocols/settings/values.ts';
-import { DAY_MS } from '../../../../protocols/time.ts';
+import { listOf } from '#protocols/settings/type-hints.ts';
+import { duration } from '#protocols/settings/values.ts';
+import { DAY_MS } from '#protocols/time.ts';
 
 /**
  * How long GitHub keeps deliveries.

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { RESTRICTIONS } from '../../../../protocols/settings/off.ts';
-import { listOf, TYPE_HINTS } from '../../../../protocols/settings/type-hints.ts';
-import { duration, slug } from '../../../../protocols/settings/values.ts';
+import { RESTRICTIONS } from '#protocols/settings/off.ts';
+import { listOf, TYPE_HINTS } from '#protocols/settings/type-hints.ts';
+import { duration, slug } from '#protocols/settings/values.ts';
 import { SecretRefSchema } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, serviceUrl } from '../values.ts';

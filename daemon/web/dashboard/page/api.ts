@@ -1,7 +1,7 @@
 import type * as z from 'zod';
-import type { OPERATOR_API } from '../../../../protocols/api/operator-api.ts';
-import type { NEXT_CURSOR } from '../../../../protocols/api/page.ts';
-import { PAGE_HEADER } from '../../../../protocols/api/page-header.ts';
+import type { OPERATOR_API } from '#protocols/api/operator-api.ts';
+import type { NEXT_CURSOR } from '#protocols/api/page.ts';
+import { PAGE_HEADER } from '#protocols/api/page-header.ts';
 import { ROOT } from './root.ts';
 
 type Api = typeof OPERATOR_API;

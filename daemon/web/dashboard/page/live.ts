@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { LiveMessage } from '../../../../protocols/api/live.ts';
+import type { LiveMessage } from '#protocols/api/live.ts';
 import { ROOT } from './root.ts';
 
 const INITIAL_BACKOFF_MS = 500;

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
-import type { AccessRole } from '../../../../protocols/api/access.ts';
-import type { SignInSession } from '../../../../protocols/api/sign-in.ts';
+import type { AccessRole } from '#protocols/api/access.ts';
+import type { SignInSession } from '#protocols/api/sign-in.ts';
 import { ApiError, send } from './api.ts';
 import { ROOT } from './root.ts';
 

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { sumBy } from '../../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import { dismiss, notice } from './actions.ts';
 import { isHelpOpen, VIEW_KEYS } from './keys.ts';
 import { isConnected } from './live.ts';

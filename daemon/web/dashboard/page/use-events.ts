@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { EventLine } from '../../../../protocols/api/operator.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
 import { type ApiRequest, read } from './api.ts';
 import { subscribe } from './live.ts';
 import { isAboutEvents, type QueryState, useQuery } from './use-query.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { LiveMessage } from '../../../../protocols/api/live.ts';
+import type { LiveMessage } from '#protocols/api/live.ts';
 import { type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
 import { subscribe } from './live.ts';
 

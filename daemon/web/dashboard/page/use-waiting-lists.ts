@@ -1,4 +1,4 @@
-import type { ReviewView } from '../../../../protocols/api/review-view.ts';
+import type { ReviewView } from '#protocols/api/review-view.ts';
 import { type QueryState, SCANNING, useQuery } from './use-query.ts';
 
 const LIMIT = 200;

@@ -12,10 +12,10 @@ import {
   VersionNotSupportedError,
 } from '@a2a-js/sdk/errors';
 import { type A2ARequestHandler, JsonRpcTransportHandler, ServerCallContext } from '@a2a-js/sdk/server';
-import { asObject } from '../../../../lib/json.ts';
-import type { AskRequest } from '../../../../protocols/api/ask.ts';
-import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import { asMeshError } from '../../../../protocols/errors.ts';
+import { asObject } from '#lib/json.ts';
+import type { AskRequest } from '#protocols/api/ask.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { asMeshError } from '#protocols/errors.ts';
 import { parseMessage } from './message.ts';
 import { hasEnded, toTask } from './task.ts';
 

@@ -1,8 +1,8 @@
 import type { Message } from '@a2a-js/sdk';
 import { ContentTypeNotSupportedError, RequestMalformedError } from '@a2a-js/sdk/errors';
-import { type AskRequest, AskRequestSchema } from '../../../../protocols/api/ask.ts';
-import { ALL_CLUSTERS } from '../../../../protocols/work/question.ts';
-import { describeZodError } from '../../../../protocols/zod-error.ts';
+import { type AskRequest, AskRequestSchema } from '#protocols/api/ask.ts';
+import { ALL_CLUSTERS } from '#protocols/work/question.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 
 /** Who was skipped is not stored with a question, so its task could not report that answers are missing. */
 const QuestionSchema = AskRequestSchema.omit({ by: true }).refine(

@@ -1,7 +1,7 @@
 import { Task } from '@a2a-js/sdk';
-import { type AnswersView, buildAnswersView } from '../../../../protocols/api/answers.ts';
-import type { ExplainView } from '../../../../protocols/api/operator.ts';
-import type { Answer } from '../../../../protocols/work/result.ts';
+import { type AnswersView, buildAnswersView } from '#protocols/api/answers.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import type { Answer } from '#protocols/work/result.ts';
 
 export function hasEnded(view: ExplainView): boolean {
   return readAnswers(view).state !== 'open';

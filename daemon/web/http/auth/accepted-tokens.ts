@@ -1,6 +1,6 @@
-import type { NewToken, NewTokenRequest, RevokedToken, TokenLine } from '../../../../protocols/api/token.ts';
-import { compareText } from '../../../../protocols/ids.ts';
-import type { BrowserToken } from '../../../../protocols/wire/sign-in-frames.ts';
+import type { NewToken, NewTokenRequest, RevokedToken, TokenLine } from '#protocols/api/token.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { BrowserToken } from '#protocols/wire/sign-in-frames.ts';
 import { parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
 import type { SignInsParts } from './sign-ins.ts';

@@ -1,15 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
-import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { DAY_MS, formatUtcDay, timestamp } from '../../../../protocols/time.ts';
-import {
-  type BrowserToken,
-  BrowserTokenSchema,
-  MAX_BROWSER_TOKENS,
-} from '../../../../protocols/wire/sign-in-frames.ts';
-import type { Identity } from '../../../../roles/ports/runtime.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { DAY_MS, formatUtcDay, timestamp } from '#protocols/time.ts';
+import { type BrowserToken, BrowserTokenSchema, MAX_BROWSER_TOKENS } from '#protocols/wire/sign-in-frames.ts';
+import type { Identity } from '#roles/ports/runtime.ts';
 import { writeFileAtomic } from '../../../node/config/write-file.ts';
 import { hashToken, type TokenStoreParts } from './token-store.ts';
 

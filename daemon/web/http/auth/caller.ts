@@ -1,5 +1,5 @@
-import { type AccessRole, includesRole, type TokenRole } from '../../../../protocols/api/access.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
+import { type AccessRole, includesRole, type TokenRole } from '#protocols/api/access.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 /** The authenticated sender of a request. */
 export interface Caller {

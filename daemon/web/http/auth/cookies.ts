@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { NodeCard } from '../../../../protocols/presence.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 
 /** The cookie that is set, and others that are still read. */
 export type CookieNames = readonly [current: string, ...earlier: string[]];

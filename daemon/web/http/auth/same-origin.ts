@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { PAGE_HEADER } from '../../../../protocols/api/page-header.ts';
+import { PAGE_HEADER } from '#protocols/api/page-header.ts';
 
 /**
  * CSRF check: false for requests that a browser sends on behalf of another site. Any open page can send requests with

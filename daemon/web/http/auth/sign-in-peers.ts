@@ -1,17 +1,17 @@
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { PROTOCOLS } from '../../../../protocols/names.ts';
-import { encodeFrame } from '../../../../protocols/wire/frames.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
+import { encodeFrame } from '#protocols/wire/frames.ts';
 import {
   type BrowserToken,
   decodeSignInFrame,
   type Redemption,
   type SignInFrame,
-} from '../../../../protocols/wire/sign-in-frames.ts';
-import type { Mesh } from '../../../../roles/ports/mesh/links.ts';
-import { requestOnce, respondOnce } from '../../../../roles/ports/mesh/request-reply.ts';
-import type { Member, Roster } from '../../../../roles/ports/mesh/roster.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+} from '#protocols/wire/sign-in-frames.ts';
+import type { Mesh } from '#roles/ports/mesh/links.ts';
+import { requestOnce, respondOnce } from '#roles/ports/mesh/request-reply.ts';
+import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { BrowserTokens } from './browser-tokens.ts';
 
 export interface SignInPeersParts {

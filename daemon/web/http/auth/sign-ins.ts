@@ -1,6 +1,6 @@
-import type { AccessRole } from '../../../../protocols/api/access.ts';
-import type { BrowserToken, Redemption } from '../../../../protocols/wire/sign-in-frames.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { AccessRole } from '#protocols/api/access.ts';
+import type { BrowserToken, Redemption } from '#protocols/wire/sign-in-frames.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import { type BrowserTokens, parseBrowserUser } from './browser-tokens.ts';
 import type { SignInPeers } from './sign-in-peers.ts';
 import { generateToken, hashToken, type TokenStore } from './token-store.ts';

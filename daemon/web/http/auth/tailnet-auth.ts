@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import type { TokenRole } from '../../../../protocols/api/access.ts';
+import type { TokenRole } from '#protocols/api/access.ts';
 import type { Authenticate } from './auth.ts';
 import { isProxied } from './proxied.ts';
 import { isSameOrigin } from './same-origin.ts';

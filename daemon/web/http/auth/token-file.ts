@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import * as z from 'zod';
-import { TokenRoleSchema } from '../../../../protocols/api/access.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { describeZodError } from '../../../../protocols/zod-error.ts';
+import { TokenRoleSchema } from '#protocols/api/access.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { describeZodError } from '#protocols/zod-error.ts';
 import { writeFileAtomic } from '../../../node/config/write-file.ts';
 
 const TokenRowSchema = z.object({

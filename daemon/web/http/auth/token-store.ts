@@ -1,9 +1,9 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { KeyedMutex } from '../../../../lib/keyed-mutex.ts';
-import type { NewToken, NewTokenRequest, TokenLine } from '../../../../protocols/api/token.ts';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
-import { formatUtcDay, timestamp } from '../../../../protocols/time.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import type { NewToken, NewTokenRequest, TokenLine } from '#protocols/api/token.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { formatUtcDay, timestamp } from '#protocols/time.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Caller } from './caller.ts';
 import { readTokenFile, type TokenRow, writeTokenFile } from './token-file.ts';
 

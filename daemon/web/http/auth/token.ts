@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { link, mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { exists } from '../../../node/config/exists.ts';
 import { REAL_FILE_SYSTEM } from '../../../node/config/files.ts';
 import { readSecretFile } from '../../../node/config/read-secret.ts';

@@ -1,15 +1,15 @@
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { isObject } from '../../../../lib/json.ts';
-import { asMeshError, errorMessage, MeshError } from '../../../../protocols/errors.ts';
+import { isObject } from '#lib/json.ts';
+import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
 import {
   type RunModels,
   WIRE_PATHS,
   type WirePath,
   type WireReply,
   type WireRequest,
-} from '../../../../roles/ports/models/run-models.ts';
-import type { Logger } from '../../../../roles/ports/runtime.ts';
+} from '#roles/ports/models/run-models.ts';
+import type { Logger } from '#roles/ports/runtime.ts';
 import type { ProxyRelay } from '../../../adapters/network/relay.ts';
 import { parseBearer } from '../auth/auth.ts';
 import { BodyMemoryPool, type BodyMemoryPoolOptions } from '../body-memory-pool.ts';

@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { A2A_PATH, type AgentCard, AgentCardSchema } from '../../../../protocols/api/mindos.ts';
+import { A2A_PATH, type AgentCard, AgentCardSchema } from '#protocols/api/mindos.ts';
 import type { Questions } from '../a2a/handler.ts';
 import type { Routes } from '../app.ts';
 import { type Caller, requireCaller } from '../auth/caller.ts';

@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { type SourceEvent, SourceEventSchema } from '../../../../protocols/api/mindos.ts';
-import { KindSchema } from '../../../../protocols/events/event.ts';
-import { type EventId, EventIdSchema } from '../../../../protocols/ids.ts';
-import type { Source } from '../../../../protocols/names.ts';
-import type { IngestStats } from '../../../../roles/ports/ingest.ts';
+import { type SourceEvent, SourceEventSchema } from '#protocols/api/mindos.ts';
+import { KindSchema } from '#protocols/events/event.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
+import type { IngestStats } from '#roles/ports/ingest.ts';
 import type { App, Routes } from '../app.ts';
 import { AcceptedSchema, describeWebhook } from '../webhooks/description.ts';
 

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
-import { STREAM_PATHS } from '../../../../protocols/api/operator-api.ts';
-import { BackupQuerySchema } from '../../../../protocols/backup.ts';
+import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
+import { BackupQuerySchema } from '#protocols/backup.ts';
 import type { Routes } from '../app.ts';
 
 export interface BackupApi {

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { escapeHtml } from '../../../../lib/html.ts';
+import { escapeHtml } from '#lib/html.ts';
 
 /** The part of an OpenAPI document that the page shows. */
 interface OpenApiDocument {

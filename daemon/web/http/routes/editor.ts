@@ -1,12 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { STREAM_PATHS } from '../../../../protocols/api/operator-api.ts';
-import {
-  EDITOR_UPGRADE,
-  type RunEditorQuery,
-  RunEditorQuerySchema,
-  RunEditorSchema,
-} from '../../../../protocols/api/run.ts';
+import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
+import { EDITOR_UPGRADE, type RunEditorQuery, RunEditorQuerySchema, RunEditorSchema } from '#protocols/api/run.ts';
 import type { Routes } from '../app.ts';
 import type { UpgradedConnection } from '../upgrades.ts';
 

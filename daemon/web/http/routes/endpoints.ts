@@ -1,6 +1,6 @@
-import { asObject } from '../../../../lib/json.ts';
-import type { Endpoint, Endpoints, Handlers } from '../../../../protocols/api/endpoint.ts';
-import type { Page } from '../../../../protocols/api/page.ts';
+import { asObject } from '#lib/json.ts';
+import type { Endpoint, Endpoints, Handlers } from '#protocols/api/endpoint.ts';
+import type { Page } from '#protocols/api/page.ts';
 import type { App } from '../app.ts';
 import { formatActorName, requireCaller } from '../auth/caller.ts';
 import { setNextPageHeaders } from './next-page.ts';

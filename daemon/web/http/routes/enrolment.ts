@@ -4,7 +4,7 @@ import {
   EnrolmentReplySchema,
   type EnrolmentRequest,
   EnrolmentRequestSchema,
-} from '../../../../protocols/orgs/enrolment.ts';
+} from '#protocols/orgs/enrolment.ts';
 import type { Routes } from '../app.ts';
 
 /** Fits the longest signed request. */

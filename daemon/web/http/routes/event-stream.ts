@@ -1,5 +1,5 @@
 import type { ServerResponse } from 'node:http';
-import { type Redact, redactTexts } from '../../../../roles/text/secrets/redact.ts';
+import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
 
 /**
  * Interval of the heartbeat comments, which keep proxies from closing an idle stream and show that the daemon is alive.

@@ -3,7 +3,7 @@ import {
   ProcessReplySchema,
   type ProcessRequest,
   ProcessRequestSchema,
-} from '../../../../protocols/api/mindos.ts';
+} from '#protocols/api/mindos.ts';
 import type { Routes } from '../app.ts';
 import { type CardApi, cardRoute } from './a2a.ts';
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket, WebSocketServer } from 'ws';
-import { type Redact, redactTexts } from '../../../../roles/text/secrets/redact.ts';
+import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
 import type { UpgradedConnection } from '../upgrades.ts';
 import { MAX_BACKLOG_BYTES, TOO_SLOW_REASON } from './event-stream.ts';
 

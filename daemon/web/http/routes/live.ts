@@ -1,4 +1,4 @@
-import { LIVE_PATH, type LiveMessage, type LiveQuery, LiveQuerySchema } from '../../../../protocols/api/live.ts';
+import { LIVE_PATH, type LiveMessage, type LiveQuery, LiveQuerySchema } from '#protocols/api/live.ts';
 import type { Routes } from '../app.ts';
 import { EventStreams } from './event-stream.ts';
 import { LiveSockets } from './live-sockets.ts';

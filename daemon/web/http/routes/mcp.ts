@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { App, Routes } from '../app.ts';
 import { type Caller, requireCaller } from '../auth/caller.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';

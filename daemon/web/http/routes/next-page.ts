@@ -1,5 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { NEXT_CURSOR } from '../../../../protocols/api/page.ts';
+import { NEXT_CURSOR } from '#protocols/api/page.ts';
 
 /** Sets the headers that point to the next page of a list, if there is one. */
 export function setNextPageHeaders(reply: FastifyReply, next: string | undefined): void {

@@ -1,18 +1,18 @@
 import { Readable } from 'node:stream';
 import type * as z from 'zod';
-import type { NamingFields } from '../../../../protocols/api/naming-fields.ts';
-import { type EventLine, EventsQuerySchema, ExplainQuerySchema } from '../../../../protocols/api/operator.ts';
-import { STREAM_PATHS } from '../../../../protocols/api/operator-api.ts';
-import { type ConversationLine, ConversationsQuerySchema } from '../../../../protocols/api/people.ts';
+import type { NamingFields } from '#protocols/api/naming-fields.ts';
+import { type EventLine, EventsQuerySchema, ExplainQuerySchema } from '#protocols/api/operator.ts';
+import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
+import { type ConversationLine, ConversationsQuerySchema } from '#protocols/api/people.ts';
 import {
   type RunLogsQuery,
   RunLogsQuerySchema,
   type RunOutputQuery,
   RunOutputQuerySchema,
-} from '../../../../protocols/api/run.ts';
-import { belongsToRepository } from '../../../../protocols/repositories/subject-name.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
-import { findMasks } from '../../../../roles/text/secrets/redact.ts';
+} from '#protocols/api/run.ts';
+import { belongsToRepository } from '#protocols/repositories/subject-name.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { findMasks } from '#roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
 import { EventStreams, NO_BUFFERING_HEADERS } from './event-stream.ts';
 

@@ -1,6 +1,6 @@
-import type { Handlers } from '../../../../protocols/api/endpoint.ts';
-import { OPERATOR_API } from '../../../../protocols/api/operator-api.ts';
-import type { Redact } from '../../../../roles/text/secrets/redact.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
+import { OPERATOR_API } from '#protocols/api/operator-api.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { App, Routes } from '../app.ts';
 import { type EndpointOptions, serveEndpoints } from './endpoints.ts';
 import { type LiveApi, liveRoutes } from './live.ts';

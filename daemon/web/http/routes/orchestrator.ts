@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Handlers } from '../../../../protocols/api/endpoint.ts';
+import type { Handlers } from '#protocols/api/endpoint.ts';
 import {
   type DistributeRequest,
   DistributeRequestSchema,
@@ -11,12 +11,12 @@ import {
   GeneralStatusSchema,
   type MindosStatus,
   MindosStatusSchema,
-} from '../../../../protocols/api/mindos.ts';
-import { type GeneralView, GeneralViewSchema } from '../../../../protocols/api/operator.ts';
-import { OPERATOR_API } from '../../../../protocols/api/operator-api.ts';
-import { type PageQuery, pageFields } from '../../../../protocols/api/page.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { buildEventId } from '../../../../protocols/ids.ts';
+} from '#protocols/api/mindos.ts';
+import { type GeneralView, GeneralViewSchema } from '#protocols/api/operator.ts';
+import { OPERATOR_API } from '#protocols/api/operator-api.ts';
+import { type PageQuery, pageFields } from '#protocols/api/page.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { buildEventId } from '#protocols/ids.ts';
 import type { App, Routes } from '../app.ts';
 import { assertRole, formatActorName, requireCaller } from '../auth/caller.ts';
 import { type EndpointOptions, serveEndpoints } from './endpoints.ts';

@@ -6,8 +6,8 @@ import {
   SessionSchema,
   SIGN_IN_PATHS,
   SignInRequestSchema,
-} from '../../../../protocols/api/sign-in.ts';
-import { MeshError } from '../../../../protocols/errors.ts';
+} from '#protocols/api/sign-in.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Routes } from '../app.ts';
 import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
 import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';

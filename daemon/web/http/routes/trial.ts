@@ -1,6 +1,6 @@
-import { STREAM_PATHS } from '../../../../protocols/api/operator-api.ts';
-import { type TrialMessage, type TrialRequest, TrialRequestSchema } from '../../../../protocols/api/trial.ts';
-import { type TrialControl, toTrialError } from '../../../../protocols/wire/trial-frames.ts';
+import { STREAM_PATHS } from '#protocols/api/operator-api.ts';
+import { type TrialMessage, type TrialRequest, TrialRequestSchema } from '#protocols/api/trial.ts';
+import { type TrialControl, toTrialError } from '#protocols/wire/trial-frames.ts';
 import type { App } from '../app.ts';
 import { formatActorName, requireCaller } from '../auth/caller.ts';
 import { EventStreams, type SendLine } from './event-stream.ts';

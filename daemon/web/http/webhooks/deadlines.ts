@@ -1,4 +1,4 @@
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 export interface Deadline {
   /** Monotonic milliseconds. */

@@ -1,5 +1,5 @@
-import type { Delivery, DeliveryRequest } from '../../../../roles/ports/ingest.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { Delivery, DeliveryRequest } from '#roles/ports/ingest.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 import type { OptionsBySource, PrepareDelivery } from './reader-messages.ts';
 import { ReaderThread } from './reader-thread.ts';
 

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { MeshError } from '../../../../protocols/errors.ts';
-import { EventIdSchema } from '../../../../protocols/ids.ts';
-import type { Source } from '../../../../protocols/names.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
 import type { App } from '../app.ts';
 
 const BEARER = z.string().describe('`Bearer SECRET`, if the body is not signed.');

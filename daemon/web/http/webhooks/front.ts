@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { asMeshError, MeshError, restoreError } from '../../../../protocols/errors.ts';
-import { isForm, isJson } from '../../../../protocols/events/media-type.ts';
-import type { Source } from '../../../../protocols/names.ts';
-import type { Delivery, DeliveryRequest, Ingest, IngestOutcome } from '../../../../roles/ports/ingest.ts';
-import type { MetricLabels } from '../../../../roles/ports/metrics.ts';
-import type { Meter, Runtime } from '../../../../roles/ports/runtime.ts';
+import { asMeshError, MeshError, restoreError } from '#protocols/errors.ts';
+import { isForm, isJson } from '#protocols/events/media-type.ts';
+import type { Source } from '#protocols/names.ts';
+import type { Delivery, DeliveryRequest, Ingest, IngestOutcome } from '#roles/ports/ingest.ts';
+import type { MetricLabels } from '#roles/ports/metrics.ts';
+import type { Meter, Runtime } from '#roles/ports/runtime.ts';
 import { BodyMemoryPool } from '../body-memory-pool.ts';
 import { getRetryAfter, PROBLEM_TYPE, toProblem } from '../problems.ts';
 import { formatRawProblem } from '../raw-problem.ts';

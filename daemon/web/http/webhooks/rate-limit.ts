@@ -1,4 +1,4 @@
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
 
 export interface RateLimitOptions {
   /** Requests a second from one source, on average. */

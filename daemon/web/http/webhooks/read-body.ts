@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { asMeshError, MeshError } from '../../../../protocols/errors.ts';
+import { asMeshError, MeshError } from '#protocols/errors.ts';
 import type { BodyMemoryPool } from '../body-memory-pool.ts';
 import type { Deadlines } from './deadlines.ts';
 

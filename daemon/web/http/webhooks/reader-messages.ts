@@ -1,8 +1,8 @@
 import type { MessagePort } from 'node:worker_threads';
-import { sumBy } from '../../../../lib/sum.ts';
-import type { Source } from '../../../../protocols/names.ts';
-import type { EventRecord } from '../../../../protocols/records/record.ts';
-import type { Delivery, DeliveryOptions, DeliveryRequest } from '../../../../roles/ports/ingest.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Source } from '#protocols/names.ts';
+import type { EventRecord } from '#protocols/records/record.ts';
+import type { Delivery, DeliveryOptions, DeliveryRequest } from '#roles/ports/ingest.ts';
 
 /** Verifies a request and encodes its event. Never throws. */
 export type PrepareDelivery = (request: DeliveryRequest, options: DeliveryOptions) => Delivery;

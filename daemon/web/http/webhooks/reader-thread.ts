@@ -1,7 +1,7 @@
 import { Worker } from 'node:worker_threads';
-import { sumBy } from '../../../../lib/sum.ts';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { Delivery, DeliveryRequest } from '../../../../roles/ports/ingest.ts';
+import { sumBy } from '#lib/sum.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { Delivery, DeliveryRequest } from '#roles/ports/ingest.ts';
 import { type OptionsBySource, packReads, type ReadResults, unpackResults } from './reader-messages.ts';
 
 export interface ReaderThreadParts {

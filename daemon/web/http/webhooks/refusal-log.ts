@@ -1,5 +1,5 @@
-import type { ErrorCode, MeshError } from '../../../../protocols/errors.ts';
-import type { Runtime } from '../../../../roles/ports/runtime.ts';
+import type { ErrorCode, MeshError } from '#protocols/errors.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
 
 /** Without this limit, a sender with a wrong secret could fill the log. */
 const LOG_THROTTLE_MS = 10_000;

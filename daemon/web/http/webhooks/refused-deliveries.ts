@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { BoundedMap } from '../../../../lib/bounded-map.ts';
-import type { MeshError } from '../../../../protocols/errors.ts';
-import type { Source } from '../../../../protocols/names.ts';
-import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
-import type { FailingHook } from '../../../../roles/ports/ingest.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import type { MeshError } from '#protocols/errors.ts';
+import type { Source } from '#protocols/names.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import type { FailingHook } from '#roles/ports/ingest.ts';
 
 interface RefusedHookEntry extends FailingHook {
   /** Monotonic milliseconds. */

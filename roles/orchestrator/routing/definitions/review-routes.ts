@@ -1,5 +1,5 @@
-import type { Kind } from '../../../../protocols/events/event.ts';
-import type { RouteRule } from '../../../../protocols/work/route.ts';
+import type { Kind } from '#protocols/events/event.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import { matchesGlob } from '../../../text/patterns/glob.ts';
 
 /** Kinds of event that may ask for the review of a head. */

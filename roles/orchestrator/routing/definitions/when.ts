@@ -1,6 +1,6 @@
-import type { GeneralDefinition } from '../../../../protocols/definitions/definitions.ts';
-import type { MeshEvent, Trust } from '../../../../protocols/events/event.ts';
-import type { RouteMatch } from '../../../../protocols/work/route.ts';
+import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
+import type { RouteMatch } from '#protocols/work/route.ts';
 import { type EventStanding, matchesEvent } from '../../../policy/definitions/rule.ts';
 import { isNewHead } from '../../../policy/forges/forges.ts';
 import { buildCronEvent } from '../../schedules/cron-event.ts';

@@ -1,9 +1,9 @@
-import { omitUndefined } from '../../../../lib/omit-undefined.ts';
-import { errorMessage } from '../../../../protocols/errors.ts';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import { EventIdSchema } from '../../../../protocols/ids.ts';
-import type { Variant, Weighing } from '../../../../protocols/records/experiment-records.ts';
-import type { RouteRule } from '../../../../protocols/work/route.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { EventIdSchema } from '#protocols/ids.ts';
+import type { Variant, Weighing } from '#protocols/records/experiment-records.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import { parseReviewRetry } from '../../../policy/review.ts';
 import { getExposure } from '../../../replica/tables/exposures.ts';
 import type { RouteSource } from '../definitions/route-source.ts';

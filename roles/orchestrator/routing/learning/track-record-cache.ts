@@ -1,5 +1,5 @@
-import { errorMessage } from '../../../../protocols/errors.ts';
-import { DAY_MS } from '../../../../protocols/time.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { CommittedRecord, Journal } from '../../../ports/store/journal.ts';
 import type { Tables } from '../../../ports/store/tables.ts';

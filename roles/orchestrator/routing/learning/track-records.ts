@@ -1,7 +1,7 @@
-import { getOrCreate } from '../../../../lib/get-or-create.ts';
-import { sumBy } from '../../../../lib/sum.ts';
-import { compareText } from '../../../../protocols/ids.ts';
-import type { RemarkOutcomes } from '../../../../protocols/records/outcome-records.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { sumBy } from '#lib/sum.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { RemarkOutcomes } from '#protocols/records/outcome-records.ts';
 
 /** How the remarks of one general fared in one language. */
 export interface TrackRecord {

@@ -1,7 +1,7 @@
-import { computeDigest } from '../../../../protocols/ids.ts';
-import type { Variant } from '../../../../protocols/records/experiment-records.ts';
-import type { RouteStrategy } from '../../../../protocols/work/dispatch.ts';
-import type { RouteRule } from '../../../../protocols/work/route.ts';
+import { computeDigest } from '#protocols/ids.ts';
+import type { Variant } from '#protocols/records/experiment-records.ts';
+import type { RouteStrategy } from '#protocols/work/dispatch.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import { orderByWeight } from './weighted-order.ts';
 
 /** A variant with what it inherits from its route. */

@@ -1,7 +1,7 @@
-import { sumBy } from '../../../../lib/sum.ts';
-import type { MeshEvent } from '../../../../protocols/events/event.ts';
-import type { Weighing } from '../../../../protocols/records/experiment-records.ts';
-import type { RouteRule } from '../../../../protocols/work/route.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { Weighing } from '#protocols/records/experiment-records.ts';
+import type { RouteRule } from '#protocols/work/route.ts';
 import type { TrackRecords } from './track-records.ts';
 import { orderByWeight } from './weighted-order.ts';
 

@@ -1,4 +1,4 @@
-import { computeDigest } from '../../../../protocols/ids.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 /** The number of hex digits that a double represents exactly. */
 const HASH_DIGITS = 13;

@@ -1,12 +1,6 @@
-import { comparePositions, type PeerId, type Position } from '../../../../protocols/ids.ts';
-import type { NodeCard } from '../../../../protocols/presence.ts';
-import {
-  deriveEquipment,
-  type Equipment,
-  meetsNeed,
-  parseForge,
-  WORK_NEEDS,
-} from '../../../../protocols/work/capabilities.ts';
+import { comparePositions, type PeerId, type Position } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { deriveEquipment, type Equipment, meetsNeed, parseForge, WORK_NEEDS } from '#protocols/work/capabilities.ts';
 import { hasForgeAccess } from '../../../policy/forge-access.ts';
 import type { Tables } from '../../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../../tables/rows.ts';

@@ -1,4 +1,4 @@
-import { compareText } from '../../../../protocols/ids.ts';
+import { compareText } from '#protocols/ids.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
 import type { Tables } from '../../../ports/store/tables.ts';
 import { getRow } from '../../tables/rows.ts';

@@ -1,5 +1,5 @@
-import { compareText, type Epoch, type PeerId } from '../../../../protocols/ids.ts';
-import { hasFeature, type NodeCard } from '../../../../protocols/presence.ts';
+import { compareText, type Epoch, type PeerId } from '#protocols/ids.ts';
+import { hasFeature, type NodeCard } from '#protocols/presence.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
 import { KEY_SEPARATOR, type Tables } from '../../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../../tables/rows.ts';

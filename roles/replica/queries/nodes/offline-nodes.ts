@@ -1,6 +1,6 @@
-import type { PeerId } from '../../../../protocols/ids.ts';
-import { findAwaitedEndpoint, presenceIntervalMs } from '../../../../protocols/presence.ts';
-import { LEASE_MS } from '../../../../protocols/work/dispatch.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { findAwaitedEndpoint, presenceIntervalMs } from '#protocols/presence.ts';
+import { LEASE_MS } from '#protocols/work/dispatch.ts';
 import type { Roster } from '../../../ports/mesh/roster.ts';
 import type { Runtime } from '../../../ports/runtime.ts';
 import type { Tables } from '../../../ports/store/tables.ts';

@@ -1,5 +1,5 @@
-import { compareText } from '../../../../protocols/ids.ts';
-import { decodeEpochTime } from '../../../../protocols/records/next-epoch.ts';
+import { compareText } from '#protocols/ids.ts';
+import { decodeEpochTime } from '#protocols/records/next-epoch.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
 import type { KnownNode } from './known-nodes.ts';
 

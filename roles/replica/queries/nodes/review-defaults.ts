@@ -1,6 +1,6 @@
-import { compareText, type PeerId } from '../../../../protocols/ids.ts';
-import type { NodeCard } from '../../../../protocols/presence.ts';
-import type { ReviewLayer } from '../../../../protocols/repositories/review-defaults.ts';
+import { compareText, type PeerId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
 
 /**

@@ -22,42 +22,37 @@ function source({ file, imports = [], ambient = [], literals = [] }: Case): Sour
 
 const allowed: readonly Case[] = [
   { file: 'protocols/event.ts', imports: ['zod', 'zod/v4', 'node:crypto', 'node:buffer', './ids.ts'] },
-  { file: 'roles/ports/disk.ts', imports: ['../../protocols/record.ts', './runtime.ts'] },
-  { file: 'roles/policy/backoff.ts', imports: ['../../protocols/ids.ts'] },
+  { file: 'roles/ports/disk.ts', imports: ['#protocols/record.ts', './runtime.ts'] },
+  { file: 'roles/policy/backoff.ts', imports: ['#protocols/ids.ts'] },
   { file: 'roles/replica/log.ts', imports: ['./chain.ts', '../ports/disk.ts', '../policy/backoff.ts', 'zod'] },
   {
     file: 'roles/general/general.ts',
     imports: ['./session.ts', '../ports/model.ts', '../policy/lease.ts', '../replica/log.ts'],
   },
-  { file: 'daemon/node/config/load.ts', imports: ['./mesh.ts', '../../../protocols/errors.ts', 'zod', 'node:fs'] },
+  { file: 'daemon/node/config/load.ts', imports: ['./mesh.ts', '#protocols/errors.ts', 'zod', 'node:fs'] },
   {
     file: 'daemon/adapters/mesh/node.ts',
     imports: ['libp2p', '@libp2p/tcp', '@multiformats/multiaddr', '@libp2p/crypto/keys'],
   },
   {
     file: 'daemon/adapters/mesh/node.ts',
-    imports: ['../../node/config/mesh.ts', '../../../roles/ports/mesh.ts', './gossip.ts', 'node:net'],
+    imports: ['../../node/config/mesh.ts', '#roles/ports/mesh.ts', './gossip.ts', 'node:net'],
   },
   { file: 'daemon/adapters/store/level.ts', imports: ['level'], ambient: ['Date.now', 'setTimeout'] },
   {
     file: 'daemon/web/http/server.ts',
     imports: ['fastify', '@fastify/swagger', 'fastify-type-provider-zod', 'node:http'],
   },
-  { file: 'daemon/web/http/webhooks.ts', imports: ['node:http', '../../../roles/ports/ingest.ts'] },
+  { file: 'daemon/web/http/webhooks.ts', imports: ['node:http', '#roles/ports/ingest.ts'] },
   { file: 'daemon/adapters/model/openai.ts', imports: ['openai', 'openai/resources/chat'] },
   {
     file: 'daemon/adapters/templates/templates.ts',
-    imports: ['handlebars', '../../../roles/ports/templates.ts', '../../node/config/load.ts'],
+    imports: ['handlebars', '#roles/ports/templates.ts', '../../node/config/load.ts'],
   },
   { file: 'daemon/adapters/runtime/log.ts', imports: ['pino'] },
   {
     file: 'daemon/node/node.ts',
-    imports: [
-      '../adapters/mesh/node.ts',
-      '../adapters/runtime/log.ts',
-      '../../roles/general/general.ts',
-      './lifecycle.ts',
-    ],
+    imports: ['../adapters/mesh/node.ts', '../adapters/runtime/log.ts', '#roles/general/general.ts', './lifecycle.ts'],
   },
   { file: 'daemon/node/lifecycle.ts', imports: ['./core.ts'] },
   {
@@ -97,6 +92,10 @@ for (const item of allowed) {
 const refused: readonly (Case & { readonly kind: keyof typeof BreachKind })[] = [
   { kind: 'direction', file: 'protocols/event.ts', imports: ['../roles/ports/disk.ts'] },
   { kind: 'direction', file: 'protocols/event.ts', imports: ['../daemon/adapters/runtime/log.ts'] },
+  { kind: 'direction', file: 'protocols/event.ts', imports: ['#roles/ports/disk.ts'] },
+  { kind: 'direction', file: 'daemon/adapters/mesh/node.ts', imports: ['#roles/orchestrator/roster.ts'] },
+  { kind: 'form', file: 'roles/policy/backoff.ts', imports: ['../../protocols/ids.ts'] },
+  { kind: 'form', file: 'roles/replica/log.ts', imports: ['#roles/ports/disk.ts'] },
   { kind: 'direction', file: 'roles/ports/disk.ts', imports: ['../policy/backoff.ts'] },
   { kind: 'direction', file: 'roles/policy/lease.ts', imports: ['../ports/runtime.ts'] },
   { kind: 'direction', file: 'roles/replica/log.ts', imports: ['../general/general.ts'] },
@@ -161,6 +160,7 @@ test('layers / breaches / every kind of breach in a single file is shown above',
     index: true,
     computed: true,
     direction: true,
+    form: true,
     builtin: true,
     homeless: true,
     home: true,
@@ -222,7 +222,7 @@ test('layers / cycles / files import one way only', () => {
 
 test('layers / agents / a capability imports the mesh and earlier ones, and the mesh imports none', () => {
   const file = 'agents/develop/begin.ts';
-  assert.deepEqual(kindsOf({ file, imports: ['../review/remarks.ts', '../../roles/general/workflow/runner.ts'] }), []);
+  assert.deepEqual(kindsOf({ file, imports: ['../review/remarks.ts', '#roles/general/workflow/runner.ts'] }), []);
   assert.deepEqual(kindsOf({ file, imports: ['../proof/prove.ts'] }), ['direction']);
   assert.deepEqual(kindsOf({ file: 'agents/unlisted/a.ts' }), ['roomless']);
   for (const role of ['general', 'orchestrator', 'replica', 'policy', 'operator'])

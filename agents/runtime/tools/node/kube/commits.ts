@@ -1,6 +1,6 @@
-import { asObject, parseJson } from '../../../../../lib/json.ts';
-import { toForgeHost } from '../../../../../protocols/repositories/repository-name.ts';
-import { readRepositoryPattern } from '../../../../../protocols/repositories/repository-pattern.ts';
+import { asObject, parseJson } from '#lib/json.ts';
+import { toForgeHost } from '#protocols/repositories/repository-name.ts';
+import { readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
 
 /**
  * Recognises commits in tags, labels and annotations. An annotation may hold a secret, also one that looks like a hash,

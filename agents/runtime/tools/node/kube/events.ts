@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
-import { compareText } from '../../../../../protocols/ids.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { compareText } from '#protocols/ids.ts';
 import { readNumber, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { NameSchema, NamespaceSchema } from './arguments.ts';

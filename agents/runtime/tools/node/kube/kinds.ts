@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { MINUTE_MS } from '../../../../../protocols/time.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import {
   type ClusterKind,
   type ClusterReader,
@@ -7,7 +7,7 @@ import {
   type Discovery,
   formatKind,
   namesSecrets,
-} from '../../../../../roles/ports/node-tools.ts';
+} from '#roles/ports/node-tools.ts';
 import { joinParts } from '../node-tool.ts';
 import { formatSome } from './render.ts';
 

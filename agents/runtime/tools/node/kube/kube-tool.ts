@@ -1,5 +1,5 @@
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import type { ClusterReader } from '../../../../../roles/ports/node-tools.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Tool } from '../../tool.ts';
 import { defineNodeTool, NOT_SERVED, type NodeToolOptions } from '../node-tool.ts';
 

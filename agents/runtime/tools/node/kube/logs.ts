@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { errorMessage } from '../../../../../protocols/errors.ts';
-import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../../protocols/time.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';
 import { defineKubeTool } from './kube-tool.ts';
 import { parseTimestamp } from './logs/masked-lines.ts';

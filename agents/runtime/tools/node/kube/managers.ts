@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from '../../../../../lib/json.ts';
-import { compareText } from '../../../../../protocols/ids.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { compareText } from '#protocols/ids.ts';
 import { readObject, readObjects, readText } from '../fields.ts';
 import { joinParts } from '../node-tool.ts';
 import { formatSome } from './render.ts';

@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
-import { compareText } from '../../../../../protocols/ids.ts';
-import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
-import { type ClusterReader, formatKind } from '../../../../../roles/ports/node-tools.ts';
-import type { Redact } from '../../../../../roles/text/secrets/redact.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { compareText } from '#protocols/ids.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
+import { type ClusterReader, formatKind } from '#roles/ports/node-tools.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { readObject, readObjects, readText } from '../fields.ts';
 import { formatTime, joinParts, maskText } from '../node-tool.ts';
 import { NamespaceSchema } from './arguments.ts';

@@ -1,4 +1,4 @@
-import { isObject } from '../../../../../lib/json.ts';
+import { isObject } from '#lib/json.ts';
 
 /** Fields that never explain an incident, and would take half of the space. */
 const NOISE: ReadonlySet<string> = new Set([

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
-import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
 import { readNumber, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { defineKindSchema, NameSchema, NamespaceSchema } from './arguments.ts';

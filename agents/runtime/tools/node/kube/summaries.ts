@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../../../lib/json.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
-import { type ClusterKind, type ClusterReader, formatKind } from '../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { type ClusterKind, type ClusterReader, formatKind } from '#roles/ports/node-tools.ts';
 import { readObject, readText } from '../fields.ts';
 import { formatEvent } from './events.ts';
 import { ACCESS_SUMMARIES } from './summaries/access.ts';

@@ -1,7 +1,7 @@
-import { isObject, type JsonObject } from '../../../../../lib/json.ts';
-import { WITHHELD } from '../../../../../protocols/secrets/secret-patterns.ts';
-import { type ClusterKind, formatKind, type ValueRule } from '../../../../../roles/ports/node-tools.ts';
-import { matchesName } from '../../../../../roles/text/patterns/glob.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
+import { type ClusterKind, formatKind, type ValueRule } from '#roles/ports/node-tools.ts';
+import { matchesName } from '#roles/text/patterns/glob.ts';
 import { readObject, readObjects } from '../fields.ts';
 import { joinParts } from '../node-tool.ts';
 import { readProvenance } from './commits.ts';

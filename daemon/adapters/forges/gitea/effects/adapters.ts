@@ -1,6 +1,6 @@
-import type { EffectAdapters } from '../../../../../roles/ports/effects.ts';
-import type { Clones } from '../../../../../roles/ports/forge/clones.ts';
-import type { Forge } from '../../../../../roles/ports/forge/forge.ts';
+import type { EffectAdapters } from '#roles/ports/effects.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
+import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { selectAllowed } from '../../shared/effects/allowed.ts';
 import { CheckStatusEffect } from '../../shared/effects/check-status.ts';

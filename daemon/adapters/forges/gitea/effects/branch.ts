@@ -1,7 +1,7 @@
-import { BranchBodySchema, BranchTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { withoutHost } from '../../../../../protocols/repositories/repository-name.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
-import type { Clones } from '../../../../../roles/ports/forge/clones.ts';
+import { BranchBodySchema, BranchTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
 import { setBranch } from '../../shared/branches/set-branch.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput } from '../../shared/rest.ts';

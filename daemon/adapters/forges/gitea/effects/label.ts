@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { LabelBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { LabelBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { planLabels } from '../../shared/effects/label-plan.ts';
 import { byId, decodeInput, ifVisible, type RestApi, splitRepository, toIssueParameters } from '../../shared/rest.ts';

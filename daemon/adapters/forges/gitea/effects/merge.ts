@@ -1,9 +1,9 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import * as z from 'zod';
-import { MergeBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
-import type { IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import { MergeBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import {

@@ -1,8 +1,8 @@
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import { withOwnNotes } from '../../../../../protocols/effects/description.ts';
-import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { withOwnNotes } from '#protocols/effects/description.ts';
+import { PullRequestBodySchema, PullRequestTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { type Marker, parseEffectKey, withMarker } from '#protocols/effects/marker.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { formatTitle, requestReviews } from '../../shared/effects/pull-request.ts';
 import { isSameLogin, type OwnAccount } from '../../shared/own-account.ts';

@@ -1,5 +1,5 @@
-import { ReactionBodySchema, ReactionTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { ReactionBodySchema, ReactionTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, type RestApi, splitRepository } from '../../shared/rest.ts';
 import { COMMENT_PATH } from '../reviews.ts';

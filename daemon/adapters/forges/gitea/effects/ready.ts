@@ -1,5 +1,5 @@
-import { ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, type RestApi, toPullParameters } from '../../shared/rest.ts';
 import { PULL_PATH, readPull } from '../pulls.ts';

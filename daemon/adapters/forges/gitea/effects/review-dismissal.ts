@@ -1,6 +1,6 @@
-import { DismissalBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { DismissalBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import type { OwnAccount } from '../../shared/own-account.ts';
 import { decodeInput, toPullParameters } from '../../shared/rest.ts';

@@ -1,5 +1,5 @@
-import { ThreadBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { ThreadBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, ifFound, ifVisible, type RestApi, splitRepository } from '../../shared/rest.ts';
 import { ifSupported } from '../gitea-error.ts';

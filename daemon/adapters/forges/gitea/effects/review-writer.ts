@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as wait } from 'node:timers/promises';
-import { KeyedMutex } from '../../../../../lib/keyed-mutex.ts';
-import type { EffectKey, EffectRef } from '../../../../../protocols/effects/effects.ts';
-import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import type { IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import type { EffectKey, EffectRef } from '#protocols/effects/effects.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import { RETRACTION_NOTE } from '../../shared/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../shared/own-account.ts';
 import { ifFound, splitRepository, toEffectRef, toPullParameters } from '../../shared/rest.ts';

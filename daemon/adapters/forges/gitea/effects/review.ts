@@ -1,9 +1,9 @@
-import { ReviewBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, withMarker, withRemarkMarker } from '../../../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
-import type { Forge, ForgePullRequest, IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import { ReviewBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, withMarker, withRemarkMarker } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
+import type { Forge, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge.ts';
 import { inlineLineComments, type ReviewBody } from '../../shared/effects/review-text.ts';
 import { isSameLogin, type OwnAccount } from '../../shared/own-account.ts';
 import { decodeInput, splitRepository } from '../../shared/rest.ts';

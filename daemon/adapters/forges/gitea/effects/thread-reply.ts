@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { ReplyTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, withMarker } from '../../../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { ReplyTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, withMarker } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { decodeInput, type RestApi } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';
 import { withField } from '../marker-fields.ts';

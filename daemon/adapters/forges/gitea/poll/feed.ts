@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { withHostOf } from '../../../../../protocols/repositories/repository-name.ts';
-import type { Act, Feed } from '../../../../../roles/ports/forge/feed.ts';
+import { withHostOf } from '#protocols/repositories/repository-name.ts';
+import type { Act, Feed } from '#roles/ports/forge/feed.ts';
 import type { PlatformParts } from '../../shared/platform-parts.ts';
 import {
   POLL_LIMITS,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
-import type { Act, Timeline } from '../../../../../roles/ports/forge/feed.ts';
-import type { IssueRef, Listing } from '../../../../../roles/ports/forge/forge.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { Act, Timeline } from '#roles/ports/forge/feed.ts';
+import type { IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import {
   type Account,
   CommentSchema,

@@ -1,5 +1,5 @@
-import { hasCategory } from '../../../../../protocols/errors.ts';
-import type { TokenCheck } from '../../../../../roles/ports/forge/forge-setup.ts';
+import { hasCategory } from '#protocols/errors.ts';
+import type { TokenCheck } from '#roles/ports/forge/forge-setup.ts';
 import { probe } from '../../shared/probe.ts';
 import { type RestApi, splitRepository } from '../../shared/rest.ts';
 

@@ -1,13 +1,7 @@
 import * as z from 'zod';
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import { hasCode, type MeshError } from '../../../../../protocols/errors.ts';
-import type {
-  ChangedFile,
-  CommitRange,
-  Comparison,
-  IssueRef,
-  Listing,
-} from '../../../../../roles/ports/forge/forge.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import type { ChangedFile, CommitRange, Comparison, IssueRef, Listing } from '#roles/ports/forge/forge.ts';
 import { CommitSchema } from '../../shared/commit-shape.ts';
 import { splitRepository, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';

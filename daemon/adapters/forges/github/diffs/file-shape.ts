@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
-import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { hasBinaryName } from '../../shared/changed-files.ts';
 
 /** Git's id of the empty file. */

@@ -1,20 +1,13 @@
 import { LRUCache } from 'lru-cache';
-import { Outages } from '../../../../../lib/outages.ts';
-import { SingleFlight } from '../../../../../lib/single-flight.ts';
-import { errorMessage, type MeshError } from '../../../../../protocols/errors.ts';
-import { hasUnknownMode } from '../../../../../protocols/repositories/file-mode.ts';
-import { isUnavailable } from '../../../../../roles/policy/failure.ts';
-import type { Diffs } from '../../../../../roles/ports/forge/diffs.ts';
-import type {
-  ChangedFile,
-  ChangeRef,
-  CompareQuery,
-  Comparison,
-  IssueRef,
-  Listing,
-} from '../../../../../roles/ports/forge/forge.ts';
-import type { Runtime } from '../../../../../roles/ports/runtime.ts';
-import { classifyGenerated } from '../../../../../roles/text/diff/rank.ts';
+import { Outages } from '#lib/outages.ts';
+import { SingleFlight } from '#lib/single-flight.ts';
+import { errorMessage, type MeshError } from '#protocols/errors.ts';
+import { hasUnknownMode } from '#protocols/repositories/file-mode.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Diffs } from '#roles/ports/forge/diffs.ts';
+import type { ChangedFile, ChangeRef, CompareQuery, Comparison, IssueRef, Listing } from '#roles/ports/forge/forge.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import { estimateSize, hasBinaryName } from '../../shared/changed-files.ts';
 import type { GitHub } from '../client.ts';
 import {

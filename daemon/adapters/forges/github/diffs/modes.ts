@@ -1,6 +1,6 @@
-import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
-import { isPointer } from '../../../../../protocols/repositories/file-mode.ts';
-import type { ChangedFile, CompareQuery, Listing } from '../../../../../roles/ports/forge/forge.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { isPointer } from '#protocols/repositories/file-mode.ts';
+import type { ChangedFile, CompareQuery, Listing } from '#roles/ports/forge/forge.ts';
 import { ifDiffAvailable } from './api-diffs.ts';
 import type { GitHubTrees, Tree } from './trees.ts';
 

@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
-import { SingleFlight } from '../../../../../lib/single-flight.ts';
-import { type FileMode, parseGitMode } from '../../../../../protocols/repositories/file-mode.ts';
+import { SingleFlight } from '#lib/single-flight.ts';
+import { type FileMode, parseGitMode } from '#protocols/repositories/file-mode.ts';
 import { splitRepository } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';
 import { fetchOne } from '../fetch-one.ts';

@@ -1,4 +1,4 @@
-import type { EffectAdapters } from '../../../../../roles/ports/effects.ts';
+import type { EffectAdapters } from '#roles/ports/effects.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { selectAllowed } from '../../shared/effects/allowed.ts';
 import { CheckStatusEffect } from '../../shared/effects/check-status.ts';

@@ -1,5 +1,5 @@
-import { BranchBodySchema, BranchTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { BranchBodySchema, BranchTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import { setBranch } from '../../shared/branches/set-branch.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, splitRepository } from '../../shared/rest.ts';

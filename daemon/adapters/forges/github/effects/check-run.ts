@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { CheckBodySchema, CommitTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { CheckBodySchema, CommitTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, withMarker } from '#protocols/effects/marker.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { buildCheckLink, type CheckAddresses } from '../../shared/effects/check-link.ts';
 import { isSameLogin } from '../../shared/own-account.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../shared/rest.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { stripHtmlComments } from '../../../../../protocols/effects/marker.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { MERGE_METHODS, MergeBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { stripHtmlComments } from '#protocols/effects/marker.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { findClosedOutcome } from '../../shared/effects/pull-request.ts';
 import { decodeInput, toPullParameters } from '../../shared/rest.ts';

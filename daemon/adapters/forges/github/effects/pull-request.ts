@@ -1,9 +1,9 @@
 import * as z from 'zod';
-import { withOwnNotes } from '../../../../../protocols/effects/description.ts';
-import { PullRequestBodySchema, PullRequestTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { withOwnNotes } from '#protocols/effects/description.ts';
+import { PullRequestBodySchema, PullRequestTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { type Marker, parseEffectKey, withMarker } from '#protocols/effects/marker.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { formatTitle, requestReviews } from '../../shared/effects/pull-request.ts';
 import { isSameLogin } from '../../shared/own-account.ts';

@@ -1,5 +1,5 @@
-import { DismissalBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { DismissalBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, ifFound, toPullParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';

@@ -1,11 +1,11 @@
 import { setTimeout as wait } from 'node:timers/promises';
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import { KeyedMutex } from '../../../../../lib/keyed-mutex.ts';
-import { ReviewBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, withMarker, withRemarkMarker } from '../../../../../protocols/effects/marker.ts';
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { ReviewBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, withMarker, withRemarkMarker } from '#protocols/effects/marker.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { inlineLineComments, type ReviewBody } from '../../shared/effects/review-text.ts';
 import { decodeInput, ifFound, toEffectRef, toPullParameters } from '../../shared/rest.ts';
 import { truncateBody } from '../../shared/truncate.ts';

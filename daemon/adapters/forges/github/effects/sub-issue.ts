@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { SubIssueBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { SubIssueBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, IdSchema, toIssueParameters } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';

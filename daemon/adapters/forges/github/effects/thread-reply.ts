@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { ReplyTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { ReplyTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '#protocols/effects/marker.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { CommentSchema } from '../../shared/effects/comment.ts';
 import { isSameLogin } from '../../shared/own-account.ts';
 import { byId, decodeInput, ifFound, splitRepository, toEffectRef, toPullParameters } from '../../shared/rest.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Act, PullState } from '../../../../../roles/ports/forge/feed.ts';
+import type { Act, PullState } from '#roles/ports/forge/feed.ts';
 import { POLL_LIMITS, StatusSchema, TimeSchema, toStatusAct } from '../../shared/polled-thread.ts';
 import { IdSchema } from '../../shared/rest.ts';
 import { ifChecksReadable } from '../check-access.ts';

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Feed } from '../../../../../roles/ports/forge/feed.ts';
+import type { Feed } from '#roles/ports/forge/feed.ts';
 import {
   POLL_LIMITS,
   RepositorySchema,

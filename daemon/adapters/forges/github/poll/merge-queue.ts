@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import type { Act, QueueQuery } from '../../../../../roles/ports/forge/feed.ts';
+import type { Act, QueueQuery } from '#roles/ports/forge/feed.ts';
 import { POLL_LIMITS } from '../../shared/polled-thread.ts';
 import type { RepositoryReader } from './reader.ts';
 

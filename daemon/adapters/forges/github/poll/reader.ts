@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import type { JsonObject } from '../../../../../lib/json.ts';
-import type { DatedListing } from '../../../../../roles/ports/forge/feed.ts';
+import type { JsonObject } from '#lib/json.ts';
+import type { DatedListing } from '#roles/ports/forge/feed.ts';
 import { parseForgeTime } from '../../shared/polled-thread.ts';
 import { type PaginationOptions, splitRepository } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';

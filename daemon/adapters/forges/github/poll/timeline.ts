@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { isUnavailable } from '../../../../../roles/policy/failure.ts';
-import type { Act, Timeline } from '../../../../../roles/ports/forge/feed.ts';
-import type { Listing } from '../../../../../roles/ports/forge/forge.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Act, Timeline } from '#roles/ports/forge/feed.ts';
+import type { Listing } from '#roles/ports/forge/forge.ts';
 import {
   AccountSchema,
   CommentSchema,

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import type { WebhookTarget } from '../../../../../roles/ports/forge/forge-setup.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import type { WebhookTarget } from '#roles/ports/forge/forge-setup.ts';
 import { ifFound, splitRepository } from '../../shared/rest.ts';
 import type { GitHub, GitHubParameters } from '../client.ts';
 import { decodeResponse } from '../decode-response.ts';

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { escapeHtml } from '../../../../../lib/html.ts';
-import { errorMessage } from '../../../../../protocols/errors.ts';
+import { escapeHtml } from '#lib/html.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import { type AppRequest, buildManifest, toAppsUrl } from './manifest.ts';
 
 export interface ManifestServer {

@@ -1,5 +1,5 @@
-import { hasCategory } from '../../../../../protocols/errors.ts';
-import type { RepositoryAccess, TokenCheck, TokenGaps } from '../../../../../roles/ports/forge/forge-setup.ts';
+import { hasCategory } from '#protocols/errors.ts';
+import type { RepositoryAccess, TokenCheck, TokenGaps } from '#roles/ports/forge/forge-setup.ts';
 import { probe } from '../../shared/probe.ts';
 import { splitRepository } from '../../shared/rest.ts';
 import type { GitHub } from '../client.ts';

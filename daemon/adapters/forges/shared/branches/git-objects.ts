@@ -1,4 +1,4 @@
-import type { CommittedFile } from '../../../../../protocols/effects/effect-bodies.ts';
+import type { CommittedFile } from '#protocols/effects/effect-bodies.ts';
 
 /** A tree entry to write: with its content, with the sha of an existing object, or with null to delete the file. */
 export interface TreeEntry {

@@ -1,6 +1,6 @@
 import type * as z from 'zod';
-import type { BranchBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '../../../../../protocols/effects/marker.ts';
+import type { BranchBodySchema } from '#protocols/effects/effect-bodies.ts';
+import { appendTrailer, type Marker, parseEffectKey, withTrailer } from '#protocols/effects/marker.ts';
 import { type GitObjects, type ListedCommit, type TreeEntry, toTreeEntry } from './git-objects.ts';
 import { buildRevertEntries } from './revert-entries.ts';
 

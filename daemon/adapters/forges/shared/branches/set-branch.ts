@@ -1,5 +1,5 @@
-import { hasCategory } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { hasCategory } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { GitObjects } from './git-objects.ts';
 import { type BranchBody, prepareTip, type Signing } from './new-tip.ts';
 

@@ -1,4 +1,4 @@
-import type { EffectAdapters, EffectKind } from '../../../../../roles/ports/effects.ts';
+import type { EffectAdapters, EffectKind } from '#roles/ports/effects.ts';
 import type { Config } from '../../../../node/config/config.ts';
 
 /** The effect kinds on a forge, grouped by the `effects` key that enables them. */

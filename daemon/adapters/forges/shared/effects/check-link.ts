@@ -1,5 +1,5 @@
-import type { CheckBody } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { ForgeAddresses } from '../../../../../roles/ports/forge/platform.ts';
+import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
+import type { ForgeAddresses } from '#roles/ports/forge/platform.ts';
 
 export type CheckAddresses = Pick<ForgeAddresses, 'repositoryUrl' | 'pullRequestUrl'>;
 

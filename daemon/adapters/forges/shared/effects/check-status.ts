@@ -1,7 +1,7 @@
-import { CheckBodySchema, CommitTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { CheckBodySchema, CommitTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import { byId, decodeInput, splitRepository } from '../rest.ts';

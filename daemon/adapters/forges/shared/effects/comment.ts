@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
+import { ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '#protocols/effects/marker.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import type { RestParameters } from '../rest.ts';

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import { withCommit } from '../../../../../protocols/effects/description.ts';
-import { DescriptionBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { parseEffectKey } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { withCommit } from '#protocols/effects/description.ts';
+import { DescriptionBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import { isSameLogin, type OwnAccount } from '../own-account.ts';
 import { decodeInput, toEffectRef, toPullParameters } from '../rest.ts';
 import { MAX_LENGTH } from '../truncate.ts';

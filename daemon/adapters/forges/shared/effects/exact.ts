@@ -1,6 +1,6 @@
-import type { EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import type { Marker } from '../../../../../protocols/effects/marker.ts';
-import type { CreationOutcome, ExactAdapter } from '../../../../../roles/ports/effects.ts';
+import type { EffectTarget } from '#protocols/effects/effects.ts';
+import type { Marker } from '#protocols/effects/marker.ts';
+import type { CreationOutcome, ExactAdapter } from '#roles/ports/effects.ts';
 
 /** The arguments of `ExactAdapter.create`. */
 export interface Creation {

@@ -1,10 +1,10 @@
-import { IssueBodySchema, IssueTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { EffectKey, EffectRef, EffectTarget } from '../../../../../protocols/effects/effects.ts';
-import { type Marker, parseEffectKey, withMarker } from '../../../../../protocols/effects/marker.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import { issueTextHash } from '../../../../../roles/policy/text-hash.ts';
-import type { ConvergingAdapter } from '../../../../../roles/ports/effects.ts';
-import type { OwnIssue } from '../../../../../roles/ports/forge/forge.ts';
+import { IssueBodySchema, IssueTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
+import { type Marker, parseEffectKey, withMarker } from '#protocols/effects/marker.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { issueTextHash } from '#roles/policy/text-hash.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
+import type { OwnIssue } from '#roles/ports/forge/forge.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { IssueSchema, listOwnIssues, toOwnIssue } from '../own-issues.ts';
 import { decodeInput, ifFound, splitRepository, toEffectRef } from '../rest.ts';

@@ -1,4 +1,4 @@
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 
 interface LabelPlan<L> {
   readonly missing: readonly string[];

@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { asMeshError } from '../../../../../protocols/errors.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
-import type { IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import { asMeshError } from '#protocols/errors.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import { isSameLogin } from '../own-account.ts';
 import { type RestApi, toPullParameters } from '../rest.ts';
 

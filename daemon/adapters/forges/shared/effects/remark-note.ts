@@ -1,9 +1,9 @@
 import type * as z from 'zod';
-import { RemarkNoteBodySchema, ThreadTargetSchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import { parseRemarkId } from '../../../../../protocols/effects/marker.ts';
-import { withNote } from '../../../../../protocols/effects/remark-note.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
-import type { IssueRef } from '../../../../../roles/ports/forge/forge.ts';
+import { RemarkNoteBodySchema, ThreadTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { parseRemarkId } from '#protocols/effects/marker.ts';
+import { withNote } from '#protocols/effects/remark-note.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
+import type { IssueRef } from '#roles/ports/forge/forge.ts';
 import { isSameLogin, type OwnAccount } from '../own-account.ts';
 import { decodeInput, ifFound, splitRepository, toEffectRef } from '../rest.ts';
 import type { CommentSchema } from './comment.ts';

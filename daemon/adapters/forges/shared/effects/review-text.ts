@@ -1,5 +1,5 @@
 import type * as z from 'zod';
-import type { ReviewBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
+import type { ReviewBodySchema } from '#protocols/effects/effect-bodies.ts';
 
 export type ReviewBody = z.infer<typeof ReviewBodySchema>;
 

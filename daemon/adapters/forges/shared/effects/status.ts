@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { truncate } from '../../../../../lib/truncate.ts';
-import { CommitTargetSchema, StatusBodySchema } from '../../../../../protocols/effects/effect-bodies.ts';
-import type { CreationOutcome } from '../../../../../roles/ports/effects.ts';
+import { truncate } from '#lib/truncate.ts';
+import { CommitTargetSchema, StatusBodySchema } from '#protocols/effects/effect-bodies.ts';
+import type { CreationOutcome } from '#roles/ports/effects.ts';
 import type { OwnAccount } from '../own-account.ts';
 import { isSameLogin } from '../own-account.ts';
 import { byId, decodeInput, IdSchema, splitRepository } from '../rest.ts';

@@ -1,10 +1,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getOrCreate } from '../../../../../lib/get-or-create.ts';
-import { sumBy } from '../../../../../lib/sum.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import type { SandboxCommand, SandboxResult } from '../../../../../roles/ports/code/workspace.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
 import { splitSafePath } from '../../../git/safe-path.ts';
 import { Bubblewrap } from '../../shared/bubblewrap.ts';
 import { listRootOnlyDirs, type SandboxPaths } from '../../shared/bubblewrap-args.ts';

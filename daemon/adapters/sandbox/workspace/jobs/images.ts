@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 
 export interface ImagePolicy {
   /** Patterns with `*`. One without a tag matches every tag. */

@@ -1,5 +1,5 @@
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import { HOUR_MS } from '../../../../../protocols/time.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import { PASSWD } from '../../shared/bubblewrap-args.ts';
 import type { SandboxPodSpec, SandboxPods } from '../../shared/pods.ts';
 import type { Sandbox, SandboxContent, Sandboxes, SandboxSpec } from '../sandbox.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import type { SandboxCommand, SandboxResult } from '../../../../../roles/ports/code/workspace.ts';
+import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
 import { splitSafePath } from '../../../git/safe-path.ts';
 import { SANDBOX_HOME } from '../../shared/bubblewrap-args.ts';
 import { type PodContainer, STORE_DIR, toLossError } from '../../shared/pods.ts';

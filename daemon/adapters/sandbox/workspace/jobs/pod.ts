@@ -4,10 +4,10 @@ import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
-import type { TestService } from '../../../../../protocols/repositories/test-environment.ts';
-import type { SandboxResult } from '../../../../../roles/ports/code/workspace.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { TestService } from '#protocols/repositories/test-environment.ts';
+import type { SandboxResult } from '#roles/ports/code/workspace.ts';
 import {
   type PodContainer,
   type PodLoss,

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { toLossError } from '../../shared/pods.ts';
 import { suggestPolicyEnforcement } from '../../shared/policy-fix.ts';
 

@@ -1,5 +1,5 @@
 // What runs inside the Pod of a sandbox. In the repository's image, only a POSIX shell and `sleep`, `env`, `cat` and `rm`.
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
 import { SANDBOX_HOME } from '../../shared/bubblewrap-args.ts';
 import { LEASE_DIR, STORE_DIR } from '../../shared/pods.ts';
 import { PACKAGES_DIR, UNPACK, WORK_DIR } from '../sandbox-args.ts';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../../../lib/json.ts';
-import { findCargoRoot, readCargoManifest } from '../../../../../protocols/repositories/cargo-workspace.ts';
-import { MAX_WHOLE_SUITE_CRATES } from '../../../../../protocols/work/proof.ts';
+import { asObject } from '#lib/json.ts';
+import { findCargoRoot, readCargoManifest } from '#protocols/repositories/cargo-workspace.ts';
+import { MAX_WHOLE_SUITE_CRATES } from '#protocols/work/proof.ts';
 import { readCargoAccess } from '../registries/access/cargo.ts';
 import type { InstallSession, StepOptions } from '../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../sandbox-args.ts';

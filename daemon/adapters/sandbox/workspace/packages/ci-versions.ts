@@ -1,6 +1,6 @@
-import { asList, asObject, type JsonObject } from '../../../../../lib/json.ts';
-import { compareVersions } from '../../../../../lib/versions.ts';
-import { parseYaml } from '../../../../../lib/yaml.ts';
+import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import { compareVersions } from '#lib/versions.ts';
+import { parseYaml } from '#lib/yaml.ts';
 import type { Snapshot } from '../../../git/snapshots.ts';
 import type { Ecosystem, Project } from './ecosystem.ts';
 import { matchesPin } from './pins.ts';

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { truncate } from '../../../../../lib/truncate.ts';
-import type { SandboxCommand } from '../../../../../roles/ports/code/workspace.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { SandboxCommand } from '#roles/ports/code/workspace.ts';
 import type { Environment } from '../../../network/settings.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import type { RegistryAccess } from '../registries/registry.ts';

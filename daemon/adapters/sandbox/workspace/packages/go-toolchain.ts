@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { compareVersions } from '../../../../../lib/versions.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import type { InstallSession } from '../registries/session.ts';
 import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { MAX_WHOLE_SUITE_GO_FILES } from '../../../../../protocols/work/proof.ts';
+import { MAX_WHOLE_SUITE_GO_FILES } from '#protocols/work/proof.ts';
 import { readGoAccess } from '../registries/access/go.ts';
 import type { InstallSession, StepOptions, StepResult } from '../registries/session.ts';
 import { PACKAGES_DIR } from '../sandbox-args.ts';

@@ -1,12 +1,7 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
-import { truncate } from '../../../../../lib/truncate.ts';
-import type {
-  AddedPackages,
-  SandboxCommand,
-  SandboxResult,
-  WorkspaceSpec,
-} from '../../../../../roles/ports/code/workspace.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { AddedPackages, SandboxCommand, SandboxResult, WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import type { Submodules } from '../../../git/origin/submodules.ts';
 import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
 import type { InstallSession } from '../registries/session.ts';

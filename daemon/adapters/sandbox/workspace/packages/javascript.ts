@@ -1,4 +1,4 @@
-import { asObject } from '../../../../../lib/json.ts';
+import { asObject } from '#lib/json.ts';
 import { findNpmMirror, PUBLIC_NPM, readNpmAccess } from '../registries/access/npm.ts';
 import { type Dependency, type Ecosystem, listLinkedFiles } from './ecosystem.ts';
 import { installProjects, needsRuntime } from './javascript/install.ts';

@@ -1,4 +1,4 @@
-import { compareVersions } from '../../../../../lib/versions.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { Snapshot } from '../../../git/snapshots.ts';
 import type { InstalledRuntime, RuntimeKind } from '../../shared/runtimes.ts';
 import { CARGO } from './cargo.ts';

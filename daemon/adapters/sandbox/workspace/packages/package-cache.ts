@@ -1,8 +1,8 @@
 import { link, mkdir, open, readdir, readFile, rename, rm, stat, statfs, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../../../lib/json.ts';
-import { KeyedMutex } from '../../../../../lib/keyed-mutex.ts';
+import { parseJson } from '#lib/json.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
 
 /** Describes the archive of one installation. */
 const InstallationSchema = z.object({

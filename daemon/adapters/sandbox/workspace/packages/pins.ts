@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../../../lib/json.ts';
-import { parseToml } from '../../../../../lib/toml.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
 import { folderOf, type Project } from './ecosystem.ts';
 
 /** A version that a repository requires, and the file that says so. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
-import { getOrCreate } from '../../../../../lib/get-or-create.ts';
-import type { WorkspaceSpec } from '../../../../../roles/ports/code/workspace.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import type { Submodules } from '../../../git/origin/submodules.ts';
 import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
 import { readRepositoryAccess } from '../registries/access/repository-access.ts';

@@ -1,6 +1,6 @@
-import { asObject } from '../../../../../lib/json.ts';
-import { parseToml } from '../../../../../lib/toml.ts';
-import { compareVersions } from '../../../../../lib/versions.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
 import type { Project } from './ecosystem.ts';

@@ -1,6 +1,6 @@
 import { KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import { DAY_MS } from '../../../../../protocols/time.ts';
+import { DAY_MS } from '#protocols/time.ts';
 
 /** All in PEM. */
 export interface ServerIdentity {

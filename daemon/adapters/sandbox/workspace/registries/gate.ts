@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
-import { errorMessage } from '../../../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import { getProcessNetwork, hideProxySecrets } from '../../../network/settings.ts';
 import { createServerIdentity, type ServerIdentity } from './certificate.ts';
 import { type Download, Downloader } from './download.ts';

@@ -1,6 +1,6 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
-import { errorMessage } from '../../../../../protocols/errors.ts';
-import type { SandboxResult } from '../../../../../roles/ports/code/workspace.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import type { SandboxResult } from '#roles/ports/code/workspace.ts';
 import { buildCaVariables } from '../../../network/child-variables.ts';
 import { PROXY_PORT, type Sandbox, type SandboxContent } from '../sandbox.ts';
 import { RegistryGate } from './gate.ts';

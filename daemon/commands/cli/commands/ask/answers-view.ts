@@ -1,5 +1,5 @@
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { AnswerLine, AnswersView } from '../../../../../protocols/api/answers.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { AnswerLine, AnswersView } from '#protocols/api/answers.ts';
 import { indent } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

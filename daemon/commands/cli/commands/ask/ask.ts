@@ -1,5 +1,5 @@
-import { buildAnswersView } from '../../../../../protocols/api/answers.ts';
-import type { AskResult } from '../../../../../protocols/api/ask.ts';
+import { buildAnswersView } from '#protocols/api/answers.ts';
+import type { AskResult } from '#protocols/api/ask.ts';
 import { type Args, getList } from '../../args.ts';
 import { createChangeWaiter } from '../../client/change-waiter.ts';
 import type { OperatorClient } from '../../client/client.ts';

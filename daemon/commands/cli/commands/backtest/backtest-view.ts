@@ -1,4 +1,4 @@
-import { plural } from '../../../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import {
   type BacktestBug,
   type BacktestCommit,
@@ -7,10 +7,10 @@ import {
   type BacktestView,
   SAMPLE_LINES,
   type SpendingLimit,
-} from '../../../../../protocols/api/backtest.ts';
-import type { ReviewFinding } from '../../../../../protocols/api/review.ts';
-import { isAtLeast } from '../../../../../protocols/events/event-constants.ts';
-import { formatUsd } from '../../../../../protocols/work/cost.ts';
+} from '#protocols/api/backtest.ts';
+import type { ReviewFinding } from '#protocols/api/review.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import { optionalRow, renderFacts } from '../../output/facts.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

@@ -3,10 +3,10 @@ import {
   type BacktestRequest,
   type BacktestView,
   type SpendingLimit,
-} from '../../../../../protocols/api/backtest.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import { parseTokenCount } from '../../../../../protocols/settings/units.ts';
-import { REVIEWER_MODES } from '../../../../../protocols/work/review-team.ts';
+} from '#protocols/api/backtest.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { parseTokenCount } from '#protocols/settings/units.ts';
+import { REVIEWER_MODES } from '#protocols/work/review-team.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { DEFAULT_MODELS, isOfficialEndpoint } from '../../../../node/config/sections/model-defaults.ts';
 import { hasModel, planBacktest, requireModel } from '../../../backtest/backtest.ts';

@@ -1,4 +1,4 @@
-import { BACKTEST_COMMITS } from '../../../../../protocols/api/backtest.ts';
+import { BACKTEST_COMMITS } from '#protocols/api/backtest.ts';
 import type { CommandTable } from '../../command.ts';
 import { LIMIT, OUTPUT_OPTIONS } from '../options.ts';
 import { REVIEW_CONFIG, REVIEWER_OPTIONS } from '../review/options.ts';

@@ -1,4 +1,4 @@
-import type { ConfigRow } from '../../../../../protocols/api/operator.ts';
+import type { ConfigRow } from '#protocols/api/operator.ts';
 import type { KeyInfo } from '../../../../node/config/keys.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';

@@ -1,5 +1,5 @@
-import type { MeshError } from '../../../../../protocols/errors.ts';
-import { findNearest } from '../../../../../protocols/settings/nearest.ts';
+import type { MeshError } from '#protocols/errors.ts';
+import { findNearest } from '#protocols/settings/nearest.ts';
 import { listAllKeys, listSettableKeys } from '../../../../node/config/keys.ts';
 import { buildConfigRows } from '../../../../node/config/view.ts';
 import { getString, usageError } from '../../args.ts';

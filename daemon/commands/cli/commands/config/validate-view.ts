@@ -1,4 +1,4 @@
-import type { Concern } from '../../../../../protocols/api/operator.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { renderConcerns } from '../../views/status.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import type { Concern } from '../../../../../protocols/api/operator.ts';
-import { invalidDefinitionsError } from '../../../../../protocols/definitions/file-problems.ts';
+import type { Concern } from '#protocols/api/operator.ts';
+import { invalidDefinitionsError } from '#protocols/definitions/file-problems.ts';
 import { findSettingsConcerns } from '../../../../node/config/concerns.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { findMissingEndpoints } from '../../../../node/config/offered-endpoints.ts';

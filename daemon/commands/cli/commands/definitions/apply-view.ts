@@ -1,7 +1,7 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { Issue, NodeRollout, Plan } from '../../../../../protocols/api/definitions.ts';
-import type { SetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { formatSet } from '../../../../../protocols/display/set-text.ts';
+import { plural } from '#lib/plural.ts';
+import type { Issue, NodeRollout, Plan } from '#protocols/api/definitions.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { formatSet } from '#protocols/display/set-text.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';

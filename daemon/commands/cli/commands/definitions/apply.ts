@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { sleep } from '../../../../../lib/sleep.ts';
-import type { ApplyRequest, DefinitionsView } from '../../../../../protocols/api/definitions.ts';
-import type { SetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { formatSet } from '../../../../../protocols/display/set-text.ts';
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import { sleep } from '#lib/sleep.ts';
+import type { ApplyRequest, DefinitionsView } from '#protocols/api/definitions.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { formatSet } from '#protocols/display/set-text.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { SYSTEM_TIMERS } from '../../../../adapters/network/timers.ts';
 import { readDefinitions } from '../../../../node/config/definition-files.ts';
 import { getString, isOn } from '../../args.ts';

@@ -1,5 +1,5 @@
 import { diffIndices } from 'node-diff3';
-import type { ChangedFile } from '../../../../../protocols/api/definitions.ts';
+import type { ChangedFile } from '#protocols/api/definitions.ts';
 import type { Paint } from '../../output/paint.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

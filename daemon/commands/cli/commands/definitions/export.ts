@@ -1,10 +1,10 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { plural } from '../../../../../lib/plural.ts';
-import type { DefinitionFile } from '../../../../../protocols/definitions/definitions.ts';
-import type { SetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { formatSet } from '../../../../../protocols/display/set-text.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
+import { plural } from '#lib/plural.ts';
+import type { DefinitionFile } from '#protocols/definitions/definitions.ts';
+import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
+import { formatSet } from '#protocols/display/set-text.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { getString } from '../../args.ts';
 import { invalidResponseError } from '../../client/error-response.ts';
 import { createClient } from '../../client/socket.ts';

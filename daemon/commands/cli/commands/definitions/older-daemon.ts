@@ -1,4 +1,4 @@
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 
 /** compat: 0.2.0 has no routes for definitions. */
 export function explainOlderDaemon(error: unknown): never {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { type AuditCursor, AuditCursorSchema, type AuditFeed } from '../../../../../protocols/api/audit.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import { type AuditCursor, AuditCursorSchema, type AuditFeed } from '#protocols/api/audit.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { writeFileAtomic } from '../../../../node/config/write-file.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
 import { createChangeWaiter } from '../../client/change-waiter.ts';

@@ -1,6 +1,6 @@
-import { plural } from '../../../../../lib/plural.ts';
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { VerifiedPart, VerifyView } from '../../../../../protocols/api/audit.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { VerifiedPart, VerifyView } from '#protocols/api/audit.ts';
 import { formatTimestamp, shortPeer } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';

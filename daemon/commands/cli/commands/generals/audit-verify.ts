@@ -1,4 +1,4 @@
-import type { VerifyQuery, VerifyView } from '../../../../../protocols/api/audit.ts';
+import type { VerifyQuery, VerifyView } from '#protocols/api/audit.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';

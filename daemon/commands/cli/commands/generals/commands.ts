@@ -1,5 +1,5 @@
-import { OUTCOME_GROUPS } from '../../../../../protocols/api/outcomes.ts';
-import { USAGE_GROUPS } from '../../../../../protocols/api/usage.ts';
+import { OUTCOME_GROUPS } from '#protocols/api/outcomes.ts';
+import { USAGE_GROUPS } from '#protocols/api/usage.ts';
 import { getList, getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {

@@ -1,7 +1,7 @@
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { EvalView } from '../../../../../protocols/api/eval.ts';
-import { formatPercent } from '../../../../../protocols/display/percent.ts';
-import { formatUsd } from '../../../../../protocols/work/cost.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { EvalView } from '#protocols/api/eval.ts';
+import { formatPercent } from '#protocols/display/percent.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';

@@ -1,10 +1,5 @@
-import type {
-  Experiment,
-  ExperimentNote,
-  ExperimentsView,
-  VariantLine,
-} from '../../../../../protocols/api/experiments.ts';
-import { type ComparisonRow, formatComparison } from '../../../../../protocols/display/experiment-text.ts';
+import type { Experiment, ExperimentNote, ExperimentsView, VariantLine } from '#protocols/api/experiments.ts';
+import { type ComparisonRow, formatComparison } from '#protocols/display/experiment-text.ts';
 import { formatElapsed, formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

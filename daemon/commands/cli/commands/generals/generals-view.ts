@@ -1,10 +1,10 @@
-import type { GeneralView } from '../../../../../protocols/api/operator.ts';
+import type { GeneralView } from '#protocols/api/operator.ts';
 import {
   countUsableReplicas,
   describeIdleReplicas,
   describeUnservedGenerals,
-} from '../../../../../protocols/display/capability-text.ts';
-import { formatGeneralSource, hasOwnGenerals } from '../../../../../protocols/display/set-text.ts';
+} from '#protocols/display/capability-text.ts';
+import { formatGeneralSource, hasOwnGenerals } from '#protocols/display/set-text.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 import { appendEquipment, type EquipmentRow } from '../../views/capabilities.ts';

@@ -1,11 +1,11 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
-import { findFileNameProblem } from '../../../../../protocols/definitions/file-names.ts';
-import { getGeneralName } from '../../../../../protocols/definitions/general-file.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
-import { findGeneralKind } from '../../../../../protocols/generals.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { findFileNameProblem } from '#protocols/definitions/file-names.ts';
+import { getGeneralName } from '#protocols/definitions/general-file.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
 import { usageError } from '../../args.ts';
 import type { NewFileView } from './new-view.ts';
 import { scaffoldGeneralFile } from './scaffold-file.ts';

@@ -1,4 +1,4 @@
-import { GENERALS } from '../../../../../protocols/generals.ts';
+import { GENERALS } from '#protocols/generals.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { isMarkdownName } from '../../../../../protocols/definitions/file-names.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
-import { findGeneralKind } from '../../../../../protocols/generals.ts';
-import { GENERAL_NAME } from '../../../../../protocols/manifest.ts';
+import { isMarkdownName } from '#protocols/definitions/file-names.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { GENERAL_NAME } from '#protocols/manifest.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';

@@ -1,7 +1,7 @@
-import type { OutcomeLine, OutcomesView } from '../../../../../protocols/api/outcomes.ts';
-import { formatPercent } from '../../../../../protocols/display/percent.ts';
-import { countGrade, PROOF_GRADES, PROOF_LABELS } from '../../../../../protocols/display/proof-text.ts';
-import type { RemarkOutcome } from '../../../../../protocols/records/outcome-records.ts';
+import type { OutcomeLine, OutcomesView } from '#protocols/api/outcomes.ts';
+import { formatPercent } from '#protocols/display/percent.ts';
+import { countGrade, PROOF_GRADES, PROOF_LABELS } from '#protocols/display/proof-text.ts';
+import type { RemarkOutcome } from '#protocols/records/outcome-records.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 

@@ -1,4 +1,4 @@
-import { OUTCOME_GROUPS } from '../../../../../protocols/api/outcomes.ts';
+import { OUTCOME_GROUPS } from '#protocols/api/outcomes.ts';
 import { type Args, getString } from '../../args.ts';
 import { parseSinceDay } from '../requests.ts';
 import { createViewHandler } from '../view-handler.ts';

@@ -1,6 +1,6 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { StartedGeneral } from '../../../../../protocols/api/run-general.ts';
-import { MAX_CAMPAIGN_REPOSITORIES } from '../../../../../protocols/work/campaign.ts';
+import { plural } from '#lib/plural.ts';
+import type { StartedGeneral } from '#protocols/api/run-general.ts';
+import { MAX_CAMPAIGN_REPOSITORIES } from '#protocols/work/campaign.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

@@ -1,5 +1,5 @@
-import { DEFAULT_DEFINED_BUDGET, deriveTitle } from '../../../../../protocols/definitions/build-general.ts';
-import { findGeneralKind } from '../../../../../protocols/generals.ts';
+import { DEFAULT_DEFINED_BUDGET, deriveTitle } from '#protocols/definitions/build-general.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
 
 /** Returns the `NAME.md` of a new general, or of an addition to a built-in one. */
 export function scaffoldGeneralFile(name: string): string {

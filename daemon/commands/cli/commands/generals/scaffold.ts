@@ -1,4 +1,4 @@
-import { findGeneralKind } from '../../../../../protocols/generals.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
 
 /** `billing-general` → `billing`. */
 export function deriveSpecialisation(name: string): string {

@@ -1,5 +1,5 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { TrialView, WithheldWrite } from '../../../../../protocols/api/trial.ts';
+import { plural } from '#lib/plural.ts';
+import type { TrialView, WithheldWrite } from '#protocols/api/trial.ts';
 import { indent } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

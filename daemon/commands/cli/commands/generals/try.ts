@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import { GENERAL_NAME } from '../../../../../protocols/manifest.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { GENERAL_NAME } from '#protocols/manifest.ts';
 import { readGeneralFile } from '../../../../node/config/definition-files.ts';
 import { getString, usageError } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';

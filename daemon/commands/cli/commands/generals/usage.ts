@@ -1,4 +1,4 @@
-import { USAGE_GROUPS } from '../../../../../protocols/api/usage.ts';
+import { USAGE_GROUPS } from '#protocols/api/usage.ts';
 import { type Args, getString } from '../../args.ts';
 import { usageRendering } from '../../views/usage.ts';
 import { parseSinceDay } from '../requests.ts';

@@ -1,6 +1,6 @@
-import type { ExplainView, TaskView } from '../../../../../protocols/api/operator.ts';
-import { formatCause } from '../../../../../protocols/work/incomplete.ts';
-import { hasSkippedFiles } from '../../../../../protocols/work/review-team.ts';
+import type { ExplainView, TaskView } from '#protocols/api/operator.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
+import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import type { StepState } from './checklist.ts';
 

@@ -1,4 +1,4 @@
-import { getAtPath } from '../../../../../protocols/settings/tree.ts';
+import { getAtPath } from '#protocols/settings/tree.ts';
 import { parseConfig } from '../../../../node/config/document.ts';
 import { usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';

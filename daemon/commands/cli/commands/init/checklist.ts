@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import stringWidth from 'string-width';
-import { sumBy } from '../../../../../lib/sum.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { sumBy } from '#lib/sum.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { type Paint, selectPaint } from '../../output/paint.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import type { Terminal } from '../../terminal.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isNode, isSeq, parseDocument } from 'yaml';
-import { getAtPath } from '../../../../../protocols/settings/tree.ts';
+import { getAtPath } from '#protocols/settings/tree.ts';
 
 /** Values by dotted key. Undefined removes a key. */
 export type Changes = Readonly<Record<string, unknown>>;

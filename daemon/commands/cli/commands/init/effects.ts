@@ -1,4 +1,4 @@
-import { SOURCES } from '../../../../../protocols/names.ts';
+import { SOURCES } from '#protocols/names.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';

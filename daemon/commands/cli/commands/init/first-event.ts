@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { ConfigRow, EventLine } from '../../../../../protocols/api/operator.ts';
-import { hasCode } from '../../../../../protocols/errors.ts';
-import type { Kind } from '../../../../../protocols/events/event.ts';
-import { repositoryKey } from '../../../../../protocols/repositories/repository-pattern.ts';
+import type { ConfigRow, EventLine } from '#protocols/api/operator.ts';
+import { hasCode } from '#protocols/errors.ts';
+import type { Kind } from '#protocols/events/event.ts';
+import { repositoryKey } from '#protocols/repositories/repository-pattern.ts';
 import { CONFIG_FILE } from '../../../../node/config/load.ts';
 import { buildConfigRows } from '../../../../node/config/view.ts';
 import { describeArrival } from '../../../offline/setup.ts';

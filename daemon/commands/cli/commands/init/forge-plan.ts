@@ -1,10 +1,6 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
-import {
-  parseRepositoryName,
-  toForgeHost,
-  withoutHost,
-} from '../../../../../protocols/repositories/repository-name.ts';
-import { repositoryKey } from '../../../../../protocols/repositories/repository-pattern.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { parseRepositoryName, toForgeHost, withoutHost } from '#protocols/repositories/repository-name.ts';
+import { repositoryKey } from '#protocols/repositories/repository-pattern.ts';
 import { toSiteUrl } from '../../../../adapters/forges/github/addresses.ts';
 import { isLoopback } from '../../../../adapters/network/proxy-router.ts';
 import type { Settings } from '../../../../node/config/config.ts';

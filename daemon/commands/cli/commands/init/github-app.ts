@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import { parseRepositoryName } from '../../../../../protocols/repositories/repository-name.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
 import type { App, AppSetup, NewApp } from '../../../../adapters/forges/github/setup/app-setup.ts';
 import { type AppOwner, toAppsUrl } from '../../../../adapters/forges/github/setup/manifest.ts';
 import { serveManifest } from '../../../../adapters/forges/github/setup/manifest-server.ts';

@@ -1,5 +1,5 @@
-import { formatDuration, parseDuration } from '../../../../../protocols/settings/units.ts';
-import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
+import { formatDuration, parseDuration } from '#protocols/settings/units.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { readFlags } from '../../../../node/config/flags.ts';
 import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';

@@ -1,6 +1,6 @@
-import { formatAssumedContext } from '../../../../../protocols/display/context-text.ts';
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import { isKeyRefused, isWorkspaceRefused } from '../../../../../roles/ports/models/model-provider.ts';
+import { formatAssumedContext } from '#protocols/display/context-text.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isKeyRefused, isWorkspaceRefused } from '#roles/ports/models/model-provider.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { readEnvironment } from '../../../../node/config/environment.ts';
 import { REAL_FILE_SYSTEM } from '../../../../node/config/files.ts';

@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { access, chown, constants, lchown, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
-import type { PeerId } from '../../../../../protocols/ids.ts';
-import { decodeText } from '../../../../../protocols/settings/text.ts';
-import { getAtPath } from '../../../../../protocols/settings/tree.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import { getAtPath } from '#protocols/settings/tree.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { parseConfig } from '../../../../node/config/document.ts';
 import { ENVIRONMENT } from '../../../../node/config/environment.ts';

@@ -1,4 +1,4 @@
-import { errorMessage } from '../../../../../protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { InitContext } from './context.ts';
 import { listConnectedForges } from './forge-plan.ts';
 

@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
-import { decodeText } from '../../../../../protocols/settings/text.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { Secret } from '../../../../node/config/secret.ts';
 import { readSecretText } from '../../../../node/config/secret-text.ts';

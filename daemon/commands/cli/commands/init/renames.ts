@@ -1,4 +1,4 @@
-import { repositoryKey } from '../../../../../protocols/repositories/repository-pattern.ts';
+import { repositoryKey } from '#protocols/repositories/repository-pattern.ts';
 import type { InitContext } from './context.ts';
 import { type ForgePlan, toMeshNames } from './forge-plan.ts';
 

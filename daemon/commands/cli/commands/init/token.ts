@@ -1,6 +1,6 @@
-import { errorMessage, hasCategory, MeshError } from '../../../../../protocols/errors.ts';
-import { parseRepositoryName } from '../../../../../protocols/repositories/repository-name.ts';
-import type { ForgeSetup, RepositoryAccess } from '../../../../../roles/ports/forge/forge-setup.ts';
+import { errorMessage, hasCategory, MeshError } from '#protocols/errors.ts';
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
+import type { ForgeSetup, RepositoryAccess } from '#roles/ports/forge/forge-setup.ts';
 import type { Secret } from '../../../../node/config/secret.ts';
 import { openForgeSetup } from '../../../offline/setup.ts';
 import type { InitContext } from './context.ts';

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { errorMessage, hasCategory } from '../../../../../protocols/errors.ts';
-import type { ForgeSetup } from '../../../../../roles/ports/forge/forge-setup.ts';
+import { errorMessage, hasCategory } from '#protocols/errors.ts';
+import type { ForgeSetup } from '#roles/ports/forge/forge-setup.ts';
 import { findWebhookGaps } from '../../../../adapters/forges/github/setup/webhook-gaps.ts';
 import type { Secret } from '../../../../node/config/secret.ts';
 import type { InitContext } from './context.ts';

@@ -1,5 +1,5 @@
-import { plural } from '../../../../../lib/plural.ts';
-import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '../../../../../protocols/backup.ts';
+import { plural } from '#lib/plural.ts';
+import { BACKUP_FILES, type BackupFileRef, type OmittedFile } from '#protocols/backup.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 

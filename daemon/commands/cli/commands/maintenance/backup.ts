@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import { type BackupHeader, BackupHeaderSchema, readBackup } from '../../../../../protocols/backup.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { type BackupHeader, BackupHeaderSchema, readBackup } from '#protocols/backup.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { createEncrypter } from '../../../../adapters/backup/age.ts';
 import { assertNew, type BackupFileInfo, sendBackup, writeBackup } from '../../../../adapters/backup/backup-file.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';

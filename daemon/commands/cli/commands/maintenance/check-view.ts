@@ -1,4 +1,4 @@
-import { plural } from '../../../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

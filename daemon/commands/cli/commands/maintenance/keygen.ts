@@ -1,5 +1,5 @@
-import type { PeerId } from '../../../../../protocols/ids.ts';
-import { PORTS } from '../../../../../protocols/names.ts';
+import type { PeerId } from '#protocols/ids.ts';
+import { PORTS } from '#protocols/names.ts';
 import { exists } from '../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { getString } from '../../args.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import packageJson from '../../../../../package.json' with { type: 'json' };
-import type { VersionView } from '../../../../../protocols/api/operator.ts';
-import { COMMIT_FILE, formatBuild } from '../../../../../protocols/build.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import type { VersionView } from '#protocols/api/operator.ts';
+import { COMMIT_FILE, formatBuild } from '#protocols/build.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { print } from '../../format.ts';

@@ -1,4 +1,4 @@
-import { ACCESS_ROLES } from '../../../../../protocols/api/access.ts';
+import { ACCESS_ROLES } from '#protocols/api/access.ts';
 import { getString } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import { BY, CONFIG_FILE, DAEMON_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';

@@ -1,6 +1,6 @@
 import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { type CrashLine, CrashLineSchema, readDevPointer } from '../../client/dev-pointer.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

@@ -1,4 +1,4 @@
-import type { CheckView } from '../../../../../protocols/api/doctor.ts';
+import type { CheckView } from '#protocols/api/doctor.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
-import packageJson from '../../../../../package.json' with { type: 'json' };
-import { hasCode } from '../../../../../protocols/errors.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import { hasCode } from '#protocols/errors.ts';
 import type { Reviewer } from '../../../../adapters/mcp/review-tool.ts';
 import type { McpBackend } from '../../../../adapters/mcp/tools.ts';
 import type { OperatorClient } from '../../client/client.ts';

@@ -1,6 +1,6 @@
-import type { ForgottenNode, PeerView } from '../../../../../protocols/api/operator.ts';
-import { formatBuild } from '../../../../../protocols/build.ts';
-import { describeExclusions } from '../../../../../protocols/display/capability-text.ts';
+import type { ForgottenNode, PeerView } from '#protocols/api/operator.ts';
+import { formatBuild } from '#protocols/build.ts';
+import { describeExclusions } from '#protocols/display/capability-text.ts';
 import { formatShortDuration } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';

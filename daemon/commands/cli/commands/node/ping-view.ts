@@ -1,4 +1,4 @@
-import type { PingView } from '../../../../../protocols/api/operator.ts';
+import type { PingView } from '#protocols/api/operator.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
 

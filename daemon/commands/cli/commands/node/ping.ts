@@ -1,4 +1,4 @@
-import type { PingView } from '../../../../../protocols/api/operator.ts';
+import type { PingView } from '#protocols/api/operator.ts';
 import { getString, usageError } from '../../args.ts';
 import { createViewHandler } from '../view-handler.ts';
 import { pingRendering } from './ping-view.ts';

@@ -1,13 +1,13 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { RepositoriesView, RepositoryLine } from '../../../../../protocols/api/repositories.ts';
-import { formatLogins } from '../../../../../protocols/display/dismissal-text.ts';
+import { plural } from '#lib/plural.ts';
+import type { RepositoriesView, RepositoryLine } from '#protocols/api/repositories.ts';
+import { formatLogins } from '#protocols/display/dismissal-text.ts';
 import {
   findRepositoryProblem,
   formatReviewState,
   listMergedDecisions,
   REVIEW_STATES,
-} from '../../../../../protocols/display/repository-text.ts';
-import { SERIOUS_PLACES } from '../../../../../protocols/display/statuses.ts';
+} from '#protocols/display/repository-text.ts';
+import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { formatAge } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Rendering } from '../../output/rendering.ts';

@@ -1,4 +1,4 @@
-import { ACCESS_ROLES } from '../../../../../protocols/api/access.ts';
+import { ACCESS_ROLES } from '#protocols/api/access.ts';
 import { getString, isOn } from '../../args.ts';
 import { openBrowser } from '../../browser.ts';
 import { createClient } from '../../client/socket.ts';

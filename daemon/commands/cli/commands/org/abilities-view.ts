@@ -1,10 +1,5 @@
-import {
-  describeGap,
-  formatEquipment,
-  formatWork,
-  NEED_FIXES,
-} from '../../../../../protocols/display/capability-text.ts';
-import type { Gap, NodeAssessment } from '../../../../../protocols/work/capabilities.ts';
+import { describeGap, formatEquipment, formatWork, NEED_FIXES } from '#protocols/display/capability-text.ts';
+import type { Gap, NodeAssessment } from '#protocols/work/capabilities.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Display } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

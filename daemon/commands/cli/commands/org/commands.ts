@@ -1,4 +1,4 @@
-import { CREDENTIAL_ROLES } from '../../../../../protocols/orgs/credential.ts';
+import { CREDENTIAL_ROLES } from '#protocols/orgs/credential.ts';
 import type { CommandTable, Option } from '../../command.ts';
 import { CONFIG_FILE, OUTPUT_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
 import { POLICY_COMMANDS } from '../policy/commands.ts';

@@ -1,10 +1,10 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { parseJson } from '../../../../../lib/json.ts';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
-import { OrgNameSchema } from '../../../../../protocols/orgs/credential.ts';
-import { normalizeNewlines } from '../../../../../protocols/settings/text.ts';
+import { parseJson } from '#lib/json.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { OrgNameSchema } from '#protocols/orgs/credential.ts';
+import { normalizeNewlines } from '#protocols/settings/text.ts';
 import { writeFileAtomic } from '../../../../node/config/write-file.ts';
 import { addComponent, DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './layout.ts';
 import { mergeTexts } from './merge-texts.ts';

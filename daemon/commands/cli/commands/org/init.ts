@@ -1,6 +1,6 @@
 import { join, sep } from 'node:path';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import { OrgNameSchema } from '../../../../../protocols/orgs/credential.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { readRoot } from '../../../../adapters/credentials/org-files.ts';
 import { createOrg, openOrg } from '../../../../adapters/credentials/org-folder.ts';
 import { findNodeOrgFile, findOrgFile } from '../../../../adapters/credentials/org-traces.ts';

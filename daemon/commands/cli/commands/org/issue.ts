@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { PeerIdSchema } from '../../../../../protocols/ids.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
 import { saveIssued } from '../../../../adapters/credentials/invites.ts';
 import { writeOrgFile } from '../../../../adapters/credentials/org-files.ts';
 import { issueMemberFile, loadValidIssuer } from '../../../../adapters/credentials/org-folder.ts';

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { errorMessage } from '../../../../../protocols/errors.ts';
-import { findGeneralKind } from '../../../../../protocols/generals.ts';
-import { ROLES, SOURCES } from '../../../../../protocols/names.ts';
-import type { Credential, NodeClaims } from '../../../../../protocols/orgs/credential.ts';
+import { errorMessage } from '#protocols/errors.ts';
+import { findGeneralKind } from '#protocols/generals.ts';
+import { ROLES, SOURCES } from '#protocols/names.ts';
+import type { Credential, NodeClaims } from '#protocols/orgs/credential.ts';
 import { deriveInviteId } from '../../../../adapters/credentials/invites.ts';
 import { isCredentialUsable, type JoinResult, joinOrg } from '../../../../adapters/credentials/join.ts';
 import { ORG_FILES, readMember, writeOrgFile } from '../../../../adapters/credentials/org-files.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { resolveGeneralName } from '../../../../../protocols/generals.ts';
-import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, type CredentialRole } from '../../../../../protocols/orgs/credential.ts';
-import { parseDuration } from '../../../../../protocols/settings/units.ts';
-import { DAY_MS } from '../../../../../protocols/time.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
+import { CREDENTIAL_ROLES, CREDENTIAL_TIMES, type CredentialRole } from '#protocols/orgs/credential.ts';
+import { parseDuration } from '#protocols/settings/units.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { ORG_FILES } from '../../../../adapters/credentials/org-files.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';

@@ -1,4 +1,4 @@
-import { NODE_REVOKED, type PeerView } from '../../../../../protocols/api/operator.ts';
+import { NODE_REVOKED, type PeerView } from '#protocols/api/operator.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

@@ -1,5 +1,5 @@
-import { joinShellWords } from '../../../../../lib/shell-words.ts';
-import { BORDER_PORT } from '../../../../../protocols/orgs/border.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
+import { BORDER_PORT } from '#protocols/orgs/border.ts';
 import type { OrgKeys } from '../../../../adapters/credentials/org-folder.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';

@@ -1,7 +1,7 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { PartnerLine, PartnersView } from '../../../../../protocols/api/partners.ts';
-import { formatRemainder } from '../../../../../protocols/display/quota-text.ts';
-import { formatUsd } from '../../../../../protocols/work/cost.ts';
+import { plural } from '#lib/plural.ts';
+import type { PartnerLine, PartnersView } from '#protocols/api/partners.ts';
+import { formatRemainder } from '#protocols/display/quota-text.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

@@ -1,6 +1,6 @@
-import type { PeerView } from '../../../../../protocols/api/operator.ts';
-import type { SetRulings } from '../../../../../protocols/orgs/credential.ts';
-import { describeUnenforcedRevocations } from '../../../../../protocols/orgs/revocation.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import type { SetRulings } from '#protocols/orgs/credential.ts';
+import { describeUnenforcedRevocations } from '#protocols/orgs/revocation.ts';
 import type { RevocationTarget } from './revocation-targets.ts';
 
 export interface RevocationOutcome {

@@ -1,8 +1,8 @@
 import * as z from 'zod';
-import type { PeerView } from '../../../../../protocols/api/operator.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import { PeerIdSchema } from '../../../../../protocols/ids.ts';
-import { KeyIdSchema } from '../../../../../protocols/orgs/credential.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
+import { KeyIdSchema } from '#protocols/orgs/credential.ts';
 import { shortPeer } from '../../output/humanize.ts';
 
 /** What an operand of `org revoke` refers to. */

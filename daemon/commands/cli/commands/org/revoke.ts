@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { PeerView } from '../../../../../protocols/api/operator.ts';
-import { errorMessage, hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { loadRevocationSigner, revoke } from '../../../../adapters/credentials/org-folder.ts';
 import { CredentialRecord, RECORD_FILE } from '../../../../adapters/credentials/record.ts';
 import { getList, isOn } from '../../args.ts';

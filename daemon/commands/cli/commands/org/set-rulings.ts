@@ -1,6 +1,6 @@
-import type { PeerView } from '../../../../../protocols/api/operator.ts';
-import { PeerIdSchema } from '../../../../../protocols/ids.ts';
-import type { SetRulings } from '../../../../../protocols/orgs/credential.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
+import { PeerIdSchema } from '#protocols/ids.ts';
+import type { SetRulings } from '#protocols/orgs/credential.ts';
 import type { RevocationTarget } from './revocation-targets.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { hasCode, MeshError } from '../../../../../protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { enrol } from '../../../../adapters/credentials/enrol.ts';
 import { readMember } from '../../../../adapters/credentials/org-files.ts';
 import { loadIdentity } from '../../../../adapters/mesh/identity.ts';

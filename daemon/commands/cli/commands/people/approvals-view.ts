@@ -1,4 +1,4 @@
-import type { ApprovalLine } from '../../../../../protocols/api/people.ts';
+import type { ApprovalLine } from '#protocols/api/people.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

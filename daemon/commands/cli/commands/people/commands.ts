@@ -1,4 +1,4 @@
-import { TOKEN_ROLES } from '../../../../../protocols/api/access.ts';
+import { TOKEN_ROLES } from '#protocols/api/access.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { Command, CommandTable } from '../../command.ts';
 import { BY, CURSOR, GENERAL, LIMIT, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
@@ -222,7 +222,7 @@ async function expiryOf(args: Args): Promise<{ readonly expiresIn?: number }> {
   const text = getString(args, 'expires');
   if (text === undefined) return {};
   // Loaded only here, because few commands need it.
-  const { parseDuration } = await import('../../../../../protocols/settings/units.ts');
+  const { parseDuration } = await import('#protocols/settings/units.ts');
   const expiresIn = parseDuration(text);
   if (expiresIn) return { expiresIn };
   throw usageError(`--expires takes a duration like 12h or 90d, not ${text}`);

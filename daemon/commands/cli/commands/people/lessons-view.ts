@@ -1,4 +1,4 @@
-import type { Lesson } from '../../../../../protocols/records/lesson-record.ts';
+import type { Lesson } from '#protocols/records/lesson-record.ts';
 import { formatAge } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

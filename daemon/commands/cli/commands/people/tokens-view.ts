@@ -1,5 +1,5 @@
-import type { NewToken, RevokedToken, TokenLine } from '../../../../../protocols/api/token.ts';
-import { formatUtcDay } from '../../../../../protocols/time.ts';
+import type { NewToken, RevokedToken, TokenLine } from '#protocols/api/token.ts';
+import { formatUtcDay } from '#protocols/time.ts';
 import { renderFacts } from '../../output/facts.ts';
 import { formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

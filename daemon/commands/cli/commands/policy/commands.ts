@@ -1,4 +1,4 @@
-import { KINDS, SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
+import { KINDS, SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { CommandTable } from '../../command.ts';
 import { CONFIG_FILE, OUTPUT_OPTIONS } from '../options.ts';
 

@@ -1,4 +1,4 @@
-import { KindSchema, SeveritySchema } from '../../../../../protocols/events/event.ts';
+import { KindSchema, SeveritySchema } from '#protocols/events/event.ts';
 import { explainPolicy } from '../../../../adapters/orgs/explain-policy.ts';
 import { loadPolicy } from '../../../../adapters/orgs/load-policy.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';

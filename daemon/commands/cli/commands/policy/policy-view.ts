@@ -1,5 +1,5 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { Concern } from '../../../../../protocols/api/operator.ts';
+import { plural } from '#lib/plural.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import type { PolicyExplanation } from '../../../../adapters/orgs/explain-policy.ts';
 import { renderFacts } from '../../output/facts.ts';
 import type { Rendering } from '../../output/rendering.ts';

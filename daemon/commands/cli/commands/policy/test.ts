@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { loadPolicy } from '../../../../adapters/orgs/load-policy.ts';
 import { getString } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';

@@ -1,5 +1,5 @@
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import type { TestCheckView } from '../../../../../protocols/api/test-check.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import type { TestCheckView } from '#protocols/api/test-check.ts';
 import { getList, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';

@@ -1,4 +1,4 @@
-import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { CommandTable } from '../../command.ts';
 import { FORMATS } from '../../output/rendering.ts';
 import { REVIEW_CONFIG, REVIEWER_OPTIONS } from './options.ts';

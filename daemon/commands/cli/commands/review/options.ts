@@ -1,4 +1,4 @@
-import { REVIEWER_MODES } from '../../../../../protocols/work/review-team.ts';
+import { REVIEWER_MODES } from '#protocols/work/review-team.ts';
 import type { Option } from '../../command.ts';
 
 /** Options of the commands that review without a node. */

@@ -1,7 +1,7 @@
 // `mindmesh review` as a hook of https://pre-commit.com.
 
 import { devNull } from 'node:os';
-import type { LocalReviewView } from '../../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '#protocols/api/review.ts';
 import { hasStagedChange } from '../../../review/checkout/checkout.ts';
 import { type Args, getString, isOn } from '../../args.ts';
 import type { Terminal } from '../../terminal.ts';

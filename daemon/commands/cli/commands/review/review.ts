@@ -1,9 +1,9 @@
 import { resolve } from 'node:path';
-import { ignoreError } from '../../../../../lib/ignore-error.ts';
-import type { LocalReviewView, ReviewUsage } from '../../../../../protocols/api/review.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
-import { isAtLeast, SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
-import { REVIEWER_MODES } from '../../../../../protocols/work/review-team.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import type { LocalReviewView, ReviewUsage } from '#protocols/api/review.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
+import { REVIEWER_MODES } from '#protocols/work/review-team.ts';
 import { readGeneralFile } from '../../../../node/config/definition-files.ts';
 import { getList, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';

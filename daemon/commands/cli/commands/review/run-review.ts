@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import type { LocalReviewView, ReviewRequest } from '../../../../../protocols/api/review.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
+import type { LocalReviewView, ReviewRequest } from '#protocols/api/review.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { findInvalidFileConcerns } from '../../../../node/config/definition-files.ts';
 import { CONFIG_FILE, loadClientConfig } from '../../../../node/config/load.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { getString, usageError } from '../../args.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';

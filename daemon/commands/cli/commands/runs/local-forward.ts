@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { errorMessage, MeshError } from '../../../../../protocols/errors.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
 
 const HOST = '127.0.0.1';
 

@@ -1,4 +1,4 @@
-import type { LockLine } from '../../../../../protocols/api/work.ts';
+import type { LockLine } from '#protocols/api/work.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';

@@ -1,6 +1,6 @@
-import type { SessionOrderRequest, SessionOrderResult } from '../../../../../protocols/api/people.ts';
-import { MeshError } from '../../../../../protocols/errors.ts';
-import { abbreviatesId } from '../../../../../protocols/ids.ts';
+import type { SessionOrderRequest, SessionOrderResult } from '#protocols/api/people.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { abbreviatesId } from '#protocols/ids.ts';
 import { type Args, getString } from '../../args.ts';
 import type { OperatorClient } from '../../client/client.ts';
 import type { Terminal } from '../../terminal.ts';

@@ -1,4 +1,4 @@
-import type { RunPreview } from '../../../../../protocols/api/run.ts';
+import type { RunPreview } from '#protocols/api/run.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 

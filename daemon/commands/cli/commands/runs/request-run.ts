@@ -1,4 +1,4 @@
-import type { RunTask } from '../../../../../protocols/work/run.ts';
+import type { RunTask } from '#protocols/work/run.ts';
 import { isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { resolveActor } from '../requests.ts';

@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import * as z from 'zod';
-import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
-import { type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
-import { describeZodIssue } from '../../../../../protocols/zod-error.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { type RunTask, RunTaskSchema } from '#protocols/work/run.ts';
+import { describeZodIssue } from '#protocols/zod-error.ts';
 import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import { pickArgs } from '../requests.ts';
 import type { GitCheckout } from './git-checkout.ts';

@@ -1,6 +1,6 @@
-import type { RunLine, RunRequestResult } from '../../../../../protocols/api/run.ts';
-import { formatNanoUsd } from '../../../../../protocols/work/cost.ts';
-import type { RunPhase } from '../../../../../protocols/work/run.ts';
+import type { RunLine, RunRequestResult } from '#protocols/api/run.ts';
+import { formatNanoUsd } from '#protocols/work/cost.ts';
+import type { RunPhase } from '#protocols/work/run.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

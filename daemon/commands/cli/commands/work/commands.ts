@@ -1,6 +1,6 @@
-import { EVENT_STATES } from '../../../../../protocols/api/event-state.ts';
-import { KINDS, SEVERITIES, TRUST_LEVELS } from '../../../../../protocols/events/event-constants.ts';
-import { TASK_LINE_STATES } from '../../../../../protocols/work/task-states.ts';
+import { EVENT_STATES } from '#protocols/api/event-state.ts';
+import { KINDS, SEVERITIES, TRUST_LEVELS } from '#protocols/events/event-constants.ts';
+import { TASK_LINE_STATES } from '#protocols/work/task-states.ts';
 import { getString, isOn } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
 import {
@@ -85,7 +85,7 @@ export const WORK_COMMANDS: CommandTable = [
     listedBy: 'events',
     load: async () => {
       const { createExplainer } = await import('./explain/explain-text.ts');
-      const { explainEventOrSubject } = await import('../../../../../protocols/api/explain-any.ts');
+      const { explainEventOrSubject } = await import('#protocols/api/explain-any.ts');
       const explain = createExplainer();
       return createViewLoader(
         (client, args) =>

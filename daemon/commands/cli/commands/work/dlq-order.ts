@@ -1,5 +1,5 @@
-import { explainEventOrSubject } from '../../../../../protocols/api/explain-any.ts';
-import { resolveGeneralName } from '../../../../../protocols/generals.ts';
+import { explainEventOrSubject } from '#protocols/api/explain-any.ts';
+import { resolveGeneralName } from '#protocols/generals.ts';
 import { getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { parseDeadLetterSelection, parseSlotRef } from '../requests.ts';

@@ -1,4 +1,4 @@
-import { MeshError } from '../../../../../protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { getString } from '../../args.ts';
 import { createViewHandler } from '../view-handler.ts';
 import { deadLetterRendering } from './dlq-view.ts';

@@ -1,6 +1,6 @@
-import { plural } from '../../../../../lib/plural.ts';
-import type { ExplainView } from '../../../../../protocols/api/operator.ts';
-import type { DeadLetter, DeadLetterChange } from '../../../../../protocols/api/work.ts';
+import { plural } from '#lib/plural.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import type { DeadLetter, DeadLetterChange } from '#protocols/api/work.ts';
 import { renderFacts } from '../../output/facts.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

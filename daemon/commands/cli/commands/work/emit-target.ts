@@ -1,5 +1,5 @@
-import { toConnectableHost } from '../../../../../lib/connectable-host.ts';
-import { omitUndefined } from '../../../../../lib/omit-undefined.ts';
+import { toConnectableHost } from '#lib/connectable-host.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { REAL_FILE_SYSTEM } from '../../../../node/config/files.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';

@@ -1,4 +1,4 @@
-import type { EventLine } from '../../../../../protocols/api/operator.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';

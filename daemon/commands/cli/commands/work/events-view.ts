@@ -1,8 +1,8 @@
-import type { EventLine } from '../../../../../protocols/api/operator.ts';
-import { toEventDisplayState } from '../../../../../protocols/display/alert-text.ts';
-import { splitFindings } from '../../../../../protocols/display/event-findings.ts';
-import { labelRepeat } from '../../../../../protocols/display/event-text.ts';
-import { formatSeverityCounts } from '../../../../../protocols/display/results-text.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import { toEventDisplayState } from '#protocols/display/alert-text.ts';
+import { splitFindings } from '#protocols/display/event-findings.ts';
+import { labelRepeat } from '#protocols/display/event-text.ts';
+import { formatSeverityCounts } from '#protocols/display/results-text.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

@@ -1,4 +1,4 @@
-import type { ReplayView } from '../../../../../protocols/api/work.ts';
+import type { ReplayView } from '#protocols/api/work.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { routeTestRendering } from './routes-test-view.ts';

@@ -1,6 +1,6 @@
-import type { RouteTestView } from '../../../../../protocols/api/operator.ts';
-import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
+import type { RouteTestView } from '#protocols/api/operator.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
+import { describeLearning } from '#protocols/display/learning-text.ts';
 import { optionalRow, renderFacts } from '../../output/facts.ts';
 import { indent, narrowDisplay } from '../../output/indent.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import * as z from 'zod';
-import type { RouteTestRequest } from '../../../../../protocols/api/operator.ts';
-import { errorMessage } from '../../../../../protocols/errors.ts';
+import type { RouteTestRequest } from '#protocols/api/operator.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import { type Args, getString, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import type { Terminal } from '../../terminal.ts';

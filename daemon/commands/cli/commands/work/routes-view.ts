@@ -1,9 +1,9 @@
-import { plural } from '../../../../../lib/plural.ts';
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { Concern, RouteView } from '../../../../../protocols/api/operator.ts';
-import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { formatVariantSetup } from '../../../../../protocols/display/learning-text.ts';
-import { hasTrait } from '../../../../../protocols/generals.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Concern, RouteView } from '#protocols/api/operator.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
+import { formatVariantSetup } from '#protocols/display/learning-text.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { type Column, renderTable } from '../../output/table.ts';

@@ -9,8 +9,8 @@ import {
   SeveritySchema,
   type Trust,
   TrustSchema,
-} from '../../../../../protocols/events/event.ts';
-import { buildEventId } from '../../../../../protocols/ids.ts';
+} from '#protocols/events/event.ts';
+import { buildEventId } from '#protocols/ids.ts';
 import { type Args, getList, getString, usageError } from '../../args.ts';
 
 /** The association that gives an actor this trust level (T6). */

@@ -1,5 +1,5 @@
-import type { TaskLine } from '../../../../../protocols/api/work.ts';
-import { describeOfflineHolder, formatOfflineNote } from '../../../../../protocols/display/offline-text.ts';
+import type { TaskLine } from '#protocols/api/work.ts';
+import { describeOfflineHolder, formatOfflineNote } from '#protocols/display/offline-text.ts';
 import { formatAge, formatTimestamp, shortPeer } from '../../output/humanize.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';

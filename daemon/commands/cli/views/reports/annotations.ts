@@ -1,7 +1,7 @@
-import type { FindingProof, LocalReviewView, ReviewFinding } from '../../../../../protocols/api/review.ts';
-import { labelProof } from '../../../../../protocols/display/proof-text.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
-import { computeDigest } from '../../../../../protocols/ids.ts';
+import type { FindingProof, LocalReviewView, ReviewFinding } from '#protocols/api/review.ts';
+import { labelProof } from '#protocols/display/proof-text.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { computeDigest } from '#protocols/ids.ts';
 
 /** A finding as other tools need it: on a line of a changed file, with a rule and an identity. */
 export interface Annotation {

@@ -1,5 +1,5 @@
-import type { LocalReviewView } from '../../../../../protocols/api/review.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
+import type { LocalReviewView } from '#protocols/api/review.ts';
+import type { Severity } from '#protocols/events/event.ts';
 import { toAnnotations } from './annotations.ts';
 
 const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {

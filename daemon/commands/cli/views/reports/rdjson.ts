@@ -1,6 +1,6 @@
-import { renderBlocks } from '../../../../../agents/context/markdown/outgoing.ts';
-import type { LocalReviewView } from '../../../../../protocols/api/review.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
+import { renderBlocks } from '#agents/context/markdown/outgoing.ts';
+import type { LocalReviewView } from '#protocols/api/review.ts';
+import type { Severity } from '#protocols/events/event.ts';
 import { defuseCommands } from '../../output/sanitize.ts';
 import { type Annotation, toAnnotations } from './annotations.ts';
 

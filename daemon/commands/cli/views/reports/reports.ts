@@ -1,4 +1,4 @@
-import type { LocalReviewView } from '../../../../../protocols/api/review.ts';
+import type { LocalReviewView } from '#protocols/api/review.ts';
 import { toCodeQuality } from './code-quality.ts';
 import { toRdjson } from './rdjson.ts';
 import { toSarif } from './sarif.ts';

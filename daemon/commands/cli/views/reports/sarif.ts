@@ -1,6 +1,6 @@
-import packageJson from '../../../../../package.json' with { type: 'json' };
-import type { LocalReviewView } from '../../../../../protocols/api/review.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
+import packageJson from '#package.json' with { type: 'json' };
+import type { LocalReviewView } from '#protocols/api/review.ts';
+import type { Severity } from '#protocols/events/event.ts';
 import { type Annotation, toAnnotations } from './annotations.ts';
 
 const LEVELS: Readonly<Record<Severity, string>> = {

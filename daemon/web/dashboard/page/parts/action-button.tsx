@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import type { AccessRole } from '../../../../../protocols/api/access.ts';
+import type { AccessRole } from '#protocols/api/access.ts';
 import { hasRole } from '../me.ts';
 import { Dialog } from './dialog.tsx';
 

@@ -1,4 +1,4 @@
-import type { ApprovalLine } from '../../../../../protocols/api/people.ts';
+import type { ApprovalLine } from '#protocols/api/people.ts';
 import { Prose } from './text.tsx';
 
 /** What a person must read before approving. */

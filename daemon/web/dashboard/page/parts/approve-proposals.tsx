@@ -1,4 +1,4 @@
-import type { ProposalNote } from '../../../../../protocols/work/proposal.ts';
+import type { ProposalNote } from '#protocols/work/proposal.ts';
 import { runAction } from '../actions.ts';
 import { hasRole } from '../me.ts';
 import { useQuery } from '../use-query.ts';

@@ -1,5 +1,5 @@
-import type { AskedTree } from '../../../../../protocols/api/ask.ts';
-import { formatUsd } from '../../../../../protocols/work/cost.ts';
+import type { AskedTree } from '#protocols/api/ask.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
 import { buildHref } from '../router.ts';
 import { count } from './format.ts';
 import { Markdown } from './markdown.tsx';

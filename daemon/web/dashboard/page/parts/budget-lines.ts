@@ -1,5 +1,5 @@
-import { asObject } from '../../../../../lib/json.ts';
-import type { UsageView } from '../../../../../protocols/api/usage.ts';
+import { asObject } from '#lib/json.ts';
+import type { UsageView } from '#protocols/api/usage.ts';
 
 interface Setting {
   readonly key: string;

@@ -1,10 +1,10 @@
-import type { CampaignRow, CampaignView } from '../../../../../protocols/api/campaign.ts';
+import type { CampaignRow, CampaignView } from '#protocols/api/campaign.ts';
 import {
   formatCampaignCost,
   formatCampaignState,
   formatCampaignTotals,
   listPendingBriefs,
-} from '../../../../../protocols/display/campaign-text.ts';
+} from '#protocols/display/campaign-text.ts';
 import { hasRole } from '../me.ts';
 import { buildHref } from '../router.ts';
 import { ApproveProposals } from './approve-proposals.tsx';

@@ -1,4 +1,4 @@
-import type { Concern } from '../../../../../protocols/api/operator.ts';
+import type { Concern } from '#protocols/api/operator.ts';
 import { Fix } from './fix.tsx';
 import { parseLegacyRemedy } from './legacy.ts';
 import { Remedies } from './remedies.tsx';

@@ -1,4 +1,4 @@
-import type { DeadLetter, DeadLetterChange } from '../../../../../protocols/api/work.ts';
+import type { DeadLetter, DeadLetterChange } from '#protocols/api/work.ts';
 import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';

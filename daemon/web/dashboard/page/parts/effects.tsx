@@ -1,5 +1,5 @@
-import type { EffectView } from '../../../../../protocols/api/operator.ts';
-import { describeEffect } from '../../../../../protocols/display/effect-text.ts';
+import type { EffectView } from '#protocols/api/operator.ts';
+import { describeEffect } from '#protocols/display/effect-text.ts';
 import { sanitizeText } from './format.ts';
 import { Link } from './link.tsx';
 import { State } from './state.tsx';

@@ -1,7 +1,7 @@
-import { toEventDisplayState } from '../../../../../protocols/display/alert-text.ts';
-import { CAMPAIGN_TYPE } from '../../../../../protocols/display/campaign-rules.ts';
-import { DAY_MS, HOUR_MS } from '../../../../../protocols/time.ts';
-import { formatNanoUsd } from '../../../../../protocols/work/cost.ts';
+import { toEventDisplayState } from '#protocols/display/alert-text.ts';
+import { CAMPAIGN_TYPE } from '#protocols/display/campaign-rules.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
+import { formatNanoUsd } from '#protocols/work/cost.ts';
 
 const UNITS = [
   ['d', DAY_MS],

@@ -1,4 +1,4 @@
-import type { Remedy } from '../../../../../protocols/api/operator.ts';
+import type { Remedy } from '#protocols/api/operator.ts';
 
 /** compat: 0.2.0. Its concerns have no `remedy`, only the command in their fix. */
 export function parseLegacyRemedy(fix: string): Remedy | undefined {

@@ -1,4 +1,4 @@
-import type { TaskLine } from '../../../../../protocols/api/work.ts';
+import type { TaskLine } from '#protocols/api/work.ts';
 import { buildHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { count } from './format.ts';

@@ -1,4 +1,4 @@
-import type { Remedy } from '../../../../../protocols/api/operator.ts';
+import type { Remedy } from '#protocols/api/operator.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from './action-button.tsx';
 import { RetryQueueButton } from './dead-letters.tsx';

@@ -1,5 +1,5 @@
-import type { ReviewView } from '../../../../../protocols/api/review-view.ts';
-import { formatReviewState } from '../../../../../protocols/display/repository-text.ts';
+import type { ReviewView } from '#protocols/api/review-view.ts';
+import { formatReviewState } from '#protocols/display/repository-text.ts';
 import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';

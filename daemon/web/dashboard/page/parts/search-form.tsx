@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { SEVERITIES } from '../../../../../protocols/events/event-constants.ts';
-import { HOUR_MS } from '../../../../../protocols/time.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import { buildHref, route } from '../router.ts';
 import { Choice, Search, Switch } from './filters.tsx';
 

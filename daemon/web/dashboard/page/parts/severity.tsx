@@ -1,7 +1,7 @@
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { SeverityCounts } from '../../../../../protocols/api/operator.ts';
-import { listSeverityCounts } from '../../../../../protocols/display/results-text.ts';
-import type { Severity } from '../../../../../protocols/events/event.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { SeverityCounts } from '#protocols/api/operator.ts';
+import { listSeverityCounts } from '#protocols/display/results-text.ts';
+import type { Severity } from '#protocols/events/event.ts';
 
 export function SeverityTag({ is, count }: { readonly is: Severity; readonly count?: number }) {
   return <span class={`severity ${is}`}>{count === undefined ? is : `${count} ${is}`}</span>;

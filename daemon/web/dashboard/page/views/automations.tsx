@@ -1,6 +1,6 @@
 import cronstrue from 'cronstrue';
-import type { AutomationLine, LastRun } from '../../../../../protocols/api/automations.ts';
-import { formatCampaignCost } from '../../../../../protocols/display/campaign-text.ts';
+import type { AutomationLine, LastRun } from '#protocols/api/automations.ts';
+import { formatCampaignCost } from '#protocols/display/campaign-text.ts';
 import { runAction } from '../actions.ts';
 import { hasRole } from '../me.ts';
 import { ActionButton } from '../parts/action-button.tsx';

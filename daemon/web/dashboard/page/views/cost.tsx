@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { UsageGroup, UsageLine, UsageView } from '../../../../../protocols/api/usage.ts';
-import { describeUsageNames } from '../../../../../protocols/display/usage-text.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { describeUsageNames } from '#protocols/display/usage-text.ts';
 import type { ApiResponse } from '../api.ts';
 import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';

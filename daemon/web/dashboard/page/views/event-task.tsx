@@ -1,10 +1,10 @@
-import type { TaskView } from '../../../../../protocols/api/operator.ts';
-import { formatSetStamp } from '../../../../../protocols/definitions/set-stamp.ts';
-import { describeAwaited, describeOtherNodes, formatNeeds } from '../../../../../protocols/display/capability-text.ts';
-import { describeContextFull } from '../../../../../protocols/display/context-text.ts';
-import { describeTeamwork } from '../../../../../protocols/display/specialist-text.ts';
-import { formatCause, formatUnreadFiles, toTaskDisplayState } from '../../../../../protocols/work/incomplete.ts';
-import type { Finding, Result } from '../../../../../protocols/work/result.ts';
+import type { TaskView } from '#protocols/api/operator.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
+import { describeAwaited, describeOtherNodes, formatNeeds } from '#protocols/display/capability-text.ts';
+import { describeContextFull } from '#protocols/display/context-text.ts';
+import { describeTeamwork } from '#protocols/display/specialist-text.ts';
+import { formatCause, formatUnreadFiles, toTaskDisplayState } from '#protocols/work/incomplete.ts';
+import type { Finding, Result } from '#protocols/work/result.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { AskedQuestions } from '../parts/asked-questions.tsx';

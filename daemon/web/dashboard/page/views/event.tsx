@@ -1,11 +1,11 @@
 import type { ComponentChildren } from 'preact';
-import type { ExplainView } from '../../../../../protocols/api/operator.ts';
-import { explainInvestigation } from '../../../../../protocols/display/alert-text.ts';
-import { formatCampaignState } from '../../../../../protocols/display/campaign-text.ts';
-import { labelRepeat } from '../../../../../protocols/display/event-text.ts';
-import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../../protocols/display/explain-text.ts';
-import { describeLearning } from '../../../../../protocols/display/learning-text.ts';
-import { combineIncompleteStates } from '../../../../../protocols/work/incomplete.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { explainInvestigation } from '#protocols/display/alert-text.ts';
+import { formatCampaignState } from '#protocols/display/campaign-text.ts';
+import { labelRepeat } from '#protocols/display/event-text.ts';
+import { explainNoGeneral, explainWithheld, formatTrust } from '#protocols/display/explain-text.ts';
+import { describeLearning } from '#protocols/display/learning-text.ts';
+import { combineIncompleteStates } from '#protocols/work/incomplete.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { CampaignTable } from '../parts/campaign.tsx';

@@ -1,8 +1,8 @@
-import type { EventLine } from '../../../../../protocols/api/operator.ts';
-import { splitFindings } from '../../../../../protocols/display/event-findings.ts';
-import { labelRepeat } from '../../../../../protocols/display/event-text.ts';
-import { KINDS } from '../../../../../protocols/events/event-constants.ts';
-import { toDisplayState } from '../../../../../protocols/work/incomplete.ts';
+import type { EventLine } from '#protocols/api/operator.ts';
+import { splitFindings } from '#protocols/display/event-findings.ts';
+import { labelRepeat } from '#protocols/display/event-text.ts';
+import { KINDS } from '#protocols/events/event-constants.ts';
+import { toDisplayState } from '#protocols/work/incomplete.ts';
 import type { ApiRequest } from '../api.ts';
 import { Choice } from '../parts/filters.tsx';
 import { count, formatEventState, formatKind } from '../parts/format.ts';

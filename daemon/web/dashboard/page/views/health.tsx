@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import type { CheckView } from '../../../../../protocols/api/doctor.ts';
-import type { LiveMessage } from '../../../../../protocols/api/live.ts';
-import type { StatusView } from '../../../../../protocols/api/operator.ts';
-import { formatBuild } from '../../../../../protocols/build.ts';
-import { formatAssumedContext } from '../../../../../protocols/display/context-text.ts';
+import type { CheckView } from '#protocols/api/doctor.ts';
+import type { LiveMessage } from '#protocols/api/live.ts';
+import type { StatusView } from '#protocols/api/operator.ts';
+import { formatBuild } from '#protocols/build.ts';
+import { formatAssumedContext } from '#protocols/display/context-text.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { ConcernCard } from '../parts/concern-card.tsx';

@@ -1,13 +1,13 @@
-import { sumBy } from '../../../../../lib/sum.ts';
-import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '../../../../../protocols/api/repositories.ts';
-import { formatDismissed, formatLogins } from '../../../../../protocols/display/dismissal-text.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '#protocols/api/repositories.ts';
+import { formatDismissed, formatLogins } from '#protocols/display/dismissal-text.ts';
 import {
   findRepositoryProblem,
   formatReviewState,
   listMergedDecisions,
   REVIEW_STATES,
-} from '../../../../../protocols/display/repository-text.ts';
-import { SERIOUS_PLACES } from '../../../../../protocols/display/statuses.ts';
+} from '#protocols/display/repository-text.ts';
+import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { ConcernCard } from '../parts/concern-card.tsx';
 import { Search } from '../parts/filters.tsx';
 import { count } from '../parts/format.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { RunLine } from '../../../../../protocols/api/run.ts';
+import type { RunLine } from '#protocols/api/run.ts';
 import { runAction } from '../actions.ts';
 import { open } from '../api.ts';
 import { ActionButton } from '../parts/action-button.tsx';

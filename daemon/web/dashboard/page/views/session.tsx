@@ -1,6 +1,6 @@
-import { truncate } from '../../../../../lib/truncate.ts';
-import type { AuditLine } from '../../../../../protocols/api/audit.ts';
-import { DAY_MS } from '../../../../../protocols/time.ts';
+import { truncate } from '#lib/truncate.ts';
+import type { AuditLine } from '#protocols/api/audit.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { More, QueryResult } from '../parts/query-result.tsx';

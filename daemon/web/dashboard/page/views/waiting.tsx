@@ -1,5 +1,5 @@
-import { asObject } from '../../../../../lib/json.ts';
-import type { ApprovalLine, ConversationLine } from '../../../../../protocols/api/people.ts';
+import { asObject } from '#lib/json.ts';
+import type { ApprovalLine, ConversationLine } from '#protocols/api/people.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { ApprovalText } from '../parts/approval-text.tsx';

@@ -1,6 +1,6 @@
-import type { EffectLine } from '../../../../../protocols/api/audit.ts';
-import type { SessionLine } from '../../../../../protocols/api/people.ts';
-import type { RunLine } from '../../../../../protocols/api/run.ts';
+import type { EffectLine } from '#protocols/api/audit.ts';
+import type { SessionLine } from '#protocols/api/people.ts';
+import type { RunLine } from '#protocols/api/run.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';

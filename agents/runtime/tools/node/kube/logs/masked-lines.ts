@@ -1,9 +1,9 @@
 import { Buffer } from 'node:buffer';
-import { MAX_KEY_CHARS, replaceKeyData } from '../../../../../../protocols/secrets/private-keys.ts';
-import { RANDOM_TOKEN_KIND } from '../../../../../../protocols/secrets/random-tokens.ts';
-import { cleanPlain } from '../../../../../../roles/text/markdown/untrusted.ts';
-import type { Redact } from '../../../../../../roles/text/secrets/redact.ts';
-import { stripTerminalCodes } from '../../../../../../roles/text/terminal-codes.ts';
+import { MAX_KEY_CHARS, replaceKeyData } from '#protocols/secrets/private-keys.ts';
+import { RANDOM_TOKEN_KIND } from '#protocols/secrets/random-tokens.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 
 export interface LogLine {
   /** Microseconds since 1970: a program can write many lines in a millisecond. */

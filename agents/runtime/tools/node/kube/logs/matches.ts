@@ -1,4 +1,4 @@
-import { truncateWithCount } from '../../../../../../lib/truncate.ts';
+import { truncateWithCount } from '#lib/truncate.ts';
 import { detach, type LogLine } from './masked-lines.ts';
 
 /** As much of a line as is shown. */

@@ -1,8 +1,8 @@
-import { plural } from '../../../../../../lib/plural.ts';
-import { sumBy } from '../../../../../../lib/sum.ts';
-import { truncate } from '../../../../../../lib/truncate.ts';
-import { MINUTE_MS } from '../../../../../../protocols/time.ts';
-import { MAX_LOG_BYTES } from '../../../../../../roles/ports/pod-logs.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import { truncate } from '#lib/truncate.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
 import { formatTime, joinParts, MAX_NODE_RESULT_CHARS } from '../../node-tool.ts';
 import { SEARCHED_LINE_CHARS } from './masked-lines.ts';
 import type { Excerpt, Match } from './matches.ts';

@@ -1,7 +1,7 @@
-import { hasCode, type MeshError } from '../../../../../../protocols/errors.ts';
-import { MINUTE_MS } from '../../../../../../protocols/time.ts';
-import type { LogEnd, LogQuery, LogReader } from '../../../../../../roles/ports/pod-logs.ts';
-import type { Redact } from '../../../../../../roles/text/secrets/redact.ts';
+import { hasCode, type MeshError } from '#protocols/errors.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import type { LogEnd, LogQuery, LogReader } from '#roles/ports/pod-logs.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { formatTime } from '../../node-tool.ts';
 import { type LogLine, MaskedLines } from './masked-lines.ts';
 import { Matches } from './matches.ts';

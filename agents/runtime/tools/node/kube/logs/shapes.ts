@@ -1,4 +1,4 @@
-import { sumBy } from '../../../../../../lib/sum.ts';
+import { sumBy } from '#lib/sum.ts';
 import { detach, type LogLine } from './masked-lines.ts';
 import { type Excerpt, toExcerpt } from './matches.ts';
 

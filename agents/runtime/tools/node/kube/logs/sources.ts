@@ -1,9 +1,9 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { plural } from '../../../../../../lib/plural.ts';
-import { sumBy } from '../../../../../../lib/sum.ts';
-import { compareText } from '../../../../../../protocols/ids.ts';
-import type { ClusterReader } from '../../../../../../roles/ports/node-tools.ts';
-import type { LogQuery } from '../../../../../../roles/ports/pod-logs.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { ClusterReader } from '#roles/ports/node-tools.ts';
+import type { LogQuery } from '#roles/ports/pod-logs.ts';
 import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSelector } from '../selectors.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { readObject, readObjects, readText, readTexts } from '../../fields.ts';
 import { NameSchema } from '../arguments.ts';
 import { findCommit, isVersion, parseRepository } from '../commits.ts';

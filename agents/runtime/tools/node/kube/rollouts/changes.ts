@@ -1,5 +1,5 @@
-import { isObject, type JsonObject } from '../../../../../../lib/json.ts';
-import { WITHHELD } from '../../../../../../protocols/secrets/secret-patterns.ts';
+import { isObject, type JsonObject } from '#lib/json.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
 import { listChildren, renderInline } from '../render.ts';
 import { type ValuePolicy, withholdValues } from '../withhold.ts';
 

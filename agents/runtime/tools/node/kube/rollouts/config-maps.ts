@@ -1,5 +1,5 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { COMMON_KINDS } from '../../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { COMMON_KINDS } from '#roles/ports/node-tools.ts';
 import { readObjects, readText } from '../../fields.ts';
 import { NameSchema } from '../arguments.ts';
 import { formatManagers } from '../managers.ts';

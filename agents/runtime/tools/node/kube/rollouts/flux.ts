@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { NameSchema, NamespaceSchema } from '../arguments.ts';

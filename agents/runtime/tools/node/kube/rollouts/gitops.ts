@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { resolvePath } from '../../../../../../lib/resolve-path.ts';
-import { hasCode, MeshError } from '../../../../../../protocols/errors.ts';
-import { type ClusterKind, type ClusterReader, formatKind } from '../../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { type ClusterKind, type ClusterReader, formatKind } from '#roles/ports/node-tools.ts';
 import { readText } from '../../fields.ts';
 import { CACHE_MS } from '../kinds.ts';
 import { summarizeUnknownKind } from '../summaries/unknown-kind.ts';

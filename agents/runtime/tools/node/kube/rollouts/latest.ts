@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { compareText } from '../../../../../../protocols/ids.ts';
-import type { ClusterReader } from '../../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { compareText } from '#protocols/ids.ts';
+import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import { readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatImages } from '../summaries/workloads.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { readNumber, readObject, readText } from '../../fields.ts';
 
 export interface Revision {

@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { hasCode } from '../../../../../../protocols/errors.ts';
-import { type ClusterKind, COMMON_KINDS } from '../../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { hasCode } from '#protocols/errors.ts';
+import { type ClusterKind, COMMON_KINDS } from '#roles/ports/node-tools.ts';
 import { readObject, readObjects, readText } from '../../fields.ts';
 import { formatSelector } from '../selectors.ts';
 import { explainFailure, type Reading } from './gitops.ts';

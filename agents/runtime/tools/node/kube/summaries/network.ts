@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { readObject, readObjects, readPairs, readText, readTexts } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';

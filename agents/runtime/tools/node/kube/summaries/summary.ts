@@ -1,6 +1,6 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { plural } from '../../../../../../lib/plural.ts';
-import type { ClusterResource } from '../../../../../../roles/ports/node-tools.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import type { ClusterResource } from '#roles/ports/node-tools.ts';
 import { readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';

@@ -1,4 +1,4 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatCondition, formatFields, isBadIfTrue, type Summary } from './summary.ts';

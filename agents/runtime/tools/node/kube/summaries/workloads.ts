@@ -1,7 +1,7 @@
-import type { JsonObject } from '../../../../../../lib/json.ts';
-import { plural } from '../../../../../../lib/plural.ts';
-import { sumBy } from '../../../../../../lib/sum.ts';
-import { compareText } from '../../../../../../protocols/ids.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
+import { compareText } from '#protocols/ids.ts';
 import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';

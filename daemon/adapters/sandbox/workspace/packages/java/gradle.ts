@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { selectJavaModule } from '../../../../../../protocols/repositories/java-modules.ts';
+import { selectJavaModule } from '#protocols/repositories/java-modules.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import type { Dependency, Project } from '../ecosystem.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { findJavaModule, type JavaBuild } from '../../../../../../protocols/repositories/java-modules.ts';
+import { findJavaModule, type JavaBuild } from '#protocols/repositories/java-modules.ts';
 import { readJavaAccess } from '../../registries/access/java.ts';
 import { AUTHORITY_FILE } from '../../registries/run-session.ts';
 import { PROXY_PORT } from '../../sandbox.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parseXml, selectTexts } from '../../../../../../lib/xml.ts';
+import { parseXml, selectTexts } from '#lib/xml.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import type { Project } from '../ecosystem.ts';

@@ -1,5 +1,5 @@
-import { findElements, parseXml, selectTexts } from '../../../../../../lib/xml.ts';
-import { selectJavaModule } from '../../../../../../protocols/repositories/java-modules.ts';
+import { findElements, parseXml, selectTexts } from '#lib/xml.ts';
+import { selectJavaModule } from '#protocols/repositories/java-modules.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import type { Dependency } from '../ecosystem.ts';

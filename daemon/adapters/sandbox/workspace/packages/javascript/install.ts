@@ -1,5 +1,5 @@
-import { asObject, type JsonObject } from '../../../../../../lib/json.ts';
-import { findScriptManager } from '../../../../../../protocols/repositories/package-managers.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
+import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { folderOf, type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';

@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { findScriptManager } from '../../../../../../protocols/repositories/package-managers.ts';
+import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import { PUBLIC_NPM } from '../../registries/access/npm.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { describeFailure, type InstallOutcome } from '../ecosystem.ts';

@@ -1,5 +1,5 @@
-import { asObject, type JsonObject } from '../../../../../../lib/json.ts';
-import { parseYaml } from '../../../../../../lib/yaml.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
+import { parseYaml } from '#lib/yaml.ts';
 import type { ManifestText } from '../ecosystem.ts';
 import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
 

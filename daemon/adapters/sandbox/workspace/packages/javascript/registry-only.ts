@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { asObject, type JsonObject } from '../../../../../../lib/json.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
 
 /** A manifest or a lock file. */
 export interface PackageFile {

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { intersects, subset, validRange } from 'semver';
-import { asObject } from '../../../../../../lib/json.ts';
+import { asObject } from '#lib/json.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import { folderOf, type Project } from '../ecosystem.ts';
 import { listAncestors, readToolPin } from '../pins.ts';

@@ -1,6 +1,6 @@
 import { maxSatisfying, satisfies, valid } from 'semver';
-import { getOrCreate } from '../../../../../../lib/get-or-create.ts';
-import { parseJson } from '../../../../../../lib/json.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { parseJson } from '#lib/json.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { describeFailure, type InstallOutcome } from '../ecosystem.ts';

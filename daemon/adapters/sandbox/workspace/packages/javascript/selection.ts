@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { asList, asObject, type JsonObject } from '../../../../../../lib/json.ts';
-import { parseYaml } from '../../../../../../lib/yaml.ts';
-import { findScriptManager } from '../../../../../../protocols/repositories/package-managers.ts';
+import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import { parseYaml } from '#lib/yaml.ts';
+import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import { findFolders, folderOf, isAtOrBelow, type Project } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';
 import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';

@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../../../../lib/json.ts';
-import { parseToml } from '../../../../../../lib/toml.ts';
-import { compareVersions } from '../../../../../../lib/versions.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import { findFolders, limitFolders, type Project } from '../ecosystem.ts';

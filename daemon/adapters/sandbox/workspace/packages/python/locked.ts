@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { asList, asObject } from '../../../../../../lib/json.ts';
-import { parseToml } from '../../../../../../lib/toml.ts';
-import { compareVersions } from '../../../../../../lib/versions.ts';
+import { asList, asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
+import { compareVersions } from '#lib/versions.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { describeFailure, isAtOrBelow, type Project } from '../ecosystem.ts';

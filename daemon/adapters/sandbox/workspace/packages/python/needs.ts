@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { resolvePath } from '../../../../../../lib/resolve-path.ts';
-import { readToxEnvironment, TOX_ROOT } from '../../../../../../protocols/repositories/tox.ts';
+import { resolvePath } from '#lib/resolve-path.ts';
+import { readToxEnvironment, TOX_ROOT } from '#protocols/repositories/tox.ts';
 import { findFolders, folderOf, isAtOrBelow, type Project } from '../ecosystem.ts';
 import { listAncestors } from '../pins.ts';
 import {

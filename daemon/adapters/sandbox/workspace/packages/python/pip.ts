@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { parseToml } from '../../../../../../lib/toml.ts';
+import { parseToml } from '#lib/toml.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR, WORK_DIR } from '../../sandbox-args.ts';
 import { describeFailure, type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';

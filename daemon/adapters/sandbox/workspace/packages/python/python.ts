@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
-import { asObject } from '../../../../../../lib/json.ts';
-import { parseToml } from '../../../../../../lib/toml.ts';
-import { readToxEnvironment } from '../../../../../../protocols/repositories/tox.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
+import { readToxEnvironment } from '#protocols/repositories/tox.ts';
 import { readPythonAccess } from '../../registries/access/python.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';

@@ -1,5 +1,5 @@
-import { asList, asObject } from '../../../../../../lib/json.ts';
-import { parseToml } from '../../../../../../lib/toml.ts';
+import { asList, asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
 
 export interface Requirements {
   /** Requirements for pip, with their versions. */

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { stringify } from 'smol-toml';
-import { asObject } from '../../../../../../lib/json.ts';
-import { parseToml } from '../../../../../../lib/toml.ts';
+import { asObject } from '#lib/json.ts';
+import { parseToml } from '#lib/toml.ts';
 import type { Environment } from '../../../../network/settings.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import { Login, removeLogin, TOKEN_PLACEHOLDER } from '../login.ts';

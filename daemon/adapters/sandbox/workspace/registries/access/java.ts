@@ -1,5 +1,5 @@
-import { escapeHtml } from '../../../../../../lib/html.ts';
-import { findElements, parseXml, selectElements, selectTexts, type Xml } from '../../../../../../lib/xml.ts';
+import { escapeHtml } from '#lib/html.ts';
+import { findElements, parseXml, selectElements, selectTexts, type Xml } from '#lib/xml.ts';
 import type { Environment } from '../../../../network/settings.ts';
 import { SANDBOX_HOME } from '../../../shared/bubblewrap-args.ts';
 import { PROXY_PORT } from '../../sandbox.ts';

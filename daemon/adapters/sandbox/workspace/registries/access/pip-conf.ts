@@ -1,4 +1,4 @@
-import { getOrCreate } from '../../../../../../lib/get-or-create.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 
 interface PipConf {
   /** By `section.long-option`. */

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseDocument, stringify } from 'yaml';
-import { MeshError } from '../../../../../../protocols/errors.ts';
-import { decodeText, normalizeNewlines } from '../../../../../../protocols/settings/text.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { decodeText, normalizeNewlines } from '#protocols/settings/text.ts';
 import { REAL_FILE_SYSTEM } from '../../../../../node/config/files.ts';
 import { createFileAtomic, writeFileAtomic } from '../../../../../node/config/write-file.ts';
 

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { joinShellWords } from '../../../../../../lib/shell-words.ts';
+import { joinShellWords } from '#lib/shell-words.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
 import { openOrg } from '../../../../../adapters/credentials/org-folder.ts';
 import { VERSION } from '../../maintenance/version.ts';

@@ -1,5 +1,5 @@
-import { isObject } from '../../../../../../lib/json.ts';
-import { getAtPath } from '../../../../../../protocols/settings/tree.ts';
+import { isObject } from '#lib/json.ts';
+import { getAtPath } from '#protocols/settings/tree.ts';
 import { parseConfig } from '../../../../../node/config/document.ts';
 import { invalidConfigError } from '../../../../../node/config/load.ts';
 

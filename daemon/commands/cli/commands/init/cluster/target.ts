@@ -1,6 +1,6 @@
 import { basename, join } from 'node:path';
-import { MeshError } from '../../../../../../protocols/errors.ts';
-import { OrgNameSchema } from '../../../../../../protocols/orgs/credential.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
 import { exists } from '../../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../../node/config/paths.ts';

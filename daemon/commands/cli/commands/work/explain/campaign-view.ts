@@ -1,11 +1,11 @@
-import { sumBy } from '../../../../../../lib/sum.ts';
-import type { CampaignRow, CampaignView } from '../../../../../../protocols/api/campaign.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { CampaignRow, CampaignView } from '#protocols/api/campaign.ts';
 import {
   formatCampaignCost,
   formatCampaignState,
   formatCampaignTotals,
   listApprovalSteps,
-} from '../../../../../../protocols/display/campaign-text.ts';
+} from '#protocols/display/campaign-text.ts';
 import type { Display } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 import { type Column, renderTable } from '../../../output/table.ts';

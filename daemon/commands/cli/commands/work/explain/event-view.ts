@@ -1,19 +1,19 @@
-import { plural } from '../../../../../../lib/plural.ts';
-import type { ExplainView, TaskView } from '../../../../../../protocols/api/operator.ts';
-import { formatSetStamp } from '../../../../../../protocols/definitions/set-stamp.ts';
+import { plural } from '#lib/plural.ts';
+import type { ExplainView, TaskView } from '#protocols/api/operator.ts';
+import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
 import {
   describeSkippedAlert,
   explainInvestigation,
   isSkippedAlert,
   toEventDisplayState,
-} from '../../../../../../protocols/display/alert-text.ts';
-import { formatCampaignState } from '../../../../../../protocols/display/campaign-text.ts';
-import { explainNoGeneral, explainWithheld, formatTrust } from '../../../../../../protocols/display/explain-text.ts';
-import { describeLearning } from '../../../../../../protocols/display/learning-text.ts';
-import { generalOfSlot } from '../../../../../../protocols/ids.ts';
-import { formatUsd } from '../../../../../../protocols/work/cost.ts';
-import { combineIncompleteStates } from '../../../../../../protocols/work/incomplete.ts';
-import type { Judgement, Verdict } from '../../../../../../protocols/work/verdicts.ts';
+} from '#protocols/display/alert-text.ts';
+import { formatCampaignState } from '#protocols/display/campaign-text.ts';
+import { explainNoGeneral, explainWithheld, formatTrust } from '#protocols/display/explain-text.ts';
+import { describeLearning } from '#protocols/display/learning-text.ts';
+import { generalOfSlot } from '#protocols/ids.ts';
+import { formatUsd } from '#protocols/work/cost.ts';
+import { combineIncompleteStates } from '#protocols/work/incomplete.ts';
+import type { Judgement, Verdict } from '#protocols/work/verdicts.ts';
 import { optionalRow, renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatShortDuration, formatTimestamp, shortPeer } from '../../../output/humanize.ts';
 import { indent, narrowDisplay } from '../../../output/indent.ts';

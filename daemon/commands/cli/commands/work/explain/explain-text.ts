@@ -1,6 +1,6 @@
-import type { LentText } from '../../../../../../protocols/api/lent.ts';
-import type { ExplainView } from '../../../../../../protocols/api/operator.ts';
-import { errorMessage } from '../../../../../../protocols/errors.ts';
+import type { LentText } from '#protocols/api/lent.ts';
+import type { ExplainView } from '#protocols/api/operator.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { OperatorClient } from '../../../client/client.ts';
 
 /** The view, with the reason why another org's texts are withheld. */

@@ -1,6 +1,6 @@
-import type { LentText } from '../../../../../../protocols/api/lent.ts';
-import { type SharedDiff, SharedDiffSchema } from '../../../../../../protocols/orgs/shared-diff.ts';
-import { describeModes } from '../../../../../../protocols/repositories/file-mode.ts';
+import type { LentText } from '#protocols/api/lent.ts';
+import { type SharedDiff, SharedDiffSchema } from '#protocols/orgs/shared-diff.ts';
+import { describeModes } from '#protocols/repositories/file-mode.ts';
 import type { Display } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 

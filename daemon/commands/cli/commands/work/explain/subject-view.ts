@@ -1,4 +1,4 @@
-import { plural } from '../../../../../../lib/plural.ts';
+import { plural } from '#lib/plural.ts';
 import type {
   Cost,
   ReviewLine,
@@ -6,21 +6,17 @@ import type {
   SubjectView,
   TimelineEntry,
   TimelineTask,
-} from '../../../../../../protocols/api/results.ts';
-import {
-  describeDismissal,
-  describeHeadOverride,
-  formatDismissed,
-} from '../../../../../../protocols/display/dismissal-text.ts';
+} from '#protocols/api/results.ts';
+import { describeDismissal, describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
 import {
   countBySeverity,
   describeProof,
   formatSeverityCounts,
   isUnfixed,
   REVIEW_STATE_LABELS,
-} from '../../../../../../protocols/display/results-text.ts';
-import { formatAmount, formatNanoUsd } from '../../../../../../protocols/work/cost.ts';
-import { REVIEW_CAUSES } from '../../../../../../protocols/work/review-state.ts';
+} from '#protocols/display/results-text.ts';
+import { formatAmount, formatNanoUsd } from '#protocols/work/cost.ts';
+import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { renderFacts } from '../../../output/facts.ts';
 import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';

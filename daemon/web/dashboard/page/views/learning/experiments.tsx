@@ -1,10 +1,5 @@
-import type {
-  Experiment,
-  ExperimentNote,
-  ExperimentsView,
-  VariantLine,
-} from '../../../../../../protocols/api/experiments.ts';
-import { formatComparison } from '../../../../../../protocols/display/experiment-text.ts';
+import type { Experiment, ExperimentNote, ExperimentsView, VariantLine } from '#protocols/api/experiments.ts';
+import { formatComparison } from '#protocols/display/experiment-text.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { Fix } from '../../parts/fix.tsx';
 import { formatElapsed } from '../../parts/format.ts';

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { Lesson } from '../../../../../../protocols/records/lesson-record.ts';
+import type { Lesson } from '#protocols/records/lesson-record.ts';
 import { runAction } from '../../actions.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
 import { Link } from '../../parts/link.tsx';

@@ -1,5 +1,5 @@
-import type { OutcomeLine, OutcomesView } from '../../../../../../protocols/api/outcomes.ts';
-import { countGrade } from '../../../../../../protocols/display/proof-text.ts';
+import type { OutcomeLine, OutcomesView } from '#protocols/api/outcomes.ts';
+import { countGrade } from '#protocols/display/proof-text.ts';
 import { Empty } from '../../parts/query-result.tsx';
 import { renderNumberHeader, Table } from '../../parts/table.tsx';
 import { buildHref } from '../../router.ts';

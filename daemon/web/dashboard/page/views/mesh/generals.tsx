@@ -1,6 +1,6 @@
-import type { GeneralView } from '../../../../../../protocols/api/operator.ts';
-import { countUsableReplicas, describeIdleReplicas } from '../../../../../../protocols/display/capability-text.ts';
-import { formatGeneralSource, hasOwnGenerals } from '../../../../../../protocols/display/set-text.ts';
+import type { GeneralView } from '#protocols/api/operator.ts';
+import { countUsableReplicas, describeIdleReplicas } from '#protocols/display/capability-text.ts';
+import { formatGeneralSource, hasOwnGenerals } from '#protocols/display/set-text.ts';
 import { showToast } from '../../actions.ts';
 import { send } from '../../api.ts';
 import { ActionButton } from '../../parts/action-button.tsx';

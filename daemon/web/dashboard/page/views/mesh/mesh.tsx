@@ -1,4 +1,4 @@
-import type { PeerView } from '../../../../../../protocols/api/operator.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
 import { Search } from '../../parts/filters.tsx';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';

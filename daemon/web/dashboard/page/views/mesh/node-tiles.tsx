@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import type { PeerView } from '../../../../../../protocols/api/operator.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
 import { sanitizeText } from '../../parts/format.ts';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';

@@ -1,6 +1,6 @@
-import type { PeerView, StatusView } from '../../../../../../protocols/api/operator.ts';
-import { formatBuild } from '../../../../../../protocols/build.ts';
-import { describeExclusions, formatEquipment } from '../../../../../../protocols/display/capability-text.ts';
+import type { PeerView, StatusView } from '#protocols/api/operator.ts';
+import { formatBuild } from '#protocols/build.ts';
+import { describeExclusions, formatEquipment } from '#protocols/display/capability-text.ts';
 import { ConcernCard } from '../../parts/concern-card.tsx';
 import { Facts } from '../../parts/facts.tsx';
 import { sanitizeText } from '../../parts/format.ts';

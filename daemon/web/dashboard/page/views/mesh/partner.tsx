@@ -1,5 +1,5 @@
-import type { PartnerLine } from '../../../../../../protocols/api/partners.ts';
-import { formatRemainder } from '../../../../../../protocols/display/quota-text.ts';
+import type { PartnerLine } from '#protocols/api/partners.ts';
+import { formatRemainder } from '#protocols/display/quota-text.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { Fix } from '../../parts/fix.tsx';
 import { count, formatDollars, sanitizeText } from '../../parts/format.ts';

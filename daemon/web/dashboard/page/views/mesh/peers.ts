@@ -1,5 +1,5 @@
-import { sumBy } from '../../../../../../lib/sum.ts';
-import type { PeerView } from '../../../../../../protocols/api/operator.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { PeerView } from '#protocols/api/operator.ts';
 import { count, formatElapsed } from '../../parts/format.ts';
 
 /** Round-trip times change without a message. */

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { PeerView, StatusView } from '../../../../../../protocols/api/operator.ts';
+import type { PeerView, StatusView } from '#protocols/api/operator.ts';
 import { Text } from '../../parts/text.tsx';
 import { buildHref } from '../../router.ts';
 import { MAX_TILES, NodeTiles } from './node-tiles.tsx';

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../../../lib/sum.ts';
-import { countSerious } from '../../../../../../protocols/display/results-text.ts';
-import { SERIOUS_PLACES } from '../../../../../../protocols/display/statuses.ts';
+import { sumBy } from '#lib/sum.ts';
+import { countSerious } from '#protocols/display/results-text.ts';
+import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';

@@ -1,6 +1,6 @@
-import { sumBy } from '../../../../../../lib/sum.ts';
-import type { Figures, Overview } from '../../../../../../protocols/api/results.ts';
-import { DAY_MS, HOUR_MS } from '../../../../../../protocols/time.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Figures, Overview } from '#protocols/api/results.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 
 export interface Series {
   readonly name: string;

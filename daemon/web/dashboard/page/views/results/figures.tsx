@@ -1,8 +1,8 @@
-import { asObject } from '../../../../../../lib/json.ts';
-import { sumBy } from '../../../../../../lib/sum.ts';
-import type { Figures, Overview, WorkCounts } from '../../../../../../protocols/api/results.ts';
-import { SEVERITIES } from '../../../../../../protocols/events/event-constants.ts';
-import { formatAmount } from '../../../../../../protocols/work/cost.ts';
+import { asObject } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { Figures, Overview, WorkCounts } from '#protocols/api/results.ts';
+import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { formatAmount } from '#protocols/work/cost.ts';
 import { count, formatDollars, formatElapsed } from '../../parts/format.ts';
 import { buildHref } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';

@@ -1,7 +1,7 @@
-import type { SubjectFinding } from '../../../../../../protocols/api/results.ts';
-import { describeDismissal } from '../../../../../../protocols/display/dismissal-text.ts';
-import { labelProof, showsBehaviour } from '../../../../../../protocols/display/proof-text.ts';
-import { describeProof, isUnfixed } from '../../../../../../protocols/display/results-text.ts';
+import type { SubjectFinding } from '#protocols/api/results.ts';
+import { describeDismissal } from '#protocols/display/dismissal-text.ts';
+import { labelProof, showsBehaviour } from '#protocols/display/proof-text.ts';
+import { describeProof, isUnfixed } from '#protocols/display/results-text.ts';
 import { sanitizeText } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';

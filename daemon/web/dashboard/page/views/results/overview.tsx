@@ -1,4 +1,4 @@
-import type { Overview as OverviewView, SubjectLine } from '../../../../../../protocols/api/results.ts';
+import type { Overview as OverviewView, SubjectLine } from '#protocols/api/results.ts';
 import { Choice } from '../../parts/filters.tsx';
 import { sanitizeText } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';

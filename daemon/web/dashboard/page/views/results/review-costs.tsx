@@ -1,6 +1,6 @@
-import type { Cost, ReviewLine } from '../../../../../../protocols/api/results.ts';
-import { REVIEW_STATE_LABELS } from '../../../../../../protocols/display/results-text.ts';
-import { formatAmount, sumCosts } from '../../../../../../protocols/work/cost.ts';
+import type { Cost, ReviewLine } from '#protocols/api/results.ts';
+import { REVIEW_STATE_LABELS } from '#protocols/display/results-text.ts';
+import { formatAmount, sumCosts } from '#protocols/work/cost.ts';
 import { count, formatDollars } from '../../parts/format.ts';
 import { Table } from '../../parts/table.tsx';
 import { Text } from '../../parts/text.tsx';

@@ -1,6 +1,6 @@
-import type { SubjectView } from '../../../../../../protocols/api/results.ts';
-import { describeHeadOverride, formatDismissed } from '../../../../../../protocols/display/dismissal-text.ts';
-import { countBySeverity, countSerious, isUnfixed } from '../../../../../../protocols/display/results-text.ts';
+import type { SubjectView } from '#protocols/api/results.ts';
+import { describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
+import { countBySeverity, countSerious, isUnfixed } from '#protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';

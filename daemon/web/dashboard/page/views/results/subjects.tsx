@@ -1,6 +1,6 @@
-import type { SubjectLine, SubjectType } from '../../../../../../protocols/api/results.ts';
-import { formatReviewState, REVIEW_STATES } from '../../../../../../protocols/display/repository-text.ts';
-import { SUBJECT_STATUSES } from '../../../../../../protocols/display/statuses.ts';
+import type { SubjectLine, SubjectType } from '#protocols/api/results.ts';
+import { formatReviewState, REVIEW_STATES } from '#protocols/display/repository-text.ts';
+import { SUBJECT_STATUSES } from '#protocols/display/statuses.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
