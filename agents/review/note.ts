@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
@@ -11,8 +10,8 @@ import { isOwnWork } from '#roles/replica/tables/developed-pulls.ts';
 import { formatIncompleteReason } from '../context/markdown/incomplete.ts';
 import { isNoReply } from '../context/prompts/reply.ts';
 import type { StepContext } from '../context/task/step-context.ts';
-import { unlessRefused } from '../context/task/unless-refused.ts';
 import { describeOtherFiles } from '../repository/diff/changed-files.ts';
+import { createFileReader } from '../repository/file-reader.ts';
 import type { CumulativeAnalysis } from '../runtime/outputs/check.ts';
 import { hasBlockingFinding, hasFindingAtLeast } from '../runtime/outputs/output.ts';
 import { findCarriedDismissals } from './dismissals/other-pulls.ts';
@@ -20,7 +19,7 @@ import { listAwaited } from './publishing/awaited-specialists.ts';
 import { loadPullRecords } from './pull-records.ts';
 import { type EarlierRemark, isOwnOpen, toEarlierRemarks, toFinding } from './remarks/earlier-remarks.ts';
 import { collectRemarks, deriveRemarkId, isSeriousRemark } from './remarks/remarks.ts';
-import { assignRemarkIds, findRepeats, type ReadFile } from './remarks/repeats.ts';
+import { assignRemarkIds, findRepeats } from './remarks/repeats.ts';
 import type { ReviewSession } from './reviewing.ts';
 
 /** Minimum severity of a finding that is shown on a pull request, by output kind. Metrics are shown at any severity. */
@@ -141,18 +140,4 @@ export async function withoutRemarked(answer: Answer, { task, toolContext, parts
 
 function bySeverityDesc(a: Finding, b: Finding): number {
   return rankFinding(b) - rankFinding(a);
-}
-
-/** Returns a memoized reader: each file at each commit is fetched once. */
-export function createFileReader({
-  forge,
-  repository,
-  signal,
-}: Pick<StepContext['toolContext'], 'forge' | 'repository' | 'signal'>): ReadFile {
-  const texts = new Map<string, Promise<string | undefined>>();
-  return ({ path, ref }) =>
-    getOrCreate(texts, `${ref} ${path}`, async () => {
-      const file = await unlessRefused(forge?.file({ repository, path, ref }, signal), signal);
-      return file === undefined || file.cut ? undefined : file.text;
-    });
 }

@@ -138,7 +138,12 @@ const TABLE = {
     about: 'generals that are services: the Python SDK of A2A, Pydantic AI, and a linter on Gitea',
     minutes: 3,
     isForRelease: true,
-    paths: ['daemon/adapters/endpoints/', 'agents/review/default-workflow/service/', 'examples/services/'],
+    paths: [
+      'daemon/adapters/endpoints/',
+      'agents/services/',
+      'agents/review/default-workflow/service-step.ts',
+      'examples/services/',
+    ],
     tests: ['host/services/'],
     tools: ['python3', '/usr/share/doc/python3-venv'],
   },

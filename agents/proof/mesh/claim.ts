@@ -1,5 +1,6 @@
+import type { ReadFile } from '../../repository/file-reader.ts';
 import type { Remark } from '../../review/remarks/remarks.ts';
-import { mapRemarkLine, type ReadFile } from '../../review/remarks/repeats.ts';
+import { mapRemarkLine } from '../../review/remarks/repeats.ts';
 import type { Claim } from '../state.ts';
 
 /** Locates a remark at the head. Its suggestion is tried only at the commit for which it was written. */

@@ -11,7 +11,7 @@ import { findRunObstacle } from '../../develop/developer/fix/obstacles.ts';
 import { locateComment } from '../../develop/developer/fix/remarks.ts';
 import type { AssignedTask, ReviewParts } from '../../develop/developer/publish.ts';
 import { recordAction } from '../../develop/tables/record-action.ts';
-import { createFileReader } from '../../review/note.ts';
+import { createFileReader } from '../../repository/file-reader.ts';
 import { loadProofs } from '../../review/queries/proofs.ts';
 import { recordProof } from '../../review/remarks/proofs.ts';
 import { getSubjectNumber } from '../../review/tables/pulls.ts';

@@ -1,4 +1,4 @@
-import type { ReviewNote } from '#protocols/work/result.ts';
+import type { Incomplete, ReviewNote } from '#protocols/work/result.ts';
 import type { ChangedFile, CommitRange, Forge, Listing } from '#roles/ports/forge/forge.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
@@ -75,4 +75,12 @@ export function listSkippedFiles(files: readonly ChangedFile[]): string[] {
   const paths = files.filter((file) => findSkipReason(file) !== undefined).map(({ path }) => path.slice(0, 300));
   const overflow = paths.length - MAX_SKIPPED;
   return overflow > 0 ? [...paths.slice(0, MAX_SKIPPED), `and ${overflow} more`] : paths;
+}
+
+/** Maximum number of unread files listed in a result. */
+const MAX_UNREAD_PATHS = 10;
+
+/** @param of the number of files that were to be read */
+export function describeUnread(unread: readonly { readonly path: string }[], of: number): Incomplete['unread'] {
+  return { files: unread.length, of, paths: unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300)) };
 }

@@ -2,8 +2,8 @@ import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { ReadFile } from '../../repository/file-reader.ts';
 import { revertChange } from '../../runtime/tools/files/base-file.ts';
-import type { ReadFile } from '../remarks/repeats.ts';
 
 /** What the check of findings may read. Excluded files are not part of it. */
 export interface EvidenceSource {

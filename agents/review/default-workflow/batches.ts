@@ -4,7 +4,7 @@ import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { IncompleteCause } from '#protocols/work/incomplete.ts';
 import { type Answer, AnswerSchema, type Incomplete, ROLLOUTS } from '#protocols/work/result.ts';
 import { fitAnswer, rankFinding } from '#roles/policy/fit-answer.ts';
-import { findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
+import { describeUnread, findSkipReason, lacksPatch } from '../../repository/diff/changed-files.ts';
 import { locateFinding } from '../../repository/diff/locate.ts';
 import { CursorSchema, type DiffPage, listUnreadFiles } from '../../repository/diff/pages.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
@@ -13,8 +13,6 @@ import type { EarlierRemark } from '../remarks/earlier-remarks.ts';
 /** Limits of one review: about 40 000 changed lines, and enough batches for a model with a small context window. */
 export const MAX_REVIEW_BYTES = 2_000_000;
 export const MAX_BATCHES = 200;
-/** Maximum number of unread files listed in a result. */
-const MAX_UNREAD_PATHS = 10;
 
 /** The answered batches of a diff. Each batch is one conversation, with its page of the diff in the first prompt. */
 export const BatchesSchema = z.object({
@@ -96,11 +94,6 @@ export function assessCompleteness(
     cause: cause ?? (unread.every(lacksPatch) ? 'diff' : 'size'),
     unread: describeUnread(unread, of),
   };
-}
-
-/** @param of the number of files that were to be read */
-export function describeUnread(unread: readonly { readonly path: string }[], of: number): Incomplete['unread'] {
-  return { files: unread.length, of, paths: unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300)) };
 }
 
 function pathOf({ path = '', pathNow = path }: EarlierRemark): string {

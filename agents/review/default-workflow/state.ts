@@ -1,11 +1,11 @@
 import * as z from 'zod';
 import { EffectKeySchema, EffectTargetSchema } from '#protocols/effects/effects.ts';
-import { IncompleteSchema } from '#protocols/work/result.ts';
 import { SpecialistRequestSchema } from '#protocols/work/review-team.ts';
 import { StoredAnalysisSchema } from '#roles/general/workflow/analysis.ts';
 import { EFFECT_CLASSES, type EffectKind } from '#roles/ports/effects.ts';
 import { TranscriptSchema } from '../../runtime/loop/transcript.ts';
 import type { PlannedEffect } from '../../runtime/outputs/output.ts';
+import { RemoteTaskSchema } from '../../services/ask-service.ts';
 import { ReviewSessionSchema } from '../reviewing.ts';
 import { RoundSchema } from './asking/round.ts';
 import { BatchesSchema } from './batches.ts';
@@ -36,8 +36,7 @@ const StateSchema = TranscriptSchema.extend({
   failedReads: z.record(z.string(), z.string()).optional(),
   /** The model has made a call that could run. */
   hasCalled: z.boolean().optional(),
-  /** The task that the general's service is working on, the execution that sent it, and what its request omitted. */
-  remote: z.object({ id: z.string(), attempt: z.int().optional(), gap: IncompleteSchema.optional() }).optional(),
+  remote: RemoteTaskSchema.optional(),
   batches: BatchesSchema.optional(),
   /** Why this specialist reads the change. */
   joined: z.string().optional(),

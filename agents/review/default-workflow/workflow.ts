@@ -35,7 +35,7 @@ import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
-import { askService } from './service/ask-service.ts';
+import { analyseWithService } from './service-step.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
@@ -90,7 +90,7 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
 /** Asks the general's service, or else the model, or else the fixed rules. */
 async function produceAnswer(transcript: AnalysisState, step: StepContext): Promise<ThinkResult> {
   const { manifest, parts } = step;
-  if (manifest.endpoint !== undefined) return askService(transcript, manifest.endpoint, step);
+  if (manifest.endpoint !== undefined) return analyseWithService(transcript, manifest.endpoint, step);
   if (parts.model === undefined) return { transcript, analysis: await analyseWithoutModel(transcript, step) };
   const opened =
     transcript.turns === 0

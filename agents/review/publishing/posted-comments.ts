@@ -7,12 +7,13 @@ import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
 import { findCommentableLines } from '#roles/text/diff/lines.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
-import { createFileReader } from '../note.ts';
+import type { ReadFile } from '../../repository/file-reader.ts';
+import { createFileReader } from '../../repository/file-reader.ts';
 import type { PullRecords } from '../pull-records.ts';
 import type { RecordedEffect } from '../queries/history.ts';
 import { selectProof } from '../remarks/proofs.ts';
 import { hasId, isOpenRemark, type Remark } from '../remarks/remarks.ts';
-import { mapRemarkLine, type ReadFile } from '../remarks/repeats.ts';
+import { mapRemarkLine } from '../remarks/repeats.ts';
 import type { RemarkAtForge, ReviewPlan } from './plan.ts';
 import { type SuggestionSource, validateSuggestion } from './suggestion.ts';
 

@@ -5,9 +5,9 @@ import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { renderSuggestion } from '../../context/markdown/outgoing.ts';
+import type { ReadFile } from '../../repository/file-reader.ts';
 import { createLineMapper } from '../remarks/follow-line.ts';
 import type { Remark } from '../remarks/remarks.ts';
-import type { ReadFile } from '../remarks/repeats.ts';
 
 /** A replacement that a forge can commit. */
 export interface Suggestion {

@@ -1,12 +1,10 @@
 import { computeDigest } from '#protocols/ids.ts';
 import { type Answer, type Finding, isTestSuggestion } from '#protocols/work/result.ts';
+import type { ReadFile } from '../../repository/file-reader.ts';
 import { isWorse } from '../dismissals/dismissed.ts';
 import type { EarlierRemark } from './earlier-remarks.ts';
 import { createLineMapper } from './follow-line.ts';
 import { isSameProblem, normalizeText } from './same-problem.ts';
-
-/** Reads a file at a commit; undefined if that is not possible. */
-export type ReadFile = (at: { readonly path: string; readonly ref: string }) => Promise<string | undefined>;
 
 export interface RepeatsOptions {
   /** Commit that the answer is about. */

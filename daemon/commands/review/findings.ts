@@ -1,7 +1,8 @@
 import { loadSettingsWithProblems } from '#agents/context/settings/repository-settings.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
+import type { ReadFile } from '#agents/repository/file-reader.ts';
+import { createFileReader } from '#agents/repository/file-reader.ts';
 import { checkNewFindings } from '#agents/review/check/recorded-check.ts';
-import { createFileReader } from '#agents/review/note.ts';
 import { bySeverityDesc, planReview, type RemarkAtForge } from '#agents/review/publishing/plan.ts';
 import { withForgeState } from '#agents/review/publishing/posted-comments.ts';
 import { readPublished } from '#agents/review/publishing/published.ts';
@@ -9,7 +10,6 @@ import { formatPlainFix } from '#agents/review/publishing/summary.ts';
 import { loadPullRecords, type PullRecords } from '#agents/review/pull-records.ts';
 import { type Advice, selectAdvice } from '#agents/review/remarks/advice.ts';
 import { isOpenRemark } from '#agents/review/remarks/remarks.ts';
-import type { ReadFile } from '#agents/review/remarks/repeats.ts';
 import { collectAllRemarks } from '#agents/review/remarks/restore-remarks.ts';
 import type { ReviewFinding } from '#protocols/api/review.ts';
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';

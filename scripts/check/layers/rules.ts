@@ -42,7 +42,7 @@ export const OWN = '.';
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/', 'roles/background/'];
 const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
 /** Each may import only those before it. */
-const AGENT_ORDER = ['context', 'repository', 'runtime', ...CAPABILITIES.map(({ name }) => name)].map(
+const AGENT_ORDER = ['context', 'repository', 'runtime', 'services', ...CAPABILITIES.map(({ name }) => name)].map(
   (name) => `agents/${name}/`,
 );
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/node/config/', 'daemon/adapters/network/', 'package.json'];

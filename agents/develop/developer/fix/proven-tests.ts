@@ -4,7 +4,7 @@ import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderCodeBlock } from '../../../context/markdown/outgoing.ts';
-import { createFileReader } from '../../../review/note.ts';
+import { createFileReader } from '../../../repository/file-reader.ts';
 import { loadPullRecords } from '../../../review/pull-records.ts';
 import { loadProofs } from '../../../review/queries/proofs.ts';
 import { selectProof } from '../../../review/remarks/proofs.ts';

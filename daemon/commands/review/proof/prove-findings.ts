@@ -5,7 +5,7 @@ import { toClaim } from '#agents/proof/mesh/claim.ts';
 import { openProofWorkspace } from '#agents/proof/open-workspace.ts';
 import { abandonProof, advanceProof } from '#agents/proof/prove.ts';
 import { createProofState, type ProofState } from '#agents/proof/state.ts';
-import { createFileReader } from '#agents/review/note.ts';
+import { createFileReader } from '#agents/repository/file-reader.ts';
 import { loadProofs } from '#agents/review/queries/proofs.ts';
 import { selectProvable } from '#agents/review/remarks/proof-requests.ts';
 import { recordProof, selectProof } from '#agents/review/remarks/proofs.ts';

@@ -1,4 +1,4 @@
-import { createFileReader } from '#agents/review/note.ts';
+import { createFileReader } from '#agents/repository/file-reader.ts';
 import { readPublished } from '#agents/review/publishing/published.ts';
 import { SUMMARY_SLOT } from '#agents/review/queries/history.ts';
 import { recordProof } from '#agents/review/remarks/proofs.ts';

@@ -6,13 +6,12 @@ import type { Incomplete } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { cleanJson, cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { redactJson } from '#roles/text/secrets/redact.ts';
-import { selectFacts } from '../../../context/prompts/prompt.ts';
-import { isLabelling } from '../../../context/prompts/reply.ts';
-import type { StepContext } from '../../../context/task/step-context.ts';
-import { findSkipReason, lacksPatch } from '../../../repository/diff/changed-files.ts';
-import type { ReviewScope } from '../../../repository/diff/scope.ts';
-import { createFileReader } from '../../note.ts';
-import { describeUnread } from '../batches.ts';
+import { selectFacts } from '../context/prompts/prompt.ts';
+import { isLabelling } from '../context/prompts/reply.ts';
+import type { StepContext } from '../context/task/step-context.ts';
+import { describeUnread, findSkipReason, lacksPatch } from '../repository/diff/changed-files.ts';
+import type { ReviewScope } from '../repository/diff/scope.ts';
+import { createFileReader } from '../repository/file-reader.ts';
 
 /** Limits of the changed files in one request. Each file costs a request to the forge. */
 export const MAX_SERVICE_FILES = 300;

@@ -1,22 +1,30 @@
+import * as z from 'zod';
 import { sleep } from '#lib/sleep.ts';
 import { runWithTimeout } from '#lib/timeout.ts';
 import { asMeshError, hasCode, MeshError } from '#protocols/errors.ts';
+import { IncompleteSchema } from '#protocols/work/result.ts';
+import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { isUnavailable, shutdownError } from '#roles/policy/failure.ts';
 import type { Endpoint, ServiceReply } from '#roles/ports/endpoints.ts';
-import { type StepContext, shouldReadDiff } from '../../../context/task/step-context.ts';
-import type { ReviewScope } from '../../../repository/diff/scope.ts';
-import { loadChanges, type ThinkResult } from '../analyse.ts';
-import { markCheckPending } from '../publish.ts';
-import { judgeRelevance } from '../relevance.ts';
-import type { AnalysisState } from '../state.ts';
-import { NO_DIFF } from '../unread-diff.ts';
-import { toServiceAnalysis } from './answer.ts';
+import type { StepContext } from '../context/task/step-context.ts';
+import type { ReviewScope } from '../repository/diff/scope.ts';
+import { type AnswerContext, toServiceAnalysis } from './answer.ts';
 import { buildServiceRequest } from './request.ts';
 
 /** A short task is noticed soon, and a long one costs its service few requests. */
 const POLL_MS = { first: 50, most: 2_000 } as const;
 
-type RemoteTask = NonNullable<AnalysisState['remote']>;
+/** The task that a service is working on, the execution that sent it, and what its request omitted. */
+export const RemoteTaskSchema = z.object({
+  id: z.string(),
+  attempt: z.int().optional(),
+  gap: IncompleteSchema.optional(),
+});
+type RemoteTask = z.infer<typeof RemoteTaskSchema>;
+
+interface Question extends Omit<AnswerContext, 'endpoint'> {
+  readonly remote?: RemoteTask;
+}
 
 interface Call {
   readonly name: string;
@@ -25,24 +33,16 @@ interface Call {
 }
 
 /**
- * Asks the general's service in place of a model. If the service starts a task, its id is checkpointed first, so that a
+ * Asks a service, or waits for the task that it has started. The caller checkpoints a returned `remote`, so that a
  * restarted node, or another one with the same service, waits for that task.
- * @throws MeshError `endpoint-missing`, or the error of the service: the task then waits, or is retried (W4)
+ * @throws MeshError the error of the service: the task then waits, or is retried (W4)
  */
-export async function askService(before: AnalysisState, name: string, step: StepContext): Promise<ThinkResult> {
+export async function askService(
+  { remote, ...question }: Question,
+  call: Call,
+): Promise<{ readonly remote: RemoteTask } | { readonly analysis: Analysis }> {
+  const { name, step } = call;
   const { task, parts } = step;
-  const endpoint = parts.findEndpoint?.(name, task.general.name);
-  if (endpoint === undefined) throw new MeshError('endpoint-missing', { endpoint: name, general: task.general.name });
-  const { reviewing, remote, ...rest } = before;
-  // A service keeps no earlier review, so it always gets the whole change.
-  const { scope, unreviewed, judged } = await loadChanges(
-    { ...rest, reviewing: reviewing && { ...reviewing, since: undefined } },
-    step,
-  );
-  const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
-  if (skipped !== undefined) return { transcript: before, analysis: skipped };
-  const change = scope ?? unreviewed;
-  const call = { name, endpoint, step };
   const startedAt = parts.runtime.monotonic();
   const record = (outcome: string) => {
     parts.meter.count('mindmesh_endpoint_calls_total', { endpoint: name, outcome });
@@ -51,19 +51,14 @@ export async function askService(before: AnalysisState, name: string, step: Step
     });
   };
   try {
-    const { reply, gap } = (remote && (await resume(remote, call))) ?? (await start(change, call));
-    if ('remoteId' in reply) {
-      const started = { id: reply.remoteId, attempt: task.assignment?.attempt, gap };
-      return { to: 'think', transcript: { ...before, turns: 1, remote: started } };
-    }
-    const unread = change === undefined && shouldReadDiff(step, before) ? NO_DIFF : gap;
-    const analysis = await toServiceAnalysis(reply.answer, { endpoint: name, change, reviewing, gap: unread }, step);
+    const { reply, gap } = (remote && (await resume(remote, call))) ?? (await start(question.change, call));
+    if ('remoteId' in reply) return { remote: { id: reply.remoteId, attempt: task.assignment?.attempt, gap } };
+    const analysis = toServiceAnalysis(reply.answer, { ...question, endpoint: name, gap: question.gap ?? gap }, step);
     record('answered');
-    return { transcript: { ...before, turns: 1 }, analysis };
+    return { analysis };
   } catch (error) {
     if (task.signal.aborted) throw shutdownError({ cause: error });
     record(isUnavailable(error) ? 'unavailable' : 'failed');
-    if (isUnavailable(error)) await markCheckPending(reviewing, step);
     throw error;
   }
 }
