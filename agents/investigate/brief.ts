@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { formatChangeVerdict } from '#protocols/display/change-text.ts';
 import { EventIdSchema } from '#protocols/ids.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
 import { listAlertClusters } from '#roles/policy/alerts.ts';
@@ -73,7 +74,7 @@ export async function summarizeForPrompt(
   hasRunbook = false,
 ): Promise<IncidentSummary | undefined> {
   const step = createStepContext(context, parts);
-  if (step.manifest.endpoint !== undefined) return summarizeIncident(context, parts);
+  if (!getGeneralAnswerer(step.manifest).usesTools) return summarizeIncident(context, parts);
   if (parts.model === undefined) return undefined;
   const { tokens } = await measureContext(step, parts.model);
   const maxChars = Math.floor(getDocumentChars(tokens) * (hasRunbook ? 0.35 : 0.75));

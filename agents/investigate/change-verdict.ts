@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { isCodeTool } from '#protocols/manifest.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { ChangeVerdict } from '#protocols/work/change-verdict.ts';
 import type { TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
 import { readAlertLabels } from '#roles/policy/alerts.ts';
@@ -26,7 +27,7 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
     const seenChanges = updateSeenChanges(before, before.brief ?? {});
     const state = { ...before, seenChanges };
     return amendAnalysis(await think(state, context), async ({ claim, ...analysis }) => {
-      if (analysis.engine !== 'model') return analysis;
+      if (!getAnswerer(analysis).judges) return analysis;
       const seen = {
         ...seenChanges,
         codeRead: state.codeRead ?? [],

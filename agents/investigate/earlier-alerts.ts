@@ -1,6 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { FLAP_WINDOW_MS, readAlertLabels } from '#roles/policy/alerts.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
@@ -39,7 +40,7 @@ export async function explainFlap(
     const ageMs = receivedAt - (earlier.receivedAt ?? 0);
     if (ageMs > FLAP_WINDOW_MS) break;
     const results = earlier.tasks.flatMap((task) => (task.general === general.name ? (task.done?.result ?? []) : []));
-    const isAnswered = results.some((each) => each.engine === 'model' && each.cluster === cluster);
+    const isAnswered = results.some((each) => getAnswerer(each).judges && each.cluster === cluster);
     if (ageMs < 0 || !isAnswered || earlier.event === undefined || hasNewLabelValue(event, earlier.event)) continue;
     return `the same alerts were answered ${Math.round(ageMs / MINUTE_MS)} min earlier, in ${earlier.eventId}`;
   }

@@ -1,4 +1,5 @@
 import type { NodeCard } from '#protocols/presence.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { AlertCause } from '#protocols/work/incomplete.ts';
 import type { Answer, Incomplete } from '#protocols/work/result.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
@@ -30,7 +31,7 @@ export function createInvestigator(parts: InvestigatorParts): AgentHandler {
     const answered = await runner.run(loop, context, session);
     if (isWait(answered)) return answered;
     const clusters = listAlertClusters(context.event, parts.alerts.clusterLabel);
-    const gap = answered.engine === 'model' ? findGap(answered, clusters, context.general.name, parts) : undefined;
+    const gap = getAnswerer(answered).judges ? findGap(answered, clusters, context.general.name, parts) : undefined;
     const analysis = { ...answered, ...(gap && { incomplete: gap }) };
     const issue = await openAlertIssue(analysis, createStepContext(context, parts));
     return { ...analysis, answer: fitAnswer(withIssue(analysis.answer, issue)) };
@@ -81,7 +82,7 @@ function withTextOnlyMark(loop: Workflow<AnalysisState>): Workflow<AnalysisState
   const { think } = loop.steps;
   if (think === undefined) return loop;
   const mark = (analysis: Analysis): Analysis =>
-    analysis.engine === 'model'
+    getAnswerer(analysis).judges
       ? { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') }
       : analysis;
   const thinkAndMark: typeof think = async (transcript, context) => {

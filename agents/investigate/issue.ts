@@ -3,6 +3,7 @@ import { sharedKey } from '#protocols/effects/effects.ts';
 import { errorMessage, hasCategory } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DAY_MS } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
@@ -48,7 +49,7 @@ export async function openAlertIssue(
   const { effects, forge, runtime } = parts;
   const { assignment } = task;
   const repository = chooseRepository(task.event, parts);
-  const isWorthIt = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
+  const isWorthIt = getAnswerer(analysis).judges && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
     return `No issue was opened in ${repository}. Set effects.issues to "on" in the configuration of ${parts.self.name}.`;

@@ -1,6 +1,7 @@
 import { formatDetailsHint } from '#protocols/display/details-hint.ts';
 import { formatWithheldReason } from '#protocols/display/explain-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import type { ProposalNote } from '#protocols/work/proposal.ts';
 import type { DefinedCommand } from '#protocols/work/triggers.ts';
@@ -45,14 +46,14 @@ export function describeOutcome(
   if (state === 'dead') return `${command} failed or was cancelled. ${hint}`;
   const here = effects.filter(({ target }) => target.number === (data.issue ?? data.pullRequest)?.number);
   if (done === undefined || here.some(({ kind }) => ['comment', 'reply', 'review'].includes(kind))) return undefined;
-  const { proposal, incomplete, answer, chat, engine } = done.result;
+  const { proposal, incomplete, answer, chat } = done.result;
   const caveat = incomplete && `${command} did not finish, because ${formatCause(incomplete)}. ${hint}`;
   if (proposal !== undefined) {
     const issue = proposal.subject.replace(/^.*#/, '#');
     return `${command} ${PROPOSAL_TEXTS[proposal.outcome]} ${issue}. ${caveat ?? ''}`.trimEnd();
   }
   if (caveat !== undefined) return caveat;
-  if (engine !== 'model') return `${command} was skipped. ${hint}`;
+  if (!getAnswerer(done.result).judges) return `${command} was skipped. ${hint}`;
   if (chat !== undefined) return `${command} has finished. Its answer is for the chat, and is not posted here.`;
   if (effects.some(({ kind }) => kind === 'label')) return `${command} has set labels.`;
   const isSilent = isNoReply(answer) && answer.findings.length === 0;

@@ -2,6 +2,7 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { OutputKind } from '#protocols/manifest.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type Answer, type Finding, isTestSuggestion, type ReviewNote } from '#protocols/work/result.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { allowedOutput } from '#roles/policy/allowed-tools.ts';
@@ -97,7 +98,7 @@ function givesAdvice(analysis: Analysis, step: StepContext): boolean {
   const { name, output, approval } = step.manifest;
   // An answer without findings is not submitted for approval.
   const isApproved = approval.length === 0 || hasFindingAtLeast(analysis, minSeverityOf(step));
-  const hasText = analysis.engine === 'model' && !isNoReply(analysis.answer);
+  const hasText = getAnswerer(analysis).judges && !isNoReply(analysis.answer);
   return hasText && isApproved && output !== 'label' && !hasTrait(name, 'reviews-commits');
 }
 
@@ -105,13 +106,13 @@ function givesAdvice(analysis: Analysis, step: StepContext): boolean {
  * Adds settled remarks: those about reverted files, and those that the engine can judge. A model can settle only
  * remarks that it was shown. Rules check everything, so a remark that they no longer find is settled.
  */
-function withSettled({ answer, engine, degraded, incomplete }: Analysis, earlier: readonly EarlierRemark[]): Answer {
+function withSettled({ answer, degraded, incomplete, ...by }: Analysis, earlier: readonly EarlierRemark[]): Answer {
   const { settled: claimed = [], ...rest } = answer;
   const didRulesRun = degraded !== undefined && incomplete === undefined;
   const isFound = ({ title, path = '', pathNow = path }: EarlierRemark) =>
     answer.findings.some((finding) => finding.title === title && (finding.where ?? '') === pathNow);
   const isJudged = (each: EarlierRemark) =>
-    engine === 'model' ? claimed.includes(each.id) : didRulesRun && each.isByRules && !isFound(each);
+    getAnswerer(by).judges ? claimed.includes(each.id) : didRulesRun && each.isByRules && !isFound(each);
   const settled = earlier.filter((each) => isOwnOpen(each) && (each.isReverted || isJudged(each)));
   return settled.length === 0 ? rest : { ...rest, settled: settled.map(({ id }) => id) };
 }

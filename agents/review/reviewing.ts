@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { ShownCodeSchema } from '#protocols/work/code-place.ts';
 import { hasSkippedFiles, NarrowedSchema, OpenRequestSchema } from '#protocols/work/review-team.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -239,7 +240,7 @@ async function withEarlierRemarks(
     const own = scope?.since === undefined ? [] : reviews.filter((each) => each.general === general.name);
     const [advice] = listCurrentAdvice(own, remarks.filter(isOpenRemark));
     const last = hasTrait(general.name, 'summarizes-change')
-      ? own.findLast(({ engine }) => engine === 'model')
+      ? own.findLast((each) => getAnswerer(each).judges)
       : undefined;
     const news = formatEarlierRemarks(earlier, advice?.text, last?.answer.summary);
     return { reviewing: { ...session, earlier, news } };

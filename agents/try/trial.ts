@@ -10,6 +10,7 @@ import { buildEventId, buildSlotId, computeDigest, type EventId } from '#protoco
 import type { Manifest } from '#protocols/manifest.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
 import type { TrialControl, TrialOrder } from '#protocols/wire/trial-frames.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import { buildActionRecord } from '#roles/general/workflow/actions.ts';
@@ -50,7 +51,7 @@ export class Trial {
     for (const event of events) {
       const analysis = await this.#analyse(event, { isForced: false });
       // A general that skips a change has called no model.
-      if (analysis.passed === undefined || analysis.engine === 'model') return this.#toView(event, analysis, matches);
+      if (analysis.passed === undefined || getAnswerer(analysis).judges) return this.#toView(event, analysis, matches);
       // A campaign has no other event to try, and nothing to force.
       if (this.#order.repository !== undefined) return this.#toView(event, analysis, matches);
       this.#control.onProgress(`The general would skip ${event.subject}: ${analysis.passed}`);
@@ -124,7 +125,7 @@ export class Trial {
   #toView(event: MeshEvent, analysis: Analysis, matches: boolean): TrialView {
     const { self, redact } = this.#parts;
     const { id, kind, subject } = event;
-    const { answer, engine, incomplete, model, endpoint, usage } = analysis;
+    const { answer, incomplete, model, endpoint, usage } = analysis;
     const withheld = [...this.#withheld, ...listSharedWrites(event, analysis, this.#manifest.name)];
     const view: TrialView = {
       id: this.#id,
@@ -134,7 +135,7 @@ export class Trial {
       event: this.#order.events.length === 0 && event.repository === '' ? undefined : { id, kind, subject },
       matches,
       toolCalls: this.#toolCalls,
-      isComplete: engine === 'model' && incomplete === undefined,
+      isComplete: getAnswerer(analysis).judges && incomplete === undefined,
       answer,
       withheld,
       notes: [...this.#listNotes(analysis), ...(withheld.length === 0 ? [this.#explainSilence(event, analysis)] : [])],
@@ -145,11 +146,11 @@ export class Trial {
     return redactJson(view, redact) as TrialView;
   }
 
-  #explainSilence(event: MeshEvent, { answer, engine, passed, review, proposal, incomplete }: Analysis): string {
+  #explainSilence(event: MeshEvent, { answer, passed, review, proposal, incomplete, ...by }: Analysis): string {
     const { effects } = this.#parts;
     const { output } = this.#manifest;
-    if (engine !== 'model' && passed && this.#order.repository) return `A real task would be skipped: ${passed}.`;
-    if (engine !== 'model') return 'There is nothing to post, because no model answered.';
+    if (!getAnswerer(by).judges && passed && this.#order.repository) return `A real task would be skipped: ${passed}.`;
+    if (!getAnswerer(by).judges) return 'There is nothing to post, because no model answered.';
     if (proposal !== undefined) return formatOutcome(proposal);
     if (isProposalOutput(output)) return incomplete ? 'No issue would be written.' : 'The general proposes nothing.';
     if (isNoReply(answer)) return 'The general chose not to reply.';

@@ -3,6 +3,7 @@ import type { Definitions, GeneralDefinition } from '#protocols/definitions/defi
 import { NEED_FIXES } from '#protocols/display/capability-text.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import { hasFeature, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '#protocols/work/campaign.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import { isRepositoryPaused } from '#roles/policy/definitions/pause.ts';
@@ -29,7 +30,7 @@ async function planGeneral(
   listConnected: ListConnected,
 ): Promise<{ automation: Automation; issues?: PlanIssue[]; connected?: string[] }> {
   // No waiver covers the proposal of a service, because nobody knows what it has read.
-  const isWaivable = manifest.output === 'pull-request' && manifest.endpoint === undefined;
+  const isWaivable = manifest.output === 'pull-request' && getGeneralAnswerer(manifest).usesTools;
   const automation = { general: manifest.name, digest: isWaivable ? digest : undefined };
   if (repositories === undefined || !(isManual || routes.some(({ schedule }) => schedule))) return { automation };
   const { names, caveat } = await listConnected(repositories);

@@ -11,6 +11,7 @@ import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { findOfferedEndpoint, hasFeature, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
 import { parseMatchers } from '#protocols/settings/matchers.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment } from '#protocols/work/capabilities.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import { reachesChat } from '#roles/policy/definitions/chat.ts';
@@ -141,7 +142,8 @@ function checkGeneral(general: GeneralDefinition, nodes: readonly NodeFacts[], t
     const problem = `all nodes that would run ${name} are down, so its tasks will wait`;
     return [{ level: 'warning', problem, fix: `Start ${offering.map(({ card }) => card.name).join(' or ')}.` }];
   }
-  if (endpoint !== undefined || offering.some(({ card }) => deriveEquipment(card).hasModel)) return [];
+  if (!getGeneralAnswerer({ endpoint }).needsModel || offering.some(({ card }) => deriveEquipment(card).hasModel))
+    return [];
   const problem = `no node that would run ${name} has a model, so it cannot answer`;
   return [{ level: 'warning', problem, fix: 'Configure a model on a node with the role general: see docs/models.md.' }];
 }

@@ -3,6 +3,7 @@ import type { Cost, SubjectFinding, SubjectType } from '#protocols/api/results.t
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
 import type { EventData, Kind, MeshEvent } from '#protocols/events/event.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { toDisplayState } from '#protocols/work/incomplete.ts';
 import { asksForProofs, parseProofEvent } from '#roles/policy/proof.ts';
 import { isReply, parseReviewRetry } from '#roles/policy/review.ts';
@@ -193,13 +194,13 @@ function summarizeTasks(history: EventHistory): TaskSummary[] {
       const { general, done, effects } = task;
       const opened = effects.find(({ kind }) => kind === 'pull-request')?.done?.ref;
       const state = describeTaskState(task);
-      const { review, engine, leftOut } = done?.result ?? {};
+      const { review, leftOut } = done?.result ?? {};
       const isReplayed = event?.id.startsWith('replay:') === true && review !== undefined && !review.ofChecks;
       return {
         general,
         state,
         isReview: isReview(general) || isReplayed,
-        byModel: engine === 'model',
+        byModel: getAnswerer(done?.result ?? {}).judges,
         ...(leftOut === 'closed' && { isAbandoned: true as const }),
         doneAt: done?.at,
         pullRequest: opened?.url ?? opened?.id,

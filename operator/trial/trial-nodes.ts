@@ -2,6 +2,7 @@ import { NEED_LABELS } from '#protocols/display/capability-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { type Feature, findOfferedEndpoint, hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment, meetsNeed, type Need, parseForge } from '#protocols/work/capabilities.ts';
 import { listAlertClusters } from '#roles/policy/alerts.ts';
 import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
@@ -56,7 +57,7 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
   if (general?.endpoint !== undefined && findOfferedEndpoint(card, general) === undefined)
     return `has no endpoint ${general.endpoint} for the general ${general.name} in its mindmesh.yaml`;
-  const needs: Need[] = general?.endpoint === undefined ? ['model'] : [];
+  const needs: Need[] = getGeneralAnswerer(general).needsModel ? ['model'] : [];
   if (readsForge || placement.repository) needs.push('forge');
   const missing = needs.find((need) => !has(card, need, placement));
   return missing && `is missing ${NEED_LABELS[missing]}`;

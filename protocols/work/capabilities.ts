@@ -3,6 +3,7 @@ import { hasTrait } from '../generals.ts';
 import { isBorrowedName } from '../orgs/lent-work.ts';
 import type { NodeCard, OfferedGeneral } from '../presence.ts';
 import { parseForgeHost } from '../repositories/repository-name.ts';
+import { getGeneralAnswerer } from './answerer.ts';
 
 // What a node has and what work needs (W13). Placement and every display use these definitions.
 
@@ -178,7 +179,7 @@ function listWorkOf(offers: readonly OfferedGeneral[]): UsualWork[] {
 export function assessNode(card: EquipmentCard & Pick<NodeCard, 'generals' | 'endpoints'>): NodeAssessment {
   const capabilities = deriveEquipment(card);
   const all = listWorkOf(card.generals);
-  const byModel = listWorkOf(card.generals.filter(({ endpoint }) => endpoint === undefined));
+  const byModel = listWorkOf(card.generals.filter((each) => getGeneralAnswerer(each).needsModel));
   // A node writes to all of its forges or to none.
   const forge = capabilities.forgeAccess?.[0]?.forge ?? GITHUB;
   const gaps = NeedSchema.options

@@ -1,4 +1,5 @@
 import { plural } from '#lib/plural.ts';
+import { getAnswerer } from './answerer.ts';
 import type { Incomplete, Result } from './result.ts';
 
 /** Maximum number of retries of an incomplete review (W10). */
@@ -87,9 +88,9 @@ export function isFromStandIn({ incomplete }: Ending): boolean {
 
 /** True if the cluster for which a stand-in answered has investigated the alert itself. */
 function isReplaced(result: Ending, results: readonly Ending[]): boolean {
-  const isFollowUp = ({ general, cluster, engine, incomplete }: Ending) =>
+  const isFollowUp = ({ general, cluster, incomplete, ...by }: Ending) =>
     general === result.general &&
-    engine === 'model' &&
+    getAnswerer(by).judges &&
     incomplete === undefined &&
     (cluster === result.cluster || result.incomplete?.cause !== 'no-tools');
   return isFromStandIn(result) && results.some(isFollowUp);
@@ -100,8 +101,8 @@ export function combineIncompleteStates(all: readonly Ending[]): Incomplete['sta
   const results = all.filter((each) => !isReplaced(each, all));
   if (results.every(({ incomplete }) => incomplete === undefined)) return undefined;
   // A general for which the change has no relevant files is complete, but has read nothing.
-  const isRead = results.some(({ incomplete, engine }) =>
-    incomplete ? incomplete.state === 'partial' : engine === 'model',
+  const isRead = results.some(({ incomplete, ...by }) =>
+    incomplete ? incomplete.state === 'partial' : getAnswerer(by).judges,
   );
   return isRead ? 'partial' : 'not-done';
 }

@@ -158,7 +158,7 @@ export const ResultSchema = z.object({
   model: z.string().optional(),
   /** Name of the coding agent that did the work in a run. */
   agent: z.string().optional(),
-  /** Name of the service that answered. `engine` is then `model`, because its answer counts like a model's. */
+  /** Name of the service that answered. Callers ask `getAnswerer` who answered, instead of reading these fields. */
   endpoint: z.string().optional(),
   /** Why the rules answered instead of a model. */
   degraded: z.string().optional(),

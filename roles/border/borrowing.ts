@@ -22,6 +22,7 @@ import {
 import { deriveLentTaskId } from '#protocols/orgs/lent-work.ts';
 import { createAttestation } from '#protocols/orgs/proof.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '#protocols/work/result.ts';
 import { deriveRunId, type RunId } from '#protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
@@ -341,9 +342,9 @@ async function storePatch(
 }
 
 /** Only a model reads a shared diff, and `head` is set only if one was sent. */
-function describeReading({ engine, incomplete }: BorrowedResult, { data }: MeshEvent, { head }: OfferState) {
+function describeReading({ incomplete, ...by }: BorrowedResult, { data }: MeshEvent, { head }: OfferState) {
   if (data.pullRequest === undefined && data.issue?.isPullRequest !== true) return {};
-  const isRead = head !== undefined && engine === 'model' && incomplete?.state !== 'not-done';
+  const isRead = head !== undefined && getAnswerer(by).decidesCheck && incomplete?.state !== 'not-done';
   return { read: isRead ? 'model' : 'nothing' } as const;
 }
 

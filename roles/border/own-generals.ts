@@ -2,6 +2,7 @@ import type { BorderReply } from '#protocols/orgs/border.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import { isAppliedGeneral } from '#protocols/presence.ts';
 import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import type { Member } from '../ports/mesh/roster.ts';
 import type { KnownOrg } from '../ports/orgs/org-policy.ts';
 
@@ -32,7 +33,12 @@ export function summarizeOwnGenerals(
     // compat: 0.1.0. Older nodes cannot read what other orgs send.
     if (card.opensTexts !== true) continue;
     for (const { name, capacity, own, endpoint } of card.generals.filter((each) => !isAppliedGeneral(each))) {
-      if (name === APPROVAL_GENERAL || endpoint !== undefined || (own !== true && isForwarded(name))) continue;
+      if (
+        name === APPROVAL_GENERAL ||
+        !getGeneralAnswerer({ endpoint }).isLendable ||
+        (own !== true && isForwarded(name))
+      )
+        continue;
       const key = `${card.cluster}\n${name}`;
       const known = sums.get(key) ?? { name, cluster: card.cluster, capacity: 0, load: 0 };
       const { running = 0, queued = 0 } = load.find((each) => each.name === name) ?? {};

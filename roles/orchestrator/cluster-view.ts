@@ -10,6 +10,7 @@ import {
 } from '#protocols/presence.ts';
 import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '#protocols/time.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '#protocols/work/capabilities.ts';
 import { serviceName } from '../policy/failure.ts';
 import { hasForgeAccess } from '../policy/forge-access.ts';
@@ -280,7 +281,7 @@ export class ClusterView {
         own,
         usesTools,
         ...readAssets(card, tables),
-        ...(offered.endpoint !== undefined && { hasModel: true }),
+        ...(!getGeneralAnswerer(offered).needsModel && { hasModel: true }),
         status: getRow(tables, 'generals', tableKey(cluster, general))?.status ?? 'active',
         state: deriveState(member),
         load: (reported?.running ?? 0) + (reported?.queued ?? 0),

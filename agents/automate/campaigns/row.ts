@@ -1,6 +1,7 @@
 import { truncate } from '#lib/truncate.ts';
 import type { CampaignRow } from '#protocols/api/campaign.ts';
 import { CAMPAIGN_SKIPS } from '#protocols/display/campaign-rules.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { sumCosts } from '#protocols/work/cost.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
@@ -83,7 +84,7 @@ function describeSkip(rule: string, detail = SKIP_REASONS[rule] ?? `rule ${rule}
 
 /** Only a model's complete answer counts as "nothing to do" (W9). */
 async function describeResult(result: Result, parts: EventHistoryParts): Promise<Outcome> {
-  const { answer, incomplete, proposal, leftOut, engine, degraded, passed, chat } = result;
+  const { answer, incomplete, proposal, leftOut, degraded, passed, chat } = result;
   const text = [answer.summary, ...answer.findings.map(({ severity, title }) => `${severity}: ${title}`)].join(' • ');
   const problem = incomplete && `${formatCause(incomplete)}. ${incomplete.problem ?? degraded ?? ''}`;
   if (proposal?.isPartial) {
@@ -92,16 +93,16 @@ async function describeResult(result: Result, parts: EventHistoryParts): Promise
     return { ...outcome, isPartial: true, detail: joinDetails(`Incomplete, because ${cause}`, outcome.detail) };
   }
   if (problem !== undefined) {
-    const detail = chat && engine === 'model' ? `${problem} Its partial answer: ${text}` : problem;
+    const detail = chat && getAnswerer(result).judges ? `${problem} Its partial answer: ${text}` : problem;
     return { state: 'failed', url: proposal?.url, detail };
   }
   const reason = text.replace(/^\W*NO_REPLY[\s*`.:-]*/, '');
   if (proposal !== undefined) {
-    const kept = engine === 'model' && reason !== '' ? `unchanged: ${reason}` : 'unchanged';
+    const kept = getAnswerer(result).judges && reason !== '' ? `unchanged: ${reason}` : 'unchanged';
     return describeProposal(proposal, isWritten(proposal) ? text : kept, parts);
   }
   if (leftOut !== undefined) return describeSkip(leftOut, text);
-  if (engine !== 'model')
+  if (!getAnswerer(result).judges)
     return {
       state: passed === undefined ? 'failed' : 'skipped',
       detail: `no model was used: ${passed ?? degraded ?? text}`,

@@ -1,5 +1,6 @@
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import { MeshError } from '#protocols/errors.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
@@ -36,8 +37,8 @@ export async function readLimitation({ toolContext: { repository, signal }, part
 
 /** Sanitizes the proposal of an answer. If no model answered, says why. */
 export function checkAnswer(analysis: Analysis, { manifest, parts }: StepContext): Analysis {
-  const { proposed, incomplete, engine, answer, degraded } = analysis;
-  if (engine !== 'model') {
+  const { proposed, incomplete, answer, degraded } = analysis;
+  if (!getAnswerer(analysis).judges) {
     if (incomplete === undefined) return { ...analysis, passed: analysis.passed ?? degraded };
     const cause = incomplete.cause === 'size' ? 'limits' : incomplete.cause;
     const summary = `Not answered, because ${formatCause({ cause })}.`;

@@ -1,4 +1,5 @@
 import { TOOL_NAMES } from '#protocols/manifest.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
 import type { PromptDocument } from '#roles/general/workflow/workflow.ts';
 import { canAgentWrite } from '#roles/policy/allowed-tools.ts';
@@ -36,7 +37,7 @@ const WAS_PARTIAL =
 
 export function findUntrustedInput(survey: Survey, step: StepContext): string | undefined {
   // Nobody knows what a service has read.
-  if (step.manifest.endpoint !== undefined) return 'the answer of a service';
+  if (!getGeneralAnswerer(step.manifest).usesTools) return 'the answer of a service';
   if (!isTrustedTrigger(step)) return `the ${step.task.event.kind} event`;
   return listShown(survey, step).every(({ isTrusted }) => isTrusted) ? undefined : 'an earlier proposal';
 }

@@ -1,4 +1,5 @@
 import { timestamp } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
 import type { ProposalNote, ProposalText } from '#protocols/work/proposal.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
@@ -104,7 +105,7 @@ export async function publishProposal(
   });
   const { open } = survey;
   // Only a text makes an obsolete proposal current again.
-  const staysObsolete = survey.wasObsolete && proposed === undefined && analysis.engine === 'model';
+  const staysObsolete = survey.wasObsolete && proposed === undefined && getAnswerer(analysis).judges;
   if (open?.fate === 'active' && (staysObsolete || (withdraws && analysis.incomplete === undefined))) {
     if (!task.isTrial) await markObsolete(open, analysis.answer.summary, step);
     return withNote('kept', open, { isObsolete: true, manual: open.stamp.manual });

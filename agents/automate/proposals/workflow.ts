@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { type Analysis, createNoteAnalysis, StoredAnalysisSchema } from '#roles/general/workflow/analysis.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
@@ -92,7 +93,7 @@ async function runLoop(
   }
   if (!('end' in result)) return result;
   const analysis = checkAnswer(result.end, step);
-  const isByModel = analysis.engine === 'model';
+  const isByModel = getAnswerer(analysis).judges;
   const next = { ...state, analysis, loop: isByModel ? { ...loop, usage: analysis.usage } : loop };
   const isUsable = isByModel && analysis.incomplete?.state !== 'not-done';
   return { ...(isUsable ? { to: 'propose', state: next } : finish(next, analysis)), actions };

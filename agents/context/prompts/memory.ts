@@ -1,5 +1,6 @@
 import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Answer, Result } from '#protocols/work/result.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -52,7 +53,7 @@ export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise
   for await (const { line, answer, engine } of readEarlierAnswers(task, parts)) {
     if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;
     // A note that the task was skipped is no answer.
-    if (engine === 'offline-rules' && answer.findings.length === 0) continue;
+    if (!getAnswerer({ engine }).judges && answer.findings.length === 0) continue;
     const { eventId, kind, at } = line;
     const titles = answer.findings.map(({ severity, title }) => `${severity}: ${title}`);
     entries.unshift({

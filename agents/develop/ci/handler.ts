@@ -1,5 +1,6 @@
 import { computeDigest } from '#protocols/ids.ts';
 import { findActionsRun } from '#protocols/repositories/actions-run.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '#roles/general/workflow/runner.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
@@ -60,7 +61,7 @@ function explainWith(answer: AgentHandler, parts: AgentParts & { readonly forge:
     };
     const task = { ...context, documents, failedRun: { pull, readLog, isOutdated } };
     const analysis = await answer(runner, task, session);
-    if (isWait(analysis) || analysis.engine !== 'model') return analysis;
+    if (isWait(analysis) || !getAnswerer(analysis).judges) return analysis;
     const subject = await recordComment(failed, createStepContext(task, parts));
     // The run does not count as explained, because it may fail again.
     if (subject === undefined && outdated !== undefined) return { ...analysis, notes: [`Not posted: ${outdated}.`] };

@@ -1,3 +1,4 @@
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { renderBlocks, renderInline } from '../../context/markdown/outgoing.ts';
 import { formatFooter, formatHeading, joinBlocks, type Signature } from '../../context/markdown/result-comment.ts';
@@ -13,10 +14,9 @@ interface Attribution extends Omit<Analysis, 'answer' | 'usage'> {
 
 /** Returns one comment with all questions. Says so if they come from rules. */
 export function formatQuestionsComment(questions: readonly string[], by: Attribution, signature: Signature): string {
-  const intro =
-    by.engine === 'model'
-      ? 'Please answer these questions before development starts:'
-      : 'No model has read this issue. Fixed rules suggest that details are missing. Please answer the questions that apply:';
+  const intro = getAnswerer(by).judges
+    ? 'Please answer these questions before development starts:'
+    : 'No model has read this issue. Fixed rules suggest that details are missing. Please answer the questions that apply:';
   const { redact } = signature;
   return joinBlocks([
     formatHeading(signature),
@@ -47,7 +47,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
   const { description, textHash, code = textHash, closedPull, proposal = {} } = ready;
   const { redact } = signature;
   const shortCode = code.slice(0, CODE_DIGITS);
-  const understood = by.engine === 'model' && description !== '' ? renderBlocks(description, redact) : '';
+  const understood = getAnswerer(by).judges && description !== '' ? renderBlocks(description, redact) : '';
   // The developer of a part reads only its sub-issue, and nobody develops a text without a hash.
   const isForDeveloper = understood !== '' && proposal.plan === undefined && textHash !== '';
   return joinBlocks([
@@ -55,7 +55,7 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
     closedPull === undefined
       ? ''
       : `#${closedPull} was closed without being merged. Describe what should change in a comment before you approve again.`,
-    by.engine === 'model'
+    getAnswerer(by).judges
       ? 'This issue is ready for development.'
       : 'Fixed rules found no missing details. No model has evaluated the content.',
     proposal.isOversized === true ? formatProposal(proposal, redact) : '',

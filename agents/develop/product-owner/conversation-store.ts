@@ -5,6 +5,7 @@ import {
   type ConversationRecord,
   type ConversationState,
 } from '#protocols/records/agent-records.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type IssuePlan, IssuePlanSchema } from '#protocols/work/issue-plan.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
@@ -36,7 +37,7 @@ export function loadStoredConversation(subject: string, tables: Pick<Tables, 'ge
     status: row.status,
     textHash: meta.textHash ?? '',
     asked,
-    draft: engine === 'model' && needs_clarification === true ? refined_description : undefined,
+    draft: getAnswerer({ engine }).judges && needs_clarification === true ? refined_description : undefined,
     heard,
     code: meta.code,
     builds,

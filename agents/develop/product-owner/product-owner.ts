@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { plural } from '#lib/plural.ts';
 import { parseHops } from '#protocols/effects/marker.ts';
 import { CONVERSATION_STATES, type ConversationState } from '#protocols/records/agent-records.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { IssuePlanSchema } from '#protocols/work/issue-plan.ts';
 import { isProposalText } from '#protocols/work/proposal.ts';
 import { ResultSchema } from '#protocols/work/result.ts';
@@ -128,7 +129,7 @@ export function createProductOwnerWorkflow(parts: ProductOwnerParts): Workflow<O
         return {
           to: 'say',
           state,
-          skipCheckpoint: asked.by.engine !== 'model',
+          skipCheckpoint: !getAnswerer(asked.by).judges,
           actions: [...actions, toAnalysisAction(asked, reading)],
         };
       },
@@ -326,7 +327,7 @@ function toAnalysis({ analysis, by, usage }: AnalysisResult, ask: readonly strin
   });
   const recommendations = isOpen || !isBuildable ? [] : ['Approve the issue with `/mindmesh ok`, or edit it.'];
   return {
-    answer: { summary, findings, recommendations, confidence: by.engine === 'model' ? 0.7 : 0.3 },
+    answer: { summary, findings, recommendations, confidence: getAnswerer(by).judges ? 0.7 : 0.3 },
     ...by,
     usage,
   };

@@ -1,5 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { generalOfSlot } from '#protocols/ids.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Judgement } from '#protocols/work/verdicts.ts';
 import type { Model } from '#roles/ports/models/model.ts';
 import type { Templates } from '#roles/ports/templates.ts';
@@ -98,7 +99,7 @@ function separateMatches({ all, reviews, verdicts }: PullRemarks, checked: reado
   const comparisons = merged
     .flatMap(listUnchecked)
     .map((id): Decision => ({ remark: id, outcome: 'compared', others }));
-  const byModels = reviews.filter(({ engine }) => engine === 'model');
+  const byModels = reviews.filter((each) => getAnswerer(each).judges);
   const parts = collectRemarks(byModels, [], [...verdicts, ...comparisons]);
   return all.flatMap((remark): readonly RemarkAtForge[] => {
     if (!merged.includes(remark)) return [remark];

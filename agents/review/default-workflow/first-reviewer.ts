@@ -1,5 +1,6 @@
 import { truncate } from '#lib/truncate.ts';
 import { hasTrait, parseGeneralName } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { SpecialistRequest } from '#protocols/work/review-team.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -80,7 +81,7 @@ export async function withRuleFindings(
   reviewing: ReviewSession | undefined,
   step: StepContext,
 ): Promise<Analysis> {
-  if (reviewing === undefined || analysis.engine !== 'model' || !isFirstReviewer(step.task)) return analysis;
+  if (reviewing === undefined || !getAnswerer(analysis).judges || !isFirstReviewer(step.task)) return analysis;
   const { findings, isComplete, hasGap } = await findRuleFindings(step);
   const isFound = ({ title, path, pathNow = path }: EarlierRemark) =>
     findings.some((finding) => finding.title === title && finding.where === pathNow);

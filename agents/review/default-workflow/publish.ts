@@ -2,6 +2,7 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { timestamp } from '#protocols/time.ts';
+import { getAnswerer, getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
@@ -40,8 +41,8 @@ export async function planEffects(
   if (reviewing !== undefined)
     return filterServedOutputs(PULL_OUTPUT_BUILDERS[output](withOpenFindings(analysis, reviewing), step), step);
   // Once a pull request is closed, only findings of a model are worth a comment.
-  if (analysis.engine === 'offline-rules' && output !== 'release-note' && isPullClosed(task.event)) return [];
-  const isReply = analysis.engine === 'model' && isReplying(manifest, task.event, parts);
+  if (!getAnswerer(analysis).judges && output !== 'release-note' && isPullClosed(task.event)) return [];
+  const isReply = getAnswerer(analysis).judges && isReplying(manifest, task.event, parts);
   const build = isReply ? buildReplyOutputs : OUTPUT_BUILDERS[output];
   return filterServedOutputs(await build(await dropRepeatedFindings(analysis, step), step, analysis), step);
 }
@@ -53,7 +54,7 @@ export async function planEffects(
 export async function markCheckPending(reviewing: ReviewSession | undefined, step: StepContext): Promise<void> {
   if (reviewing === undefined || step.manifest.output !== 'check-run') return;
   const { runtime } = step.parts;
-  const cause = step.manifest.endpoint === undefined ? 'model' : 'service';
+  const cause = getGeneralAnswerer(step.manifest).kind;
   const incomplete = { state: 'not-done', cause, retryAt: timestamp(runtime) } as const;
   const plan = await planEffects(
     { ...createNoteAnalysis(`The review is waiting for the ${cause}.`), incomplete },

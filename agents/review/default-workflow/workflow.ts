@@ -1,5 +1,6 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { CheckBodySchema } from '#protocols/effects/effect-bodies.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import { UNTRUSTED } from '#protocols/work/review-state.ts';
@@ -174,7 +175,7 @@ function completeWithAnswer(
   if (task.assignment === undefined || (parts.effects === undefined && reviewing === undefined)) return { end: result };
   const reviewState = reviewing && { reviewing: { ...reviewing, news: '' } };
   const state = { ...EMPTY_TRANSCRIPT, began, turns, usage, ...reviewState, analysis: result };
-  return { to: 'publish', state, skipCheckpoint: analysis.engine !== 'model' && turns === 0 };
+  return { to: 'publish', state, skipCheckpoint: !getAnswerer(analysis).judges && turns === 0 };
 }
 
 function toUntrustedAnalysis(step: StepContext): Analysis {

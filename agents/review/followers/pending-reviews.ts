@@ -1,5 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { timestamp } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { Follower } from '#roles/background/follower.ts';
 import type { FollowerParts } from '#roles/orchestrator/capability.ts';
 import type { CommittedRecord } from '#roles/ports/store/journal.ts';
@@ -71,8 +72,8 @@ export class PendingReviews extends Follower {
       this.#checkReturnedHead(getEventRow(record.eventId, this.#parts.tables)?.subject);
     const review = toPendingReview({ position, record });
     if (review !== undefined) this.#schedule(review, false);
-    const { general, cluster, engine, incomplete } = record.result;
-    if (engine !== 'model' || incomplete !== undefined) return;
+    const { general, cluster, incomplete } = record.result;
+    if (!getAnswerer(record.result).judges || incomplete !== undefined) return;
     this.#expedite((each) => each.general === general && each.cluster === cluster && each.at < record.at);
   }
 

@@ -1,5 +1,6 @@
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { isTestSuggestion } from '#protocols/work/result.ts';
 import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
 import { areFindingsOpen } from '../remarks/advice.ts';
@@ -39,7 +40,7 @@ function findReviewerSentence(
   defects: readonly Remark[],
   serious: readonly Remark[],
 ) {
-  const review = reviews.find(({ general, engine }) => hasTrait(general, 'summarizes-change') && engine === 'model');
+  const review = reviews.find((each) => hasTrait(each.general, 'summarizes-change') && getAnswerer(each).judges);
   if (review === undefined || review.incomplete !== undefined) return undefined;
   const { findings, summary } = review.answer;
   const found = findings.filter((each) => !isTestSuggestion(each));

@@ -2,6 +2,7 @@ import type { DefinedReviewer } from '#protocols/definitions/defined-review.ts';
 import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
 import { type GeneralReview, REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { hasSkippedFiles } from '#protocols/work/review-team.ts';
@@ -151,7 +152,7 @@ function findUnrecordedResult(
 ): Pick<GeneralProgress, 'read' | 'isAssumed' | 'passed'> | undefined {
   if (history?.event === undefined && history?.distribution === undefined) return { read: 'model', isAssumed: true };
   const results = tasks.flatMap(({ done }) => done?.result ?? []);
-  const result = results.find(({ engine }) => engine === 'model') ?? results[0];
+  const result = results.find((each) => getAnswerer(each).decidesCheck) ?? results[0];
   return result && { read: deriveReader(result), passed: result.passed };
 }
 

@@ -1,5 +1,6 @@
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { hasId, isSeriousRemark, listRemarkIds, type Remark, type Review } from './remarks.ts';
 
 /** What a general says about a change as a whole, such as that it must not ship yet. */
@@ -33,7 +34,7 @@ export function selectAdvice(reviews: readonly Review[], open: readonly Remark[]
  * @param reviews oldest first
  */
 export function listCurrentAdvice(reviews: readonly Review[], open: readonly Remark[]): readonly Advice[] {
-  const newest = new Map(reviews.filter(({ engine }) => engine === 'model').map((review) => [review.general, review]));
+  const newest = new Map(reviews.filter((each) => getAnswerer(each).judges).map((review) => [review.general, review]));
   return [...newest.values()]
     .filter((review) => review.note.advises === true && areFindingsOpen(review, open))
     .map((review) => ({ ...review, decision: readRollout(review) }))

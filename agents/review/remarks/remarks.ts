@@ -1,6 +1,7 @@
 import type { Severity } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Dismissal } from '#protocols/work/dismissal.ts';
 import {
   type Answer,
@@ -249,8 +250,10 @@ function isLeftToCheck(a: DraftRemark, b: DraftRemark, verdicts: readonly Decisi
   return !isFact(a) && !isFact(b) && (decides(a, b) || decides(b, a));
 }
 
-function toRemarkFields(finding: Finding, { engine, endpoint, answer, note }: Review): Omit<DraftRemark, 'id'> {
-  const isByRules = engine === 'offline-rules' || finding.isByRules === true;
+function toRemarkFields(finding: Finding, review: Review): Omit<DraftRemark, 'id'> {
+  const { answer, note } = review;
+  const { judges, isFinal } = getAnswerer(review);
+  const isByRules = !judges || finding.isByRules === true;
   const { severity, title, detail, where, line } = isByRules ? withCurrentTitle(finding) : finding;
   const fix = toFix(finding);
   const isConfident = !isByRules && answer.confidence >= 0.5;
@@ -265,7 +268,7 @@ function toRemarkFields(finding: Finding, { engine, endpoint, answer, note }: Re
     isBlocking: isConfident && note.onLines && !isTestSuggestion(finding) && isAtLeast(severity, 'high'),
     isOnLine: note.onLines,
     isByRules,
-    ...(endpoint !== undefined && { isByProgram: true }),
+    ...(judges && isFinal && { isByProgram: true }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { compareText, type EventId, type SlotId } from '#protocols/ids.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { isTestSuggestion, type Result } from '#protocols/work/result.ts';
 import { NOBODY_OFFERS } from '#roles/policy/review.ts';
 import type { TableOp } from '#roles/ports/store/tables.ts';
@@ -48,9 +49,9 @@ export function isAboutReview({ decision, ends }: Row<'review_ends'>): boolean {
 }
 
 /** Returns who read the change for a complete result. compat: 0.2.0 does not record it. */
-export function deriveReader({ read, engine, degraded, passed, review }: Result): NonNullable<ReviewEnd['read']> {
+export function deriveReader({ read, degraded, passed, review, ...by }: Result): NonNullable<ReviewEnd['read']> {
   if (read !== undefined) return read;
-  if (engine === 'model') return 'model';
+  if (getAnswerer(by).decidesCheck) return 'model';
   if (degraded !== undefined) return 'rules';
   // What is left are new commits that do not change the diff that a model has read.
   return passed === undefined && review !== undefined ? 'model' : 'nothing';
@@ -75,7 +76,7 @@ function describeResult(result: Result): Omit<ReviewEnd, 'at'> | undefined {
     ...(review?.base && { base: review.base.ref }),
     ...(incomplete?.retryAt !== undefined && { retryAt: incomplete.retryAt }),
     ...(isSerious && { isSerious }),
-    ...(result.endpoint !== undefined && { isByService: true as const }),
+    ...(getAnswerer(result).kind === 'service' && { isByService: true as const }),
     ...(result.definitions && { definitions: result.definitions }),
     ...(review?.carried && { carried: review.carried }),
     ...(review?.narrowed && { narrowed: review.narrowed }),

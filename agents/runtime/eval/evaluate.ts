@@ -2,6 +2,7 @@ import type { EvalCaseView, EvalView } from '#protocols/api/eval.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Manifest } from '#protocols/manifest.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { buildEvalEvent, type EvalEvent, type EvalSet } from './cases.ts';
 import { judgeAnswer } from './judge.ts';
@@ -35,7 +36,7 @@ export async function evaluate(
   const passed = cases.filter((each) => each.passed).length;
   const { name, endpoint } = manifest;
   // No rules answer in place of a service that fails.
-  const isByModel = endpoint !== undefined || cases.every(({ engine }) => engine === 'model');
+  const isByModel = endpoint !== undefined || cases.every((each) => getAnswerer(each).judges);
   const passMark = isByModel ? set.pass.model : set.pass.offlineRules;
   return {
     general: name,

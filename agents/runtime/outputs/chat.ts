@@ -1,3 +1,4 @@
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '#roles/general/workflow/runner.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
@@ -26,6 +27,6 @@ export function markForChat(analysis: Analysis, chat: NonNullable<Analysis['chat
   return { ...analysis, chat, answer: { ...answer, summary: answer.findings[0]?.title ?? 'No findings so far.' } };
 }
 
-function isSkipped({ engine, incomplete }: Analysis): boolean {
-  return engine !== 'model' && incomplete === undefined;
+function isSkipped({ incomplete, ...by }: Analysis): boolean {
+  return !getAnswerer(by).judges && incomplete === undefined;
 }

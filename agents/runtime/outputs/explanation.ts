@@ -1,5 +1,6 @@
 import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
 import { type EffectKey, sharedKey } from '#protocols/effects/effects.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { resolveSubjectName } from '#roles/replica/tables/repository-names.ts';
 import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
@@ -19,7 +20,7 @@ const ONCE_NOTE = 'Each run is explained once. If a re-run has failed too, it ma
  */
 export function buildExplanationOutputs(analysis: Analysis, step: StepContext): Output[] {
   const { repository, number, sha, redact, by } = step.toolContext;
-  if (analysis.engine !== 'model' || sha === undefined) return [];
+  if (!getAnswerer(analysis).judges || sha === undefined) return [];
   const text = formatExplanation(analysis, redact);
   const comment = joinBlocks([formatHeading(createSignature(step)), formatFailedCommit(sha), text]);
   // Its own name keeps it from passing a required check of the same general.

@@ -1,5 +1,6 @@
 import type { Severity } from '#protocols/events/event.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { isTestSuggestion } from '#protocols/work/result.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { Effect } from '#roles/ports/effects.ts';
@@ -35,7 +36,7 @@ export function hasDefectAtLeast({ answer }: Pick<Analysis, 'answer'>, minSeveri
 
 /** Whether a finding should block a merge: only if a model is confident of it. */
 export function hasBlockingFinding(analysis: Pick<Analysis, 'answer' | 'engine'>): boolean {
-  return analysis.engine === 'model' && analysis.answer.confidence >= 0.5 && hasDefectAtLeast(analysis, 'high');
+  return getAnswerer(analysis).decidesCheck && analysis.answer.confidence >= 0.5 && hasDefectAtLeast(analysis, 'high');
 }
 
 export function createSignature({ manifest, toolContext }: StepContext): Signature {

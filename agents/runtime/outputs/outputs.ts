@@ -1,6 +1,7 @@
 import type { LabelBody } from '#protocols/effects/effect-bodies.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { OutputKind } from '#protocols/manifest.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { formatComment } from '../../context/markdown/result-comment.ts';
 import { isLabelling } from '../../context/prompts/reply.ts';
@@ -85,7 +86,9 @@ function buildCheckRunOutputs(analysis: Analysis, step: StepContext, fullAnalysi
 }
 
 export function buildReplyLabels(analysis: Analysis, step: StepContext): Output[] {
-  return analysis.engine === 'model' && isLabelling(step.manifest, step.parts) ? buildLabelOutputs(analysis, step) : [];
+  return getAnswerer(analysis).judges && isLabelling(step.manifest, step.parts)
+    ? buildLabelOutputs(analysis, step)
+    : [];
 }
 
 /** Adds nothing if one of the manifest's labels is already set. */

@@ -1,5 +1,6 @@
 import type { BacktestProblem, BacktestRequest, Spending } from '#protocols/api/backtest.ts';
 import type { LocalReviewView, ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { ReviewerMode } from '#protocols/work/review-team.ts';
 import type { ModelChoice } from '#roles/models/model-plan.ts';
 import { digestTemplates } from '../../adapters/templates/templates.ts';
@@ -151,10 +152,10 @@ export class Steps {
 /** An answer of the fixed rules in place of a model says nothing about that model. */
 function findFailure({ state, generals, notes, usage }: LocalReviewView): FailedReview | undefined {
   const failed = generals.find(
-    (each) => each.state !== 'passed' && (each.state !== 'reviewed' || each.engine !== 'model'),
+    (each) => each.state !== 'passed' && (each.state !== 'reviewed' || !getAnswerer(each).judges),
   );
   if (failed === undefined && state === 'complete') return undefined;
   const { problem = failed?.summary ?? notes.join(' '), fix = 'Run the command again.' } = failed ?? {};
-  const isUnanswered = state === 'not-done' || generals.every(({ engine }) => engine !== 'model');
+  const isUnanswered = state === 'not-done' || generals.every((each) => !getAnswerer(each).judges);
   return { failure: { problem, fix }, isUnanswered, usage };
 }

@@ -1,6 +1,7 @@
 import { truncate } from '#lib/truncate.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Finding } from '#protocols/work/result.ts';
 import type { SampleFile } from '../../adapters/forges/sample/sample-change.ts';
 
@@ -26,7 +27,7 @@ export function formatFindings(
     return [...rows, `The review is incomplete: ${toOneLine(why)}`];
   }
   if (settled === undefined) return [...rows, 'The other generals are still working.'];
-  if (rows.length === 0 || results.some(({ engine }) => engine === 'model')) return rows;
+  if (rows.length === 0 || results.some((each) => getAnswerer(each).judges)) return rows;
   return [
     ...rows,
     'These findings are from the fixed rules. To review with a model, set OPENAI_API_KEY or OPENAI_BASE_URL and restart.',

@@ -7,6 +7,7 @@ import { gradeProof, type ProofGrade } from '#protocols/display/proof-text.ts';
 import type { ErrorCode, MeshError } from '#protocols/errors.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type AssumedContext, CONTEXT_FULL, ContextFullSchema } from '#protocols/work/context-window.ts';
 import { formatCause, type IncompleteCause, type PartnerCause } from '#protocols/work/incomplete.ts';
 import { getContextOverflow, isPolicyRefusal, isWorkspaceRefused } from '#roles/ports/models/model-provider.ts';
@@ -63,7 +64,7 @@ export function toGeneralReview(
   failure: MeshError | undefined,
 ): LocalGeneralReview {
   const { engine, model, answer, incomplete, degraded, joined } = result;
-  const recommendations = engine === 'model' ? answer.recommendations : [];
+  const recommendations = getAnswerer(result).judges ? answer.recommendations : [];
   const general = {
     name: manifest.name,
     title: manifest.title,
@@ -73,7 +74,7 @@ export function toGeneralReview(
     joined,
   };
   if (incomplete === undefined) {
-    const isPassed = engine !== 'model' && degraded === undefined;
+    const isPassed = !getAnswerer(result).judges && degraded === undefined;
     return { ...general, state: isPassed ? 'passed' : 'reviewed', summary: result.passed ?? answer.summary };
   }
   if (incomplete.cause === 'cancelled') return { ...general, ...INTERRUPTED, summary: answer.summary };
@@ -108,7 +109,7 @@ export function formatVerdict(
 ): string {
   const defects = findings.filter(({ kind }) => kind === 'defect');
   const count = countDefects(defects);
-  const isByModel = generals.some(({ engine }) => engine === 'model');
+  const isByModel = generals.some((each) => getAnswerer(each).judges);
   const state = combineStates(generals);
   if (state === 'not-done') return defects.length === 0 ? 'Not reviewed.' : `Not reviewed; fixed rules found ${count}.`;
   if (state === 'partial') return `Partly reviewed, with ${defects.length === 0 ? 'no defect so far' : count}.`;

@@ -8,6 +8,7 @@ import type { LocalReviewProgress, LocalReviewView, ReviewUsage } from '#protoco
 import { formatJoined } from '#protocols/display/specialist-text.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Manifest } from '#protocols/manifest.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { AssumedContext } from '#protocols/work/context-window.ts';
 import { OwnSecrets } from '#roles/text/secrets/own-secrets.ts';
 import { createRedactor, redactJson } from '#roles/text/secrets/redact.ts';
@@ -306,7 +307,7 @@ function hasOnlyUnreadFiles(outcomes: readonly GeneralOutcome[]): boolean {
 function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
   const results = outcomes.map(({ result }) => result);
   // A general may name a file that the others skip.
-  const naming = results.filter(({ engine, review }) => engine === 'model' && review?.named !== undefined);
+  const naming = results.filter((each) => getAnswerer(each).decidesCheck && each.review?.named !== undefined);
   const [fewest] = naming.map(({ skipped = [] }) => skipped).sort((a, b) => a.length - b.length);
   const skipped = fewest ?? [...new Set(results.flatMap((result) => result.skipped ?? []))];
   const excluded = Math.max(0, ...results.map(({ review }) => review?.otherFiles?.excluded ?? 0));

@@ -1,5 +1,6 @@
 import { plural } from '#lib/plural.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatUsd } from '#protocols/work/cost.ts';
 import { isTestSuggestion, type Result } from '#protocols/work/result.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -31,8 +32,8 @@ export function logWork({ journal, tables, runtime: { log } }: LogWorkParts): vo
 }
 
 /** Most tasks end with a note that there was nothing to do. */
-function isOutcome({ engine, incomplete, read, answer, usage }: Result): boolean {
-  const hasWorked = engine === 'model' || read === 'rules' || usage.promptTokens > 0;
+function isOutcome({ incomplete, read, answer, usage, ...by }: Result): boolean {
+  const hasWorked = getAnswerer(by).judges || read === 'rules' || usage.promptTokens > 0;
   return hasWorked || incomplete !== undefined || answer.findings.length > 0;
 }
 

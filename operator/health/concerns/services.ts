@@ -2,6 +2,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '#protocols/work/capabilities.ts';
 import { GITEA } from '#roles/policy/forges/gitea.ts';
 import { GITHUB } from '#roles/policy/forges/github.ts';
@@ -15,7 +16,7 @@ import { type ConcernFacts, warning, withSubject } from './concern.ts';
 export function checkMissingModel(facts: ConcernFacts): Concern[] {
   const { self, model } = facts;
   if (!self.roles.includes('general') || model.configured) return [];
-  const thinking = self.generals.filter(({ endpoint }) => endpoint === undefined);
+  const thinking = self.generals.filter((each) => getGeneralAnswerer(each).needsModel);
   const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
   const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveEquipment(card).hasModel);
   if (others.length === 0) {
@@ -52,7 +53,7 @@ export function checkSplitReviewers(facts: ConcernFacts): Concern[] {
 }
 
 function reviewsWithModel({ name, reviews, endpoint }: OfferedGeneral): boolean {
-  return endpoint === undefined && (reviews || hasTrait(name, 'reviews-commits'));
+  return getGeneralAnswerer({ endpoint }).needsModel && (reviews || hasTrait(name, 'reviews-commits'));
 }
 
 /** Includes nodes that are down, because work waits for them. */

@@ -2,6 +2,7 @@ import { describeLimit, REPETITION } from '#protocols/display/alert-text.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
@@ -33,7 +34,10 @@ export function pickRanking(rankings: readonly Task[], cluster: Result['cluster'
 function getModelResult({ done }: Task): Result | undefined {
   const result = done?.result;
   const isAnswered =
-    result?.engine === 'model' && result.passed === undefined && result.incomplete?.state !== 'not-done';
+    result !== undefined &&
+    getAnswerer(result).judges &&
+    result.passed === undefined &&
+    result.incomplete?.state !== 'not-done';
   return isAnswered ? result : undefined;
 }
 

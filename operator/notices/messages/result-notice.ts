@@ -3,6 +3,7 @@ import type { Notice } from '#protocols/effects/notice.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '#protocols/work/cron.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Finding, Result } from '#protocols/work/result.ts';
@@ -42,7 +43,7 @@ export function buildResultNotice(
   const about = alert ? [`${formatAlert(alert)}${other || isShared ? ' and others' : ''}`] : [];
   const title = formatTitle(event, result, alert?.name);
   // In place of a model that failed, fixed rules only repeat the alert.
-  if (isFiringAlert(event) && result.engine !== 'model' && result.incomplete !== undefined)
+  if (isFiringAlert(event) && !getAnswerer(result).judges && result.incomplete !== undefined)
     return { title, text: [...about, ...shortfall].join('\n'), colour: COLOURS.grey, ...linkTo(event) };
   // Those of a review are on its pull request.
   const caveats = result.review === undefined ? (result.caveats ?? []) : [];
@@ -98,8 +99,9 @@ function formatRanking({ answer }: Result): string {
 }
 
 /** A rule-based result is never presented as a model's (W9). */
-function describeShortfall({ incomplete, engine }: Result): readonly string[] {
-  if (incomplete === undefined) return engine === 'model' ? [] : ['Only fixed rules were applied; no model was used.'];
+function describeShortfall({ incomplete, ...by }: Result): readonly string[] {
+  if (incomplete === undefined)
+    return getAnswerer(by).judges ? [] : ['Only fixed rules were applied; no model was used.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
 }
 

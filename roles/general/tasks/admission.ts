@@ -1,6 +1,7 @@
 import { buildSlotId, generalOfSlot } from '#protocols/ids.ts';
 import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
 import type { OfferedGeneral } from '#protocols/presence.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
 import { isFromOtherOrg } from '../../policy/orgs/questions.ts';
 
@@ -45,7 +46,7 @@ export function admit(
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
   // An older orchestrator may lend it, or another node may run a general of this name with a model (T14).
-  if (general.endpoint !== undefined && isFromOtherOrg(offer.event))
+  if (!getGeneralAnswerer(general).isLendable && isFromOtherOrg(offer.event))
     return refuse(`${offer.general} uses a service, which is never lent`);
   if (generalOfSlot(offer.slot) !== offer.general)
     return refuse(`the task ${offer.slot} does not belong to ${offer.general}`);

@@ -2,6 +2,7 @@ import { hasTrait } from '#protocols/generals.ts';
 import { compareText } from '#protocols/ids.ts';
 import { borrowedName, isBorrowedName } from '#protocols/orgs/lent-work.ts';
 import type { NodeCard, Presence } from '#protocols/presence.ts';
+import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 
 /** A general in one cluster or of one partner. */
 export interface Addressee {
@@ -70,7 +71,9 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     if (addressee.partner !== undefined) return [{ ...addressee, tools: [], obstacle }];
     const tools = [...new Set(able.flatMap(({ card }) => card.tools ?? []))];
     // A question waits for a node of its cluster that is down (W13).
-    const thinking = group.filter(({ card, endpoint }) => endpoint !== undefined || card.models?.length !== 0);
+    const thinking = group.filter(
+      ({ card, ...general }) => !getGeneralAnswerer(general).needsModel || card.models?.length !== 0,
+    );
     const usesTools = hasTrait(addressee.general, 'investigates-alerts') || group.some((each) => each.usesTools);
     const lacksTools = usesTools && !thinking.some(({ card }) => card.tools?.length);
     return [{ ...addressee, tools, lacksModel: thinking.length === 0, lacksTools, obstacle }];

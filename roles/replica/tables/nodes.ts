@@ -1,5 +1,6 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { comparePositions, type Position } from '#protocols/ids.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';
@@ -69,11 +70,9 @@ export const NODES: Projection = {
       if (isGoodbye) return raiseMark('goodbye', position, rows, { at });
       return card.models?.length ? raiseMark('model', position, rows) : [];
     },
-    // The card may be below the floor, or of a release that lists no models. Partners, coding agents and services need none here.
+    // The card may be below the floor, or of a release that lists no models. A partner's model is not this node's.
     done: ({ record: { result }, position }, rows) =>
-      result.engine === 'model' && (result.lentBy ?? result.agent ?? result.endpoint) === undefined
-        ? raiseMark('model', position, rows)
-        : [],
+      getAnswerer(result).needsModel && result.lentBy === undefined ? raiseMark('model', position, rows) : [],
     'node-forgotten': ({ record }, rows) => raiseMark('forgotten', record.through, rows),
   }),
 };

@@ -1,3 +1,4 @@
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { getQuestionText } from '#protocols/work/question.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
@@ -9,7 +10,7 @@ import { isWait } from '#roles/general/workflow/waits.ts';
 export function withoutRuleAnswers(loop: AgentHandler): AgentHandler {
   return async (runner, context, session) => {
     const analysis = await loop(runner, context, session);
-    const isAnswered = isWait(analysis) || analysis.engine === 'model';
+    const isAnswered = isWait(analysis) || getAnswerer(analysis).judges;
     return isAnswered || getQuestionText(context.event) === undefined ? analysis : toUnanswered(analysis);
   };
 }

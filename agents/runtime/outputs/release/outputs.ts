@@ -1,3 +1,4 @@
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { renderInline } from '../../../context/markdown/outgoing.ts';
@@ -70,7 +71,7 @@ async function buildMergeOutputs(analysis: Analysis, step: StepContext): Promise
   if (at === undefined || forge === undefined) return [];
   const [pull, commits] = [await forge.pullRequest(at, signal), await forge.commits(at, signal)];
   const breaking = findBreakingChanges(pull, commits.items).map((text) => `- ${renderInline(text, redact)}`);
-  const hasFindings = analysis.engine === 'model' && hasFindingAtLeast(analysis, 'medium');
+  const hasFindings = getAnswerer(analysis).judges && hasFindingAtLeast(analysis, 'medium');
   const findingsSection = hasFindings ? formatAnswerBody(analysis.answer, redact) : '';
   if (breaking.length === 0 && findingsSection === '') return [];
   const breakingSection = breaking.length === 0 ? '' : ['**Breaking changes**', ...breaking].join('\n');

@@ -2,6 +2,7 @@ import { plural } from '#lib/plural.ts';
 import type { LocalGeneralReview, LocalReviewView, ReviewFinding, ReviewUsage } from '#protocols/api/review.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatUsd } from '#protocols/work/cost.ts';
 import { formatUnreadFiles } from '#protocols/work/incomplete.ts';
 import { formatElapsed } from '../output/humanize.ts';
@@ -52,7 +53,7 @@ function formatAnswers({ generals, advice, findings }: LocalReviewView, display:
   const isShown = (text: string) => advice.some((each) => each.includes(text));
   const lines = generals
     // Below a serious finding, only a hold is advice about the rollout, and that is under the verdict.
-    .filter(({ name, engine }) => engine === 'model' && !(hasSerious && hasTrait(name, 'advises-rollout')))
+    .filter(({ name, ...by }) => getAnswerer(by).judges && !(hasSerious && hasTrait(name, 'advises-rollout')))
     .flatMap(({ title, summary, recommendations }) => {
       const texts = [summary, ...recommendations].filter((text) => !isShown(text));
       return texts.length === 0 ? [] : wrap(sanitize(`${title}: ${texts.join(' ')}`), widthOf(display));
@@ -67,7 +68,7 @@ function formatFinding(finding: ReviewFinding, { generals }: LocalReviewView, di
   const { severity, kind, title, detail } = finding;
   const colour = isAtLeast(severity, 'high') ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
   const titles = finding.generals.map((name) => generals.find((each) => each.name === name)?.title ?? name);
-  const by = sanitize(`${titles.join(', ')}${finding.engine === 'model' ? '' : ' (fixed rules)'}`);
+  const by = sanitize(`${titles.join(', ')}${getAnswerer(finding).judges ? '' : ' (fixed rules)'}`);
   const origin = [sanitize(formatLocation(finding)), paint.dim(by)].filter(Boolean).join(' · ');
   const width = widthOf(display) - 2;
   const proof = finding.proof ? formatProof(finding.proof, display, width) : [];

@@ -8,6 +8,7 @@ import { describeEffect } from '#protocols/display/effect-text.ts';
 import { describeLargestFiles } from '#protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
 import { describeTeamwork } from '#protocols/display/specialist-text.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatUsd } from '#protocols/work/cost.ts';
 import {
   findReachedLimit,
@@ -158,7 +159,7 @@ function resultLines(result: Result, display: Display): string[] {
   const model = `model ${result.model ?? ''}`.trim();
   const agent = result.agent && `the coding agent ${result.agent}${result.model === undefined ? '' : `, ${model},`}`;
   const service = result.endpoint && `the service ${result.endpoint}`;
-  const engine = agent ?? service ?? (result.engine === 'model' ? model : 'the fixed rules');
+  const engine = agent ?? service ?? (getAnswerer(result).judges ? model : 'the fixed rules');
   const cost = [
     `in ${formatElapsed(result.durationMs)}`,
     ...(usage.promptTokens + usage.completionTokens === 0
@@ -166,7 +167,7 @@ function resultLines(result: Result, display: Display): string[] {
       : [`${usage.promptTokens}+${usage.completionTokens} tokens`]),
     ...(usage.costUsd === 0 ? [] : [formatUsd(usage.costUsd)]),
   ].join(', ');
-  const isAnswered = result.passed === undefined || result.engine === 'model';
+  const isAnswered = result.passed === undefined || getAnswerer(result).judges;
   const outcome = isAnswered ? `answered by ${engine}` : 'skipped without a model call';
   const who = lentBy === undefined ? outcome : `${outcome} ${isAnswered ? 'of' : 'by'} org ${lentBy.org}`;
   return [

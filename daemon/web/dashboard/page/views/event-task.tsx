@@ -3,6 +3,7 @@ import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
 import { describeAwaited, describeOtherNodes, formatNeeds } from '#protocols/display/capability-text.ts';
 import { describeContextFull } from '#protocols/display/context-text.ts';
 import { describeTeamwork } from '#protocols/display/specialist-text.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause, formatUnreadFiles, toTaskDisplayState } from '#protocols/work/incomplete.ts';
 import type { Finding, Result } from '#protocols/work/result.ts';
 import { runAction } from '../actions.ts';
@@ -117,9 +118,9 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
 }
 
 function TaskResult({ result }: { readonly result: Result }) {
-  const { answer, engine, model, agent, endpoint, durationMs, degraded, lentBy, incomplete } = result;
+  const { answer, model, agent, endpoint, durationMs, degraded, lentBy, incomplete } = result;
   const service = endpoint && `the service ${endpoint}`;
-  const engineName = agent ?? service ?? model ?? (engine === 'model' ? 'a model' : 'offline rules');
+  const engineName = agent ?? service ?? model ?? (getAnswerer(result).judges ? 'a model' : 'offline rules');
   return (
     <div class="answer">
       {incomplete && (
@@ -145,7 +146,7 @@ function TaskResult({ result }: { readonly result: Result }) {
         </p>
       ))}
       <p class="quiet">
-        {result.passed === undefined || engine === 'model'
+        {result.passed === undefined || getAnswerer(result).judges
           ? `Answered by ${engineName}`
           : 'Skipped without a model call'}
         {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
