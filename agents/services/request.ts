@@ -37,6 +37,7 @@ export async function buildServiceRequest(
     general_info: { name: general.name, cluster: parts.self.cluster },
     // A retry reviews the newest commit, for which a stored answer about an earlier one would be wrong.
     key: computeDigest([event.id, assignment?.slot ?? general.name, toolContext.sha ?? ''], 32),
+    context: computeDigest([general.name, event.subject], 32),
     instructions: parts.redact(parts.customisations.get(general.name)?.instructions ?? ''),
     output: manifest.output,
     ...omitUndefined({

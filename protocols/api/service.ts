@@ -19,6 +19,8 @@ export interface ServiceFile {
 export interface ServiceRequest extends ProcessRequest {
   /** The same in every repetition of the call, on any node. */
   readonly key: string;
+  /** Names the conversation: the same in all tasks of one general on one subject, on any node. */
+  readonly context: string;
   /** The body of the general's file. */
   readonly instructions: string;
   readonly output: OutputKind;
