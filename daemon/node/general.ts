@@ -4,6 +4,7 @@ import type { HandlerParts } from '#agents/handlers.ts';
 import { skipRedundantReviews } from '#agents/review/routing/redundant-review.ts';
 import { chooseHomeCluster } from '#agents/runs/controller/home-cluster.ts';
 import { createSetHandlers } from '#agents/set-handlers.ts';
+import { createServiceSkipCheck } from '#agents/skips-service.ts';
 import type { RunSource } from '#protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '#roles/general/general.ts';
 import { EndpointHealth } from '#roles/general/offers/endpoint-health.ts';
@@ -115,6 +116,7 @@ export async function composeGeneral(
     {
       ...logs,
       handlerOf: createSetHandlers(handlerParts),
+      skipsService: createServiceSkipCheck(handlerParts),
       redundancy: skipRedundantReviews(card.generals, logs),
       borrowed,
       applied,

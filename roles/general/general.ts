@@ -28,6 +28,7 @@ import { onceReady } from './tasks/once-ready.ts';
 import { ParkedTasks } from './tasks/parked-tasks.ts';
 import { TaskQueue } from './tasks/queue.ts';
 import { ReturningTasks } from './tasks/returning-tasks.ts';
+import { Screening, type ScreeningParts } from './tasks/screening.ts';
 import { TaskStats } from './tasks/stats.ts';
 import type { RedundancyRule } from './tasks/successor.ts';
 import { findSupersedingEvent } from './tasks/successor.ts';
@@ -56,7 +57,7 @@ export interface BorrowedGenerals {
   pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
 }
 
-export interface GeneralParts extends SessionsParts {
+export interface GeneralParts extends SessionsParts, Pick<ScreeningParts, 'skipsService'> {
   /** Returns what does a general's task that runs with this set. Absent: the node only forwards work. */
   readonly handlerOf?: (general: string, set?: AppliedSet) => AgentHandler;
   readonly redundancy?: RedundancyRule;
@@ -112,6 +113,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #jobs = new Map<string, InboxJob>();
   readonly #parked: ParkedTasks;
   readonly #returning: ReturningTasks;
+  readonly #screening: Screening;
   /** Tasks that were released during shutdown. */
   readonly #released = new Set<string>();
   readonly #listeners: (() => void)[] = [];
@@ -128,11 +130,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#sessions = new Sessions({ self: self.peer }, parts);
     const takeUp = (task: InboxTask) => this.#continue(task);
     this.#returning = new ReturningTasks(self.peer, { inbox: this.#inbox, log: parts.runtime.log, takeUp });
+    this.#screening = new Screening(parts);
     this.#intake = new OfferIntake({
       inbox: this.#inbox,
       applied: parts.applied,
       state: (offer) => this.#admissionState(offer),
       isInTurn: (offer) => this.#isInTurn(offer),
+      isExempt: (offer) => this.#isExempt(offer),
       takeUp,
       reserve: (task) => this.#reserve(task),
       accepted: (task, reserved) => (reserved === undefined ? this.#enqueue(task) : this.#begin(reserved.job)),
@@ -399,6 +403,13 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     return this.#jobs.get(taskKey(earlier))?.hasFailed === false || (await this.#inbox.findEnd(earlier)) !== undefined;
   }
 
+  /** A pause for another cause than the service, such as the forge, holds every task. */
+  async #isExempt(task: Offer | InboxTask): Promise<boolean> {
+    const general = this.#options.generals.find(({ name }) => name === task.general);
+    const { service = 'endpoint' } = this.#breaker.statusOf(task.general) ?? {};
+    return this.#phase === 'open' && service === 'endpoint' && this.#screening.isExempt(task, general);
+  }
+
   #admissionState({ general, event }: Offer): AdmissionState {
     const { self, generals } = this.#options;
     const { latencyMs } = this.#stats.of(general);
@@ -478,7 +489,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       dispatcher,
       beginsAtOnce,
       successor,
-      isInTurn: () => this.#isInTurn(task),
+      // An earlier task of the subject may have left findings, which only the service can settle.
+      isInTurn: async () => (await this.#isInTurn(task)) && (!task.isExempt || this.#isExempt(task)),
     });
   }
 

@@ -290,6 +290,7 @@ export class ClusterView {
         latencyMs: reported?.latencyMs,
         failureRate: reported?.failureRate ?? 0,
         isCircuitOpen: reported?.rest !== undefined && reported.rest.trial !== true,
+        hasService: offered.endpoint !== undefined,
         awaitedEndpoint: member && findAwaitedEndpoint(member.presence, general),
         outage: describeOutage(reported?.rest, offered),
         heardAt: member?.heardAt ?? 0,

@@ -1,6 +1,7 @@
 import { createDefaultParts, type HandlerParts } from '../../agents/handlers.ts';
 import { skipRedundantReviews } from '../../agents/review/routing/redundant-review.ts';
 import { createSetHandlers } from '../../agents/set-handlers.ts';
+import { createServiceSkipCheck } from '../../agents/skips-service.ts';
 import type { GeneralParts } from '../../roles/general/general.ts';
 import type { AgentHandler } from '../../roles/general/workflow/runner.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -14,5 +15,6 @@ export function defaultParts(self = cardOf('node')) {
 /** Gives the general role one `handler` for all tasks, or else those of a node. */
 export function withHandlers({ handler, ...parts }: GeneralParts & HandlerParts & { handler?: AgentHandler }) {
   const redundancy = skipRedundantReviews(parts.self.generals, parts);
-  return { ...parts, redundancy, handlerOf: handler ? () => handler : createSetHandlers(parts) };
+  const skipsService = createServiceSkipCheck(parts);
+  return { ...parts, redundancy, skipsService, handlerOf: handler ? () => handler : createSetHandlers(parts) };
 }

@@ -23,15 +23,9 @@ export async function analyseWithService(before: AnalysisState, name: string, st
   const { task, parts } = step;
   const endpoint = parts.findEndpoint?.(name, task.general.name);
   if (endpoint === undefined) throw new MeshError('endpoint-missing', { endpoint: name, general: task.general.name });
-  const { reviewing, remote, ...rest } = before;
-  // A service keeps no earlier review, so it always gets the whole change.
-  const { scope, unreviewed, judged } = await loadChanges(
-    { ...rest, reviewing: reviewing && { ...reviewing, since: undefined } },
-    step,
-  );
-  const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
+  const { reviewing, remote } = before;
+  const { change, skipped } = await judgeChange(before, step);
   if (skipped !== undefined) return { transcript: before, analysis: skipped };
-  const change = scope ?? unreviewed;
   const gap = change === undefined && shouldReadDiff(step, before) ? NO_DIFF : undefined;
   const transcript = { ...before, turns: 1 };
   try {
@@ -50,6 +44,15 @@ export async function analyseWithService(before: AnalysisState, name: string, st
     if (isUnavailable(error) && !task.signal.aborted) await markCheckPending(reviewing, step);
     throw error;
   }
+}
+
+/** Returns the change for a service, and the result of a general that the change does not concern. */
+export async function judgeChange(before: AnalysisState, step: StepContext) {
+  // A service keeps no earlier review, so it always gets the whole change.
+  const reviewing = before.reviewing && { ...before.reviewing, since: undefined };
+  const { scope, unreviewed, judged } = await loadChanges({ ...before, reviewing }, step);
+  const { skipped } = judged ? await judgeRelevance(judged, before, step) : {};
+  return { change: scope ?? unreviewed, skipped };
 }
 
 /** A service always gets the whole change, so an earlier finding that it does not repeat is fixed. */

@@ -36,7 +36,7 @@ import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
 import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
-import { analyseWithService } from './service-step.ts';
+import { analyseWithService, judgeChange } from './service-step.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
@@ -58,7 +58,17 @@ export function createDefaultWorkflow(parts: AgentParts): Workflow<AnalysisState
   };
 }
 
-async function askModel(before: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
+/** Whether the workflow would end without asking the general's service. */
+export async function endsBeforeService(initial: StepContext): Promise<boolean> {
+  const prepared = await prepare(EMPTY_TRANSCRIPT, initial);
+  return !('step' in prepared) || (await judgeChange(prepared.transcript, prepared.step)).skipped !== undefined;
+}
+
+/** Returns the result of a task that needs no answer, or else what the answer starts from. It only reads. */
+async function prepare(
+  before: AnalysisState,
+  initial: StepContext,
+): Promise<StepResult<AnalysisState> | { readonly transcript: AnalysisState; readonly step: StepContext }> {
   const { manifest, trust } = initial;
   if (!manifest.trust.includes(trust)) return completeWithAnswer(before, toUntrustedAnalysis(initial), initial);
   const mayStart = before.turns === 0 && before.reviewing === undefined && manifest.output !== 'chat';
@@ -73,7 +83,13 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   if (start?.skip !== undefined)
     return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
-  if (withheld !== undefined) return completeWithAnswer(transcript, withheld, step);
+  return withheld === undefined ? { transcript, step } : completeWithAnswer(transcript, withheld, step);
+}
+
+async function askModel(before: AnalysisState, initial: StepContext): Promise<StepResult<AnalysisState>> {
+  const prepared = await prepare(before, initial);
+  if (!('step' in prepared)) return prepared;
+  const { transcript, step } = prepared;
   const conclude = async (state: AnalysisState, analysis: Analysis) => {
     const { joined, requested = [], reviewing } = state;
     const answered = withRequests({ ...analysis, ...omitUndefined({ joined }) }, requested, step.task);

@@ -35,6 +35,12 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
   };
 }
 
+export async function isExcludedBySettings(step: StepContext): Promise<boolean> {
+  if (!isReview(step)) return false;
+  const { settings } = await loadSettingsWithProblems(step.toolContext);
+  return (await findExclusion(settings.reviews, step)) !== undefined;
+}
+
 /** Whether the task reviews an open pull request for the mesh. The settings do not apply to direct requests. */
 function isReview({ task, manifest, parts }: StepContext): boolean {
   return task.assignment !== undefined && isReviewTask(manifest, task.event, parts) && parts.forge !== undefined;

@@ -18,6 +18,8 @@ export interface AdmissionState {
   readonly phase: 'starting' | 'open' | 'crowded' | 'draining';
   /** Set while the general's circuit is open or half-open; `ms` until the probe task. */
   readonly circuit?: { readonly ms: number; readonly away?: string };
+  /** The task will not call the general's service, so neither the circuit nor the capacity holds it back. */
+  readonly isExempt?: boolean;
   /** Wall clock, milliseconds: deadlines are compared with it. */
   readonly now: number;
   /** Median duration of the general's tasks; absent before the first. */
@@ -59,6 +61,7 @@ export function admit(
   if (state.phase === 'starting') return { type: 'busy', retryAfterMs: STARTING_RETRY_MS };
   if (state.phase === 'crowded') return { type: 'busy', retryAfterMs: CROWDED_RETRY_MS };
   if (state.phase === 'draining') return { type: 'busy', retryAfterMs: DRAINING_RETRY_MS };
+  if (state.isExempt) return { type: 'accept' };
   const { circuit } = state;
   if (circuit !== undefined && (circuit.ms > 0 || state.held > 0)) {
     const retryAfterMs = Math.ceil(Math.max(circuit.ms, state.held > 0 ? PROBE_RETRY_MS : 0));

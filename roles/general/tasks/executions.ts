@@ -157,7 +157,8 @@ export class Executions<J extends Job> {
   #done(job: J, result: Result): Promise<void> {
     const { general, incomplete } = result;
     if (incomplete) this.#parts.meter.count('mindmesh_incomplete_results_total', { general, state: incomplete.state });
-    this.#parts.breaker.succeeded(job.general);
+    // A skip does not show that the service works.
+    if (!job.isExempt) this.#parts.breaker.succeeded(job.general);
     return job.done(result);
   }
 

@@ -74,6 +74,10 @@ export class InboxJob implements Job {
     return this.task.priority;
   }
 
+  get isExempt() {
+    return this.task.isExempt;
+  }
+
   get event() {
     return this.task.event;
   }

@@ -53,6 +53,8 @@ export interface InboxTask extends Attempts {
   /** The permission of the event's actor, on which the owner based its decision. */
   readonly actorPermission?: Permission;
   readonly event: MeshEvent;
+  /** See `QueueItem`. It is not recorded. */
+  readonly isExempt?: boolean;
 }
 
 export interface InboxParts {

@@ -20,6 +20,8 @@ export interface OfferIntakeParts<R extends CapacityReservation> {
   readonly state: (offer: Offer) => AdmissionState;
   /** False if the task that goes before this one has failed here, or was handed back (W2). */
   readonly isInTurn: (offer: Offer) => Promise<boolean>;
+  /** Whether the task will not call its general's service. Never rejects. */
+  readonly isExempt: (offer: Offer) => Promise<boolean>;
   /** Continues a task of the inbox, unless it runs already. */
   readonly takeUp: (task: InboxTask) => Promise<void>;
   /** Reserves capacity if nothing blocks the task; undefined if it has to wait. */
@@ -58,19 +60,20 @@ export class OfferIntake<R extends CapacityReservation> {
     if (existing !== undefined) await this.#parts.takeUp(existing);
     // This offer repeats an earlier one and gets the same answer.
     if (existing !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
+    const isExempt = await this.#parts.isExempt(offer);
     if (offer.after !== undefined && !(await this.#parts.isInTurn(offer))) return OUT_OF_TURN;
     const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
     // No await between reading the state and reserving capacity.
-    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, this.#parts.state(offer));
-    return reply.type === 'accept' ? this.#accept(from, offer, attempts) : reply;
+    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, { ...this.#parts.state(offer), isExempt });
+    return reply.type === 'accept' ? this.#accept(from, offer, attempts, isExempt) : reply;
   }
 
-  async #accept(from: PeerId, offer: Offer, attempts: Attempts): Promise<OfferReply> {
+  async #accept(from: PeerId, offer: Offer, attempts: Attempts, isExempt: boolean): Promise<OfferReply> {
     const { eventId, slot, general, subject, number, priority, model, team, actorPermission, event } = offer;
     const offered = { eventId, slot, general, subject, number, priority, model, team, actorPermission, event };
     const definitions = this.#parts.applied?.chooseSet(offer)?.stamp;
-    const task = { ...offered, after: offer.after, definitions, owner: from, ...attempts };
+    const task = { ...offered, after: offer.after, definitions, owner: from, isExempt, ...attempts };
     const reserved = this.#parts.reserve(task);
     if (reserved === undefined) this.#count(general, 1);
     try {

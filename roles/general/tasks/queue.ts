@@ -14,6 +14,8 @@ export interface QueueItem {
   readonly isBackground?: boolean;
   /** While true, a background task begins only if another kind of task waits behind it in its subject. */
   isDeferred?(): boolean;
+  /** It will not call its general's service, so it needs no place, and waits only within its subject. */
+  readonly isExempt?: boolean;
 }
 
 const BACKGROUND_RANK = Number.MAX_SAFE_INTEGER;
@@ -63,9 +65,10 @@ export class TaskQueue<T extends QueueItem> {
   beginAtOnce(item: T): boolean {
     const { general, subject } = item;
     const { running, waiting } = this.#tasksOf(general);
-    if (!this.#hasRoom(general) || running.has(subject)) return false;
+    if (!(item.isExempt || this.#hasRoom(general)) || running.has(subject)) return false;
     if (item.isBackground && !this.#mayBeginBackground(item)) return false;
-    for (const entry of waiting) if (entry.item.subject === subject || !running.has(entry.item.subject)) return false;
+    for (const { item: other } of waiting)
+      if (other.subject === subject || (!item.isExempt && !running.has(other.subject))) return false;
     running.set(subject, item);
     return true;
   }
@@ -73,8 +76,10 @@ export class TaskQueue<T extends QueueItem> {
   /** Returns the next task that may begin, and marks it as running. */
   next(general: string): T | undefined {
     const tasks = this.#tasksOf(general);
-    if (tasks.waiting.size === 0 || !this.#hasRoom(general)) return undefined;
+    const hasRoom = this.#hasRoom(general);
+    if (!tasks.waiting.values().some(({ item }) => hasRoom || item.isExempt)) return undefined;
     const heads = this.#heads(tasks)
+      .filter(({ entry }) => hasRoom || entry.item.isExempt)
       .filter(({ rank, entry }) => rank !== BACKGROUND_RANK || this.#mayBeginBackground(entry.item))
       .sort((a, b) => a.entry.arrived - b.entry.arrived);
     const best = tasks.turns.pick(heads);
@@ -101,8 +106,9 @@ export class TaskQueue<T extends QueueItem> {
     return found.sort((a, b) => a.arrived - b.arrived).map(({ item }) => item);
   }
 
+  /** Number of places that are taken. */
   running(general: string): number {
-    return this.#tasksOf(general).running.size;
+    return [...this.#tasksOf(general).running.values()].filter(({ isExempt }) => !isExempt).length;
   }
 
   queued(general: string): number {

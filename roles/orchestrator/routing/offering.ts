@@ -27,6 +27,8 @@ export interface Offering extends Assets {
   readonly capacity: number;
   /** Its circuit breaker is open, because a service is unavailable or its tasks keep failing. */
   readonly isCircuitOpen?: boolean;
+  /** A service answers for the general. */
+  readonly hasService?: boolean;
   /** The service whose outage has opened it. */
   readonly awaitedEndpoint?: string;
   /** Why it has failed, while its circuit breaker is open or half-open. Continues "because". */

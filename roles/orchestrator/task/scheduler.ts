@@ -7,7 +7,7 @@
 //    Nodes that have failed it go last. If only an unranked node could take it, the event is decided again.
 // 3. A node that accepts holds a lease, which its heartbeats renew. After a failure or an expired lease, offers resume.
 // 4. If no node accepts, the task waits until one has room, or for a growing delay. After the delay, nodes that only
-//    seem to be full are asked too.
+//    seem to be full are asked too. A pull request may not concern a service, so its node is asked even without room.
 // 5. It becomes a dead letter after a permanent failure, too many attempts, the refusal of all nodes, or its deadline.
 
 import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
@@ -251,6 +251,7 @@ export class TaskScheduler {
 
   #buildView(entry: TaskEntry, includeFull: boolean): PeerAvailability {
     const { clusterView } = this.#parts;
+    const { state } = entry;
     // The task may have lost its turn while its offer was out. After a refusal it must not overtake tasks that go
     // first.
     const gate = this.#resolveGate(entry);
@@ -266,6 +267,12 @@ export class TaskScheduler {
       .map(share)
       .filter(
         (each) => (asksFull ? !isKnownFull(each) : hasCapacity(each)) && (only === undefined || each.peer === only),
+      );
+    // The node accepts a review that will not call its service, whatever the state of that service.
+    const mayScreen = isInTurn && only === undefined && entry.needs?.isOnPull && (includeFull || state.tries === 0);
+    if (mayScreen && !askable.some(({ peer }) => isEligible(state, peer)))
+      askable.push(
+        ...takers.filter((each) => each.hasService && state.ranked.includes(each.peer) && isEligible(state, each.peer)),
       );
     const toPeers = (nodes: readonly Offering[]) => nodes.map(({ peer }) => peer);
     const hasLiveNode = takers.length > 0;

@@ -27,7 +27,7 @@ import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { LogLedger } from '../../../roles/effects/ledger.ts';
-import { General } from '../../../roles/general/general.ts';
+import { General, type GeneralParts } from '../../../roles/general/general.ts';
 import { AppliedGenerals } from '../../../roles/general/offers/applied-generals.ts';
 import { Announcer } from '../../../roles/membership/announcer.ts';
 import { MeshRoster } from '../../../roles/membership/roster.ts';
@@ -115,8 +115,9 @@ export interface Office {
   readonly readCard?: ((card: NodeCard) => NodeCard) | undefined;
   readonly generals: Pick<
     HandlerParts,
-    'model' | 'templates' | 'manifests' | 'threads' | 'workspaces' | 'syntax' | 'nodeTools'
-  >;
+    'model' | 'templates' | 'manifests' | 'threads' | 'workspaces' | 'syntax' | 'nodeTools' | 'findEndpoint'
+  > &
+    Pick<GeneralParts, 'endpointOutages'>;
 }
 
 export interface SimNodeParts {
