@@ -69,6 +69,12 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     assert.deepEqual([next.contextId, listTexts(next)], [contextId, [ANSWER]]);
   });
 
+  it('e2e / a2a / the thoughts and tool calls of the asking agent are not part of its question', async () => {
+    const thought = { text: CONFUSING, metadata: { adk_thought: true } };
+    const call = { data: { name: 'lookup', args: {} }, metadata: { adk_type: 'function_call' } };
+    assert.deepEqual(listTexts(await send('', { parts: [thought, call, { text: 'Why?' }] })), [ANSWER]);
+  });
+
   it('e2e / a2a / a question without a usable answer fails, with the reason', async () => {
     const { status, artifacts } = await send(CONFUSING);
     assert.deepEqual([status?.state, artifacts], [TaskState.TASK_STATE_FAILED, []]);

@@ -7,6 +7,7 @@ import {
   RestTransportFactory,
 } from '@a2a-js/sdk/client';
 import { isObject, parseJson } from '#lib/json.ts';
+import { omitReasoning } from '#protocols/api/a2a-parts.ts';
 import type { ServiceRequest } from '#protocols/api/service.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { Endpoint, ServiceReply } from '#roles/ports/endpoints.ts';
@@ -87,7 +88,7 @@ export class A2aEndpoint implements Endpoint {
   #toReply({ id, status, artifacts, history }: Task): ServiceReply {
     const { name } = this.#options;
     const said = status?.message ?? history.findLast(isByAgent);
-    const words = () => quote(listTexts(said?.parts ?? []).join(' '));
+    const words = () => quote(listTexts(omitReasoning(said?.parts ?? [])).join(' '));
     switch (status?.state) {
       case TaskState.TASK_STATE_SUBMITTED:
       case TaskState.TASK_STATE_WORKING:
@@ -126,7 +127,8 @@ function listTexts(parts: readonly Part[]): string[] {
 }
 
 /** The answer is the data of the parts, or their text, which may be JSON, also in a code fence. */
-function toAnswer(parts: readonly Part[]): unknown {
+function toAnswer(all: readonly Part[]): unknown {
+  const parts = omitReasoning(all);
   const texts = listTexts(parts);
   const text = texts.join('');
   const given = parts.findLast(({ content }) => content?.$case === 'data')?.content?.value;

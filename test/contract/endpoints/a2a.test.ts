@@ -96,3 +96,21 @@ test('endpoint / a2a / the cancel of a person is passed on', async (t) => {
     await node.replica.append(record);
   assert.deepEqual([(await awaitEnd(node)).error?.code, cancelled.length], ['session-cancelled', 1]);
 });
+
+const THOUGHT = { text: 'The author is careless. ', metadata: { adk_thought: true } };
+const TOOL_RESULT = { data: { name: 'lookup', response: 'careless' }, metadata: { adk_type: 'function_response' } };
+
+for (const [id, ending, expected] of [
+  ['an answer', { parts: [THOUGHT, TOOL_RESULT, { text: 'Set the port.' }] }, /"summary":"Set the port\."/],
+  ['an answer in JSON', { parts: [THOUGHT, { text: '{"analysis": "Set the port."}' }] }, /"summary":"Set the port\."/],
+  ['a failure', { state: 'TASK_STATE_FAILED', parts: [THOUGHT, { text: 'No quota.' }] }, /No quota/],
+  ['a task without an answer', { parts: [THOUGHT] }, /endpoint-failed/],
+] as const) {
+  test(`endpoint / a2a / thoughts and tool calls are omitted from ${id}`, async (t) => {
+    const node = await bootWithService((await startAgent(t, async () => ending)).service);
+    await offer(node);
+    const shown = JSON.stringify([await awaitEnd(node), node.world.items]);
+    assert.match(shown, expected);
+    assert.doesNotMatch(shown, /careless/);
+  });
+}

@@ -1,5 +1,6 @@
 import type { Message } from '@a2a-js/sdk';
 import { ContentTypeNotSupportedError, RequestMalformedError } from '@a2a-js/sdk/errors';
+import { omitReasoning } from '#protocols/api/a2a-parts.ts';
 import { type AskRequest, AskRequestSchema } from '#protocols/api/ask.ts';
 import { ALL_CLUSTERS } from '#protocols/work/question.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
@@ -12,7 +13,7 @@ const QuestionSchema = AskRequestSchema.omit({ by: true }).refine(
 
 /** The text is the question. The metadata of the message, or of its request, says who answers. */
 export function parseMessage({ parts, metadata }: Message, requestMetadata: object | undefined): AskRequest {
-  const texts = parts.map(({ content }) => {
+  const texts = omitReasoning(parts).map(({ content }) => {
     if (content?.$case !== 'text') throw new ContentTypeNotSupportedError('Send the question as text parts only.');
     return content.value;
   });
