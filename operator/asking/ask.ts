@@ -29,8 +29,7 @@ export async function ask(
   unique: string = parts.runtime.ulid(),
 ): Promise<AskResult> {
   const { journal, runtime } = parts;
-  // Where credentials are required, events of other nodes do not count (T2).
-  if (self.roles.every((role) => role === 'general')) {
+  if (!takesQuestions(self)) {
     const fix = 'Send the question to a node with the role orchestrator or aggregator.';
     throw new MeshError('nobody-to-ask', { problem: `${self.name} only runs generals` }, { fix });
   }
@@ -90,4 +89,9 @@ function createQuestionEvent(
       asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: 'high' },
     },
   };
+}
+
+/** Where credentials are required, the events of a node that only runs generals do not count (T2). */
+export function takesQuestions({ roles }: Pick<NodeCard, 'roles'>): boolean {
+  return roles.some((role) => role !== 'general');
 }

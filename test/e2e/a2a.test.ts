@@ -43,9 +43,11 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     );
   });
 
-  it('e2e / a2a / a node that only runs generals keeps its released URL, and says where to ask', async () => {
-    assert.equal((await loadCard('general')).url, `${mesh.url('general')}/process`);
-    const general = await connect(mesh.token, 'general');
+  it('e2e / a2a / a node that only runs generals advertises no A2A, and says where to ask', async () => {
+    const { url, supportedInterfaces } = await loadCard('general');
+    assert.deepEqual([url, supportedInterfaces], [`${mesh.url('general')}/process`, undefined]);
+    const direct = [{ url: `${mesh.url('general')}/a2a`, protocolBinding: 'JSONRPC', protocolVersion: '1.0' }];
+    const general = await createFactory(mesh.token).createFromAgentCard(Object({ supportedInterfaces: direct }));
     const message = { messageId: 'm0', role: 'ROLE_USER', parts: [{ text: 'Why is checkout slow?' }] };
     await assert.rejects(general.sendMessage(SendMessageRequest.fromJSON({ message })), /with the role orchestrator/);
   });
@@ -152,8 +154,8 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     assert.deepEqual(listTexts(await get(id)), [ANSWER]);
   });
 
-  function connect(token: string, node = 'orchestrator'): Promise<Client> {
-    return createFactory(token).createFromUrl(mesh.url(node));
+  function connect(token: string): Promise<Client> {
+    return createFactory(token).createFromUrl(mesh.url('orchestrator'));
   }
 
   async function send(...parts: Parameters<typeof toParams>): Promise<Task> {

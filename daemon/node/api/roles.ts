@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { addA2aInterface, buildAgentCard } from '#operator/agent-card.ts';
+import { takesQuestions } from '#operator/asking/ask.ts';
 import {
   type ApiEventContext,
   eventFromDistributeRequest,
@@ -72,7 +73,10 @@ export function composeAggregatorApi(core: Core, aggregator: Aggregator): Aggreg
 
 export function composeGeneralApi(core: Core, general: General): GeneralApi {
   return {
-    card: (url, clientUrl) => addA2aInterface(buildAgentCard(core.card, url), clientUrl),
+    card: (url, clientUrl) => {
+      const card = buildAgentCard(core.card, url);
+      return takesQuestions(core.card) ? addA2aInterface(card, clientUrl) : card;
+    },
     process: async (request) => {
       const offered = core.card.generals.filter(({ retired }) => !retired).map(({ name }) => name);
       const name = chooseGeneral(request, offered);
