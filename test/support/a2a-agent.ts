@@ -1,4 +1,4 @@
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { AgentCard, type Message, Task, TaskArtifactUpdateEvent, TaskStatusUpdateEvent } from '@a2a-js/sdk';
@@ -17,8 +17,11 @@ export interface Ending {
   readonly parts: readonly object[];
 }
 
+/** Stands for a proxy. It is called after the agent has handled a request, and returns true if it has responded. */
+export type Intercept = (method: string, response: ServerResponse) => boolean;
+
 /** Serves an agent with the official SDK. Its card names an address that nobody may call. */
-export async function startA2aAgent(work: (message: Message) => Promise<Ending>) {
+export async function startA2aAgent(work: (message: Message) => Promise<Ending>, intercept?: Intercept) {
   const seen = { messages: [] as Message[], cancelled: [] as string[], methods: [] as string[] };
   const status = (taskId: string, contextId: string, value: object) =>
     AgentEvent.statusUpdate(TaskStatusUpdateEvent.fromJSON({ taskId, contextId, status: value }));
@@ -54,6 +57,7 @@ export async function startA2aAgent(work: (message: Message) => Promise<Ending>)
     const body = call
       ? await rpc.handle(call, new ServerCallContext({ requestedVersion: '1.0' }))
       : AgentCard.toJSON(card);
+    if (intercept?.(call?.method, response)) return;
     response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

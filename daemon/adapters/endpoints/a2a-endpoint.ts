@@ -69,7 +69,9 @@ export class A2aEndpoint implements Endpoint {
 
   #connect(signal: AbortSignal): Promise<Client> {
     const fetchImpl: typeof fetch = async (url, init = {}) => {
-      const { status, type, text } = await fetchService(this.#options, new URL(String(url)), init);
+      // Only a message starts work, and in every binding only its body has this field.
+      const isTask = String(init.body).includes('"messageId":');
+      const { status, type, text } = await fetchService(this.#options, new URL(String(url)), { ...init, isTask });
       return new Response(text || null, { status, headers: { 'content-type': type } });
     };
     const factory = new ClientFactory({

@@ -23,7 +23,7 @@ const DROPPED_CODES: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIP
 /**
  * Sends a request to a service, and reads its response. It always goes to the configured origin, and follows no
  * redirect, so that a service cannot make the node call another address (T14).
- * @param init `isTask`: the service does the whole task before it responds
+ * @param init `isTask`: the request starts work, so repeating it has a cost
  */
 export async function fetchService(
   { name, url, token }: EndpointOptions,

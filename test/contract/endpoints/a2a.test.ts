@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { buildOrderRecords } from '../../../roles/policy/session-order.ts';
-import { type Ending, startA2aAgent } from '../../support/a2a-agent.ts';
+import { type Ending, type Intercept, startA2aAgent } from '../../support/a2a-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { awaitEnd, bootWithService, GENERAL, ISSUE, offer } from './scene.ts';
 
-async function startAgent(t: TestContext, work: () => Promise<Ending>) {
-  const agent = await startA2aAgent(work);
+async function startAgent(t: TestContext, work: () => Promise<Ending>, intercept?: Intercept) {
+  const agent = await startA2aAgent(work, intercept);
   t.after(agent.close);
   const isPolled = () => waitFor('the node polls', () => agent.methods.includes('GetTask'));
   return { ...agent, isPolled, service: { url: agent.url, protocol: 'a2a' as const } };
@@ -114,3 +114,11 @@ for (const [id, ending, expected] of [
     assert.doesNotMatch(shown, /careless/);
   });
 }
+
+test('endpoint / a2a / a message whose connection breaks uses an attempt (W4)', async (t) => {
+  const drop: Intercept = (method, response) => method !== undefined && response.destroy().destroyed;
+  const node = await bootWithService((await startAgent(t, never, drop)).service);
+  await offer(node);
+  const { error } = await awaitEnd(node);
+  assert.deepEqual([error?.code, error?.away], ['endpoint-failed', undefined]);
+});
