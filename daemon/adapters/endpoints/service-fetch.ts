@@ -19,6 +19,9 @@ const MAX_RETRY_AFTER_SECONDS = 300;
 const MAX_QUOTE_CHARS = 300;
 /** A connection was open, and the other side closed it. */
 const DROPPED_CODES: readonly unknown[] = ['UND_ERR_SOCKET', 'ECONNRESET', 'EPIPE'];
+const PROXY_FIX =
+  'To outlast a proxy’s timeout, make the service send spaces while it works, or join its running job when a call repeats the `key`. See docs/services.md.';
+const DROPPED_FIX = `Check the service’s log for a crash. ${PROXY_FIX}`;
 
 /**
  * Sends a request to a service, and reads its response. It always goes to the configured origin, and follows no
@@ -35,7 +38,7 @@ export async function fetchService(
   const pinned = `${new URL(url).origin}${target.pathname}${target.search}`;
   try {
     const response = await fetch(pinned, { ...init, headers, redirect: 'manual', dispatcher: NO_TIMEOUT_DISPATCHER });
-    const refusal = classifyStatus(name, response);
+    const refusal = classifyStatus(name, response, isTask);
     if (refusal === undefined) {
       const { status } = response;
       return { status, type: response.headers.get('content-type') ?? '', text: await readBody(name, response) };
@@ -48,14 +51,15 @@ export async function fetchService(
     const reason = cause instanceof TypeError ? (cause.cause ?? cause) : cause;
     // The task may have crashed the service, and would do so again, so this uses an attempt (W4).
     if (isTask && DROPPED_CODES.includes(asObject(reason).code))
-      throw failed(name, `it closed the connection without an answer: ${errorMessage(reason)}`);
+      throw failed(name, `it closed the connection without an answer: ${errorMessage(reason)}`, DROPPED_FIX);
     throw unavailable(name, reason);
   }
 }
 
-function classifyStatus(endpoint: string, { status, headers }: Response): MeshError | undefined {
-  // Not 504: the service has worked on the task, and may take as long in every attempt.
-  if ([429, 502, 503].includes(status)) {
+function classifyStatus(endpoint: string, { status, headers }: Response, isTask = false): MeshError | undefined {
+  // The service has worked on the task, and may take as long in every attempt. A poll can simply be repeated.
+  if (status === 504 && isTask) return failed(endpoint, 'its proxy timed out with HTTP 504', PROXY_FIX);
+  if ([429, 502, 503, 504].includes(status)) {
     const seconds = Math.min(Number(headers.get('retry-after')), MAX_RETRY_AFTER_SECONDS);
     const facts = { endpoint, problem: `it responded with HTTP ${status}` };
     const fix =

@@ -122,3 +122,21 @@ test('endpoint / a2a / a message whose connection breaks uses an attempt (W4)', 
   const { error } = await awaitEnd(node);
   assert.deepEqual([error?.code, error?.away], ['endpoint-failed', undefined]);
 });
+
+/** A proxy that times out on the first request with this method. */
+function timeOutOnce(failing: string): Intercept {
+  let count = 0;
+  return (method, response) => method === failing && count++ === 0 && response.writeHead(504).end().writableEnded;
+}
+
+test('endpoint / a2a / after a 504 for a poll, the node waits for the same task', async (t) => {
+  const ending = Promise.withResolvers<Ending>();
+  const { service, messages, cancelled } = await startAgent(t, () => ending.promise, timeOutOnce('GetTask'));
+  const first = await bootWithService(service);
+  await offer(first);
+  assert.equal((await awaitEnd(first)).error?.away, 'endpoint');
+  const second = await bootWithService(service, undefined, { disk: first.kill() });
+  ending.resolve({ parts: [{ text: 'Done.' }] });
+  await offer(second, ISSUE, 1);
+  assert.deepEqual([(await awaitEnd(second, 1)).result?.answer.summary, messages.length, cancelled], ['Done.', 1, []]);
+});

@@ -94,6 +94,29 @@ for (const [id, [respond, waits, message]] of Object.entries(FAULTS)) {
   });
 }
 
+for (const [id, respond] of [
+  ['a 504', send('<html>Gateway Time-out</html>', 504)],
+  ['a closed connection', (response) => response.destroy()],
+] satisfies [string, Respond][]) {
+  test(`endpoint / http / the advice for ${id} names both remedies behind a proxy`, async (t) => {
+    const node = await bootWithService(await startService(t, respond).then(({ url }) => ({ url })));
+    await offer(node);
+    assert.match((await awaitEnd(node)).error?.fix ?? '', /proxy.*send spaces.*`key`/);
+  });
+}
+
+for (const [type, body] of [
+  ['text/plain', 'Fine.'],
+  ['application/json', '{"analysis": "Fine."}'],
+]) {
+  test(`endpoint / http / spaces that keep a proxy's connection open are not part of an answer in ${type}`, async (t) => {
+    const { url } = await startService(t, send(`        ${body}`, 200, { 'content-type': type }));
+    const node = await bootWithService({ url });
+    await offer(node);
+    assert.equal((await awaitEnd(node)).result?.answer.summary, 'Fine.');
+  });
+}
+
 test('endpoint / http / a service that never answers fails at the end of the budget', async (t) => {
   const { url, calls } = await startService(t, () => undefined);
   const node = await bootWithService({ url }, 'when: issue\nbudget: { seconds: 30 }');
