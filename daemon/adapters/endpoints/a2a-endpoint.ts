@@ -119,7 +119,7 @@ function toMessage({ instructions, ...task }: ServiceRequest): SendMessageReques
   const parts = [{ text: instructions }, { text: JSON.stringify(task) }];
   // Without the history, the response does not repeat the request.
   return SendMessageRequest.fromJSON({
-    message: { messageId: task.key, role: 'ROLE_USER', parts },
+    message: { messageId: task.key, contextId: task.context, role: 'ROLE_USER', parts },
     configuration: { returnImmediately: true, historyLength: 0 },
   });
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { buildOrderRecords } from '../../../roles/policy/session-order.ts';
+import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
 import { type Ending, type Intercept, startA2aAgent } from '../../support/a2a-agent.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { awaitEnd, bootWithService, GENERAL, ISSUE, offer } from './scene.ts';
@@ -139,4 +140,19 @@ test('endpoint / a2a / after a 504 for a poll, the node waits for the same task'
   ending.resolve({ parts: [{ text: 'Done.' }] });
   await offer(second, ISSUE, 1);
   assert.deepEqual([(await awaitEnd(second, 1)).result?.answer.summary, messages.length, cancelled], ['Done.', 1, []]);
+});
+
+test('endpoint / a2a / the messages about one issue have one context, on any node', async (t) => {
+  const { service, messages } = await startAgent(t, async () => ({ parts: [{ text: 'Noted.' }] }));
+  for (const event of [
+    ISSUE,
+    issueEvent({}, { id: pullRequestEvent().id }),
+    issueEvent({ number: 10 }, { subject: 'acme/app#10' }),
+  ]) {
+    const node = await bootWithService(service);
+    await offer(node, event);
+    await awaitEnd(node);
+  }
+  const [first, second, other] = messages.map(({ contextId }) => contextId);
+  assert.deepEqual([first === second, first === other], [true, false]);
 });
