@@ -1,4 +1,4 @@
-import { type Message, type Part, Role, SendMessageRequest, type Task, TaskState } from '@a2a-js/sdk';
+import { ListTasksRequest, type Message, type Part, Role, SendMessageRequest, type Task, TaskState } from '@a2a-js/sdk';
 import {
   type Client,
   ClientFactory,
@@ -20,6 +20,11 @@ const CANCEL_TIMEOUT_MS = 5_000;
 const MAX_ID_CHARS = 500;
 /** Many agents still speak A2A 0.3. */
 const LEGACY = { legacyCompat: { enabled: true } } as const;
+const HEALTHY_STATES: readonly unknown[] = [
+  TaskState.TASK_STATE_SUBMITTED,
+  TaskState.TASK_STATE_WORKING,
+  TaskState.TASK_STATE_COMPLETED,
+];
 
 /** Calls an agent by the Agent2Agent protocol: https://a2a-protocol.org/latest/specification/ */
 export class A2aEndpoint implements Endpoint {
@@ -38,7 +43,10 @@ export class A2aEndpoint implements Endpoint {
 
   send(request: ServiceRequest, signal: AbortSignal): Promise<ServiceReply> {
     return this.#call(signal, async (client) => {
-      const result = await client.sendMessage(toMessage(request), { signal });
+      const result = await client.sendMessage(toMessage(request), { signal }).catch(async (error: unknown) => {
+        // Only the response may have been lost, and another message would start a second task.
+        return (await findStartedTask(client, request, signal)) ?? Promise.reject(error);
+      });
       return 'messageId' in result ? { answer: toAnswer(result.parts) } : this.#toReply(result);
     });
   }
@@ -108,6 +116,16 @@ export class A2aEndpoint implements Endpoint {
         throw failed(name, `its task ended as ${TaskState[status?.state ?? 0]}: ${words()}`);
     }
   }
+}
+
+/** Returns the task that the request has started, unless it has failed or the agent cannot list its tasks. */
+async function findStartedTask(client: Client, request: ServiceRequest, signal: AbortSignal) {
+  const newest = ListTasksRequest.fromJSON({ contextId: request.context, pageSize: 1, includeArtifacts: true });
+  const listed = await client.listTasks(newest, { signal }).catch(() => undefined);
+  return listed?.tasks.find(
+    ({ status, history }) =>
+      HEALTHY_STATES.includes(status?.state) && history.some(({ messageId }) => messageId === request.key),
+  );
 }
 
 function isByAgent({ role }: Message): boolean {

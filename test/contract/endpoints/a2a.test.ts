@@ -156,3 +156,13 @@ test('endpoint / a2a / the messages about one issue have one context, on any nod
   const [first, second, other] = messages.map(({ contextId }) => contextId);
   assert.deepEqual([first === second, first === other], [true, false]);
 });
+
+test('endpoint / a2a / after a 504 for the message, the node finds the task that it has started', async (t) => {
+  const ending = Promise.withResolvers<Ending>();
+  const { service, messages, isPolled } = await startAgent(t, () => ending.promise, timeOutOnce('SendMessage'));
+  const node = await bootWithService(service);
+  await offer(node);
+  await isPolled();
+  ending.resolve({ parts: [{ text: 'Done.' }] });
+  assert.deepEqual([(await awaitEnd(node)).result?.answer.summary, messages.length], ['Done.', 1]);
+});
