@@ -4,7 +4,7 @@ import { computeDigest } from '#protocols/ids.ts';
 import { isPointer } from '#protocols/repositories/file-mode.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
-import { cleanJson, cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { redactJson } from '#roles/text/secrets/redact.ts';
 import { selectFacts } from '../context/prompts/prompt.ts';
 import { isLabelling } from '../context/prompts/reply.ts';
@@ -12,6 +12,7 @@ import type { StepContext } from '../context/task/step-context.ts';
 import { describeUnread, findSkipReason, lacksPatch } from '../repository/diff/changed-files.ts';
 import type { ReviewScope } from '../repository/diff/scope.ts';
 import { createFileReader } from '../repository/file-reader.ts';
+import { type FileTexts, maskFile } from './mask-file.ts';
 
 /** Limits of the changed files in one request. Each file costs a request to the forge. */
 export const MAX_SERVICE_FILES = 300;
@@ -50,9 +51,9 @@ export async function buildServiceRequest(
 }
 
 /** A file is sent whole or not at all, because a linter would pass a truncated one. */
-async function readFiles({ change, isCut }: ReviewScope, { toolContext }: StepContext) {
+async function readFiles({ change, isCut }: ReviewScope, { toolContext, parts }: StepContext) {
   const read = createFileReader(toolContext);
-  const mask = (text: string | undefined) => text && toolContext.redact(cleanPlain(text).value);
+  const mask = (path: string, texts: FileTexts) => maskFile(path, texts, toolContext.redact, parts.syntax);
   const wanted = change.filter((file) => findSkipReason(file) === undefined);
   const files: ServiceFile[] = [];
   const unread: ChangedFile[] = [];
@@ -66,7 +67,7 @@ async function readFiles({ change, isCut }: ReviewScope, { toolContext }: StepCo
     bytes += Buffer.byteLength(`${patch ?? ''}${content ?? ''}`);
     const isWhole =
       hasRoom && bytes <= MAX_SERVICE_FILE_BYTES && !lacksPatch(file) && (content !== undefined || !hasContent);
-    if (isWhole) files.push({ path, previous_path: previousPath, status, patch: mask(patch), content: mask(content) });
+    if (isWhole) files.push({ path, previous_path: previousPath, status, ...(await mask(path, { patch, content })) });
     else unread.push(file);
   }
   const isComplete = unread.length === 0 && !isCut;

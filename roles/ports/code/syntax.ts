@@ -7,7 +7,12 @@ export interface Syntax {
   problems(path: string, text: string): Promise<readonly SyntaxProblem[] | undefined>;
   /** Returns the places that are not in a string or a comment; undefined if the text cannot be parsed. */
   filterCode<T extends SourcePlace>(path: string, text: string, places: readonly T[]): Promise<T[] | undefined>;
+  /** Returns the strings, comments and numbers of a program; undefined for a script or a text that cannot be parsed. */
+  findLiterals(path: string, text: string): Promise<readonly Literal[] | undefined>;
 }
+
+/** A range of a text, without quotes or comment markers. */
+export type Literal = { readonly from: number; readonly to: number; readonly isNumber: boolean };
 
 export interface SourcePlace {
   /** From 1. */

@@ -65,7 +65,11 @@ function toReleasedResult({ read: _, ...result }: Result, { credential }: Growth
   return isBlind ? { ...result, incomplete: undefined } : result;
 }
 
-const NO_GRAMMARS: Syntax = { problems: async () => undefined, filterCode: async () => undefined };
+const NO_GRAMMARS: Syntax = {
+  problems: async () => undefined,
+  filterCode: async () => undefined,
+  findLiterals: async () => undefined,
+};
 
 /** The model writes no test, so a proof only reads its workspace. */
 function createWorkspaces(history: () => History): Workspaces {

@@ -1,6 +1,6 @@
 import type { Node } from 'web-tree-sitter';
 import { errorMessage } from '#protocols/errors.ts';
-import type { SourcePlace, Syntax, SyntaxProblem } from '#roles/ports/code/syntax.ts';
+import type { Literal, SourcePlace, Syntax, SyntaxProblem } from '#roles/ports/code/syntax.ts';
 import type { Grammars } from './grammars.ts';
 
 /** Further problems usually follow from the first ones. */
@@ -8,6 +8,15 @@ const MAX_PROBLEMS = 20;
 const EXCERPT_CHARS = 60;
 /** Types of the innermost node, in all grammars. An expression within a string has nodes of its own. */
 const TEXT_NODE = /string|comment|heredoc|regex|^(?:jsx_)?text$/;
+/** Types of the nodes that hold data, in all grammars. */
+const DATA_NODE =
+  /(?:content|fragment|comment|text|^escape_sequence|regex_pattern|nowdoc_string|verbatim_string_literal|preproc_arg|uninterpreted)$/;
+const NUMBER_NODE = /^(?:integer|float|number)$|(?:int|integer|number)_literal$/;
+const COMMENT_TEXT = /^(?:\/[/*]|#)?(.*?)(?:\*\/)?$/dgs;
+/** Escapes, classes and names of groups are the code of a regular expression. */
+const REGEX_WORD = /\\.|\[(?:\\.|[^\\\]])*\]|[<{]\w+|(\w{6,})/dg;
+/** Their values need no quotes, so a word may be a secret. */
+const SCRIPT = /\.(?:sh|bash|ps1|css)$/i;
 
 /** Reports the locations that tree-sitter could not parse. The parser recovers from errors, so there may be several. */
 export class GrammarSyntax implements Syntax {
@@ -28,6 +37,22 @@ export class GrammarSyntax implements Syntax {
       rootNode.hasError ? undefined : places.filter((place) => isInCode(rootNode, place)),
     );
   }
+
+  async findLiterals(path: string, text: string): Promise<readonly Literal[] | undefined> {
+    if (SCRIPT.test(path)) return undefined;
+    return this.#grammars.parse(path, text, ({ rootNode, language }) => {
+      const types = language.types.filter((type) => DATA_NODE.test(type) || NUMBER_NODE.test(type));
+      return rootNode.hasError ? undefined : rootNode.descendantsOfType(types).flatMap(toLiterals);
+    });
+  }
+}
+
+function toLiterals({ type, text, startIndex, isNamed }: Node): Literal[] {
+  const data = type === 'regex_pattern' ? REGEX_WORD : type.endsWith('comment') ? COMMENT_TEXT : /(.+)/dgs;
+  return [...text.matchAll(data)].flatMap(({ indices }) => {
+    const [from, to] = indices?.[1] ?? [0, 0];
+    return isNamed ? { from: startIndex + from, to: startIndex + to, isNumber: NUMBER_NODE.test(type) } : [];
+  });
 }
 
 function isInCode(root: Node, { line, column }: SourcePlace): boolean {

@@ -10,6 +10,7 @@ const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts':
 const syntax: Syntax = {
   problems: async (_path, text) => (text.includes('BROKEN') ? [{ line: 1, column: 1, what: 'BROKEN' }] : []),
   filterCode: async () => undefined,
+  findLiterals: async () => undefined,
 };
 const change = (part: Partial<Change>): Change => ({
   files: [],
