@@ -4,14 +4,16 @@ import { type ServiceAnswer, ServiceAnswerSchema } from '#protocols/api/service.
 import { MeshError } from '#protocols/errors.ts';
 import { omitNulls } from '#protocols/omit-nulls.ts';
 import { compileDataSchema } from '#protocols/work/answer-data.ts';
-import type { Incomplete } from '#protocols/work/result.ts';
+import type { Answer, Incomplete } from '#protocols/work/result.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
 import { type Analysis, NO_USAGE } from '#roles/general/workflow/analysis.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { redactJson } from '#roles/text/secrets/redact.ts';
 import { isProposing } from '../context/prompts/proposing.ts';
 import { isLabelling, isNoReply } from '../context/prompts/reply.ts';
+import { createReadableFilter } from '../context/task/reviewed-paths.ts';
 import type { StepContext } from '../context/task/step-context.ts';
+import { unlessRefused } from '../context/task/unless-refused.ts';
 import { listSkippedFiles } from '../repository/diff/changed-files.ts';
 import { locateFinding } from '../repository/diff/locate.ts';
 import type { ReviewScope } from '../repository/diff/scope.ts';
@@ -32,13 +34,12 @@ export interface AnswerContext {
  * Turns the answer of a service into an analysis. It is as untrusted as a model's, and has the same limits.
  * @throws MeshError `endpoint-failed` if it is invalid
  */
-export function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Analysis {
+export async function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Promise<Analysis> {
   const { endpoint, change, isReview, gap } = context;
   const { manifest, task, parts } = step;
   // Masked before it is truncated: a partial secret is not recognised.
   const given = redactJson(parseAnswer(raw, context, step), parts.redact) as ServiceAnswer;
-  const { analysis: text, recommendations, confidence, degraded, labels, proposal, data } = given;
-  const findings = given.findings.map((each) => (change ? locateFinding(each, change.change, []) : each));
+  const { analysis: text, findings, recommendations, confidence, degraded, labels, proposal, data } = given;
   const problem = degraded && truncate(degraded, MAX_PROBLEM_CHARS);
   const incomplete = gap ?? (problem ? { state: 'partial' as const, cause: 'unchecked', problem } : undefined);
   const summary = text.trim() || 'NO_REPLY';
@@ -54,7 +55,7 @@ export function toServiceAnalysis(raw: unknown, context: AnswerContext, step: St
   const skipped = listSkippedFiles(change?.change ?? []);
   const caveats = task.documents?.flatMap((each) => each.caveats ?? []) ?? [];
   return {
-    answer,
+    answer: change ? await locateFindings(answer, change, step) : answer,
     engine: 'model',
     endpoint,
     usage: NO_USAGE,
@@ -86,4 +87,14 @@ function parseAnswer(raw: unknown, context: AnswerContext, { manifest, parts }: 
   if (unlisted !== undefined)
     throw refuse(`the label ${JSON.stringify(unlisted)} is not among the \`labels\` in the general’s file`);
   return answer;
+}
+
+/** A change can break a file that it does not touch, so a finding may be in any file that is not excluded. */
+async function locateFindings(answer: Answer, { change }: ReviewScope, { toolContext }: StepContext): Promise<Answer> {
+  const { forge, repository, ref, signal } = toolContext;
+  if (answer.findings.every(({ where }) => where === undefined || change.some(({ path }) => path === where)))
+    return answer;
+  const tree = await unlessRefused(forge?.paths({ repository, ref }, signal), signal);
+  const paths = tree?.items.filter(await createReadableFilter(toolContext)) ?? [];
+  return fitAnswer({ ...answer, findings: answer.findings.map((each) => locateFinding(each, change, paths)) });
 }

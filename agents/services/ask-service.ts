@@ -53,7 +53,11 @@ export async function askService(
   try {
     const { reply, gap } = (remote && (await resume(remote, call))) ?? (await start(question.change, call));
     if ('remoteId' in reply) return { remote: { id: reply.remoteId, attempt: task.assignment?.attempt, gap } };
-    const analysis = toServiceAnalysis(reply.answer, { ...question, endpoint: name, gap: question.gap ?? gap }, step);
+    const analysis = await toServiceAnalysis(
+      reply.answer,
+      { ...question, endpoint: name, gap: question.gap ?? gap },
+      step,
+    );
     record('answered');
     return { analysis };
   } catch (error) {
