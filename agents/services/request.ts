@@ -13,6 +13,7 @@ import { describeUnread, findSkipReason, lacksPatch } from '../repository/diff/c
 import type { ReviewScope } from '../repository/diff/scope.ts';
 import { createFileReader } from '../repository/file-reader.ts';
 import { type FileTexts, maskFile } from './mask-file.ts';
+import { loadPullRequest } from './thread.ts';
 
 /** Limits of the changed files in one request. Each file costs a request to the forge. */
 export const MAX_SERVICE_FILES = 300;
@@ -28,7 +29,8 @@ export async function buildServiceRequest(
 ): Promise<{ readonly request: ServiceRequest; readonly gap?: Incomplete }> {
   const { task, manifest, toolContext, parts } = step;
   const { event, general, assignment, documents = [] } = task;
-  const { data, ...facts } = selectFacts(event);
+  const pullRequest = await loadPullRequest(step);
+  const { data, ...facts } = selectFacts({ ...event, data: { ...event.data, ...omitUndefined({ pullRequest }) } });
   const { files, gap } = change === undefined ? {} : await readFiles(change, step);
   const texts = documents.map(({ heading, text }) => ({ about: heading, text: parts.redact(text) }));
   const request = {
