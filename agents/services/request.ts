@@ -13,7 +13,7 @@ import { describeUnread, findSkipReason, lacksPatch } from '../repository/diff/c
 import type { ReviewScope } from '../repository/diff/scope.ts';
 import { createFileReader } from '../repository/file-reader.ts';
 import { type FileTexts, maskFile } from './mask-file.ts';
-import { loadPullRequest } from './thread.ts';
+import { loadEarlierComments, loadPullRequest } from './thread.ts';
 
 /** Limits of the changed files in one request. Each file costs a request to the forge. */
 export const MAX_SERVICE_FILES = 300;
@@ -46,6 +46,7 @@ export async function buildServiceRequest(
     ...omitUndefined({
       labels: isLabelling(manifest, parts) ? manifest.labels : undefined,
       files,
+      comments: await loadEarlierComments(step),
       documents: texts.length > 0 ? texts : undefined,
     }),
   };

@@ -15,6 +15,17 @@ export interface ServiceFile {
   readonly content?: string;
 }
 
+/** A comment on the issue or pull request. One on a line has its `path` and `line`. */
+export interface ServiceComment {
+  readonly author: string;
+  /** The mesh wrote it, for this general or another. */
+  readonly by_mesh: boolean;
+  readonly created_at: string;
+  readonly body: string;
+  readonly path?: string;
+  readonly line?: number;
+}
+
 /** What a service gets: the request of `POST /process`, with additions. */
 export interface ServiceRequest extends ProcessRequest {
   /** The same in every repetition of the call, on any node. */
@@ -27,6 +38,8 @@ export interface ServiceRequest extends ProcessRequest {
   /** The labels that the answer may set. */
   readonly labels?: readonly string[];
   readonly files?: readonly ServiceFile[];
+  /** The earlier comments, oldest first. */
+  readonly comments?: readonly ServiceComment[];
   /** Further texts, such as the log of a failed job, or the general's open proposal. */
   readonly documents?: readonly { readonly about: string; readonly text: string }[];
 }

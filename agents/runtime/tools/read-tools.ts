@@ -69,22 +69,33 @@ export async function readComments(
   forge: Forge,
   isReadable: (path: string) => boolean = () => true,
 ): Promise<string> {
-  const below = await forge.comments(issueRef, toolContext.signal);
-  const onLines = toolContext.isPullRequest
-    ? await forge.reviewComments(issueRef, toolContext.signal)
-    : { items: [], cut: false };
-  const readable = onLines.items.filter(({ path }) => path === undefined || isReadable(path));
-  const all = [...below.items, ...readable].sort((a, b) => compareText(a.createdAt, b.createdAt));
+  const { all, isCut, hasExcluded } = await loadComments(issueRef, toolContext, forge, isReadable);
   return formatListResult('COMMENTS', all.toReversed(), toolContext.redact, {
     maxItems: MAX_COMMENTS,
     kept: 'newest',
     isReversed: true,
     repository: toolContext.repository,
     notes: [
-      ...(below.cut || onLines.cut ? [INCOMPLETE_LIST_NOTE] : []),
-      ...(readable.length < onLines.items.length ? ['Comments on excluded files are omitted.'] : []),
+      ...(isCut ? [INCOMPLETE_LIST_NOTE] : []),
+      ...(hasExcluded ? ['Comments on excluded files are omitted.'] : []),
     ],
   });
+}
+
+/** Returns the comments below an issue or pull request and those on its readable files, oldest first. */
+export async function loadComments(
+  issueRef: IssueRef,
+  toolContext: ToolContext,
+  forge: Forge,
+  isReadable: (path: string) => boolean,
+) {
+  const below = await forge.comments(issueRef, toolContext.signal);
+  const onLines = toolContext.isPullRequest
+    ? await forge.reviewComments(issueRef, toolContext.signal)
+    : { items: [], cut: false };
+  const readable = onLines.items.filter(({ path }) => path === undefined || isReadable(path));
+  const all = [...below.items, ...readable].sort((a, b) => compareText(a.createdAt, b.createdAt));
+  return { all, isCut: below.cut || onLines.cut, hasExcluded: readable.length < onLines.items.length };
 }
 
 export const READ_CHECKS = defineReadTool(

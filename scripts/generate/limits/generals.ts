@@ -6,6 +6,7 @@ import { SMALL_DIFF_BYTES } from '../../../agents/review/default-workflow/prompt
 import { MAX_COMMITS } from '../../../agents/runtime/tools/files/line-history.ts';
 import { MAX_COMMENTS } from '../../../agents/runtime/tools/read-tools.ts';
 import { MAX_SERVICE_FILE_BYTES, MAX_SERVICE_FILES } from '../../../agents/services/request.ts';
+import { MAX_SERVICE_COMMENT_CHARS, MAX_SERVICE_COMMENTS } from '../../../agents/services/thread.ts';
 import { MAX_RUNNING_TRIALS } from '../../../agents/try/trial-server.ts';
 import { MAX_ANSWER_BYTES } from '../../../daemon/adapters/endpoints/service-fetch.ts';
 import { DEFAULT_MAX_CLONES } from '../../../daemon/adapters/git/reader/clone-cache.ts';
@@ -70,6 +71,8 @@ export const GENERAL_LIMITS: Limits = {
   Services: [
     ['`endpoints` of a node', `${MAX_ENDPOINTS}, for ${MAX_GENERALS} generals each`, 'The node does not start.'],
     ['Changed files in a request', filesAndSize(MAX_SERVICE_FILES, MAX_SERVICE_FILE_BYTES), 'The review is partial.'],
+    ['Comments in a request', count(MAX_SERVICE_COMMENTS), 'The oldest are omitted.'],
+    ['One of those comments', count(MAX_SERVICE_COMMENT_CHARS, 'characters'), 'It is truncated.'],
     ['Answer of a service', size(MAX_ANSWER_BYTES), 'The attempt fails.'],
   ],
   Trials: [

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { MAX_SERVICE_COMMENT_CHARS, MAX_SERVICE_COMMENTS } from '../../../agents/services/thread.ts';
 import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
-import { MemoryForge } from '../../fakes/memory-forge.ts';
+import { type ForgeContent, MemoryForge } from '../../fakes/memory-forge.ts';
 import { send, startService } from './http-service.ts';
 import { awaitEnd, bootWithService, offer } from './scene.ts';
 
@@ -51,3 +52,71 @@ for (const [id, when, event] of [
     );
   });
 }
+
+const TOKEN = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
+const MARKER = `\n\n<!-- mindmesh:hops=1 key=mm-${'0'.repeat(20)} -->`;
+
+function commentOf(id: number, body: string, author = 'octocat') {
+  return {
+    id: `${id}`,
+    author,
+    association: 'NONE',
+    isBot: false,
+    body,
+    createdAt: new Date(id * 1_000).toISOString(),
+  };
+}
+
+async function readSentComments(t: TestContext, event: ReturnType<typeof issueEvent>, content: ForgeContent) {
+  const { url, calls } = await startService(t, send({ analysis: '', findings: [] }));
+  const options = { forge: new MemoryForge(content), approvers: { isSelf: (login: string) => login === 'mesh' } };
+  const node = await bootWithService({ url }, 'when: [pull_request, issue_commented]', options);
+  await offer(node, event);
+  await awaitEnd(node);
+  return calls[0]?.body.comments ?? assert.fail('the request has no comments');
+}
+
+test('endpoint / request / a follow-up has the earlier comments and answers, masked and without hidden text', async (t) => {
+  const comments = [
+    commentOf(1, `I use ${TOKEN}`),
+    commentOf(2, `Which version?${MARKER}`, 'mesh'),
+    commentOf(3, `A copied marker.${MARKER}`),
+    commentOf(4, 'Version 2.'),
+    commentOf(5, 'A later comment.'),
+    commentOf(6, `A late answer.${MARKER}`, 'mesh'),
+  ];
+  const [first, ...others] = await readSentComments(t, commentEvent(4, 'Version 2.'), { comments });
+  assert.match(first?.body ?? '', /^I use (?!ghp_)/);
+  assert.deepEqual(
+    others.map(({ body, by_mesh }) => [body, by_mesh]),
+    [
+      ['Which version?', true],
+      ['A copied marker.', false],
+      ['A late answer.', true],
+    ],
+  );
+});
+
+test('endpoint / request / a long thread loses its oldest comments, and a long comment its end', async (t) => {
+  const comments = Array.from({ length: MAX_SERVICE_COMMENTS + 1 }, (_, id) => commentOf(id, `Comment ${id}.`));
+  comments.push(commentOf(900, 'word '.repeat(MAX_SERVICE_COMMENT_CHARS)));
+  const sent = await readSentComments(t, commentEvent(901, 'And now?'), { comments });
+  assert.deepEqual([sent.length, sent[0]?.body], [MAX_SERVICE_COMMENTS, 'Comment 2.']);
+  assert.match(sent.at(-1)?.body ?? '', new RegExp(`^word .{1,${MAX_SERVICE_COMMENT_CHARS - 'word '.length}}$`));
+});
+
+test('endpoint / request / a review has the comments on lines, except those on excluded files', async (t) => {
+  const sent = await readSentComments(t, pullRequestEvent(), {
+    files: { 'a.py': 'x = 1\n', '.mindmesh.yaml': 'reviews:\n  paths: ["!private/"]\n' },
+    changed: [CHANGED],
+    comments: [commentOf(2, 'Ready.')],
+    reviewComments: ['a.py', 'private/keys.py'].map((path) => ({ ...commentOf(1, 'Why?'), path, line: 1 })),
+  });
+  assert.deepEqual(
+    sent.map(({ body, path, line }) => [body, path, line]),
+    [
+      ['Why?', 'a.py', 1],
+      ['Ready.', undefined, undefined],
+    ],
+  );
+});
