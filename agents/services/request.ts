@@ -4,6 +4,7 @@ import { computeDigest } from '#protocols/ids.ts';
 import { isPointer } from '#protocols/repositories/file-mode.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { parseDiffLines } from '#roles/text/diff/lines.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { redactJson } from '#roles/text/secrets/redact.ts';
 import { selectFacts } from '../context/prompts/prompt.ts';
@@ -70,10 +71,15 @@ async function readFiles({ change, isCut }: ReviewScope, { toolContext, parts }:
     bytes += Buffer.byteLength(`${patch ?? ''}${content ?? ''}`);
     const isWhole =
       hasRoom && bytes <= MAX_SERVICE_FILE_BYTES && !lacksPatch(file) && (content !== undefined || !hasContent);
-    if (isWhole) files.push({ path, previous_path: previousPath, status, ...(await mask(path, { patch, content })) });
+    const facts = { path, previous_path: previousPath, status, changed_lines: listAddedLines(patch) };
+    if (isWhole) files.push({ ...facts, ...(await mask(path, { patch, content })) });
     else unread.push(file);
   }
   const isComplete = unread.length === 0 && !isCut;
   const gap = { state: 'partial', cause: 'size', unread: describeUnread(unread, wanted.length) } as const;
   return { files, gap: isComplete ? undefined : gap };
+}
+
+function listAddedLines(patch = ''): number[] {
+  return parseDiffLines(patch).flatMap(({ text, line }) => (text.startsWith('+') && line) || []);
 }

@@ -1,4 +1,4 @@
-"""Lints the changed Python files of a pull request. Needs `ruff` in PATH. See docs/services.md."""
+"""Lints the changed lines of Python in a pull request. Needs `ruff` in PATH. See docs/services.md."""
 import json
 import os
 import subprocess
@@ -11,11 +11,14 @@ RUFF = ["ruff", "check", "--isolated", "--no-cache", "--exit-zero", "--select=F"
 def lint(file):
     command = [*RUFF, f"--stdin-filename={file['path']}", "-"]
     ruff = subprocess.run(command, input=file["content"].encode(), stdout=subprocess.PIPE, check=True, timeout=60)
+    changed = set(file["changed_lines"])
     return [
         # A finding of `high` or `critical` fails the check.
         {"severity": "high", "title": each["message"], "detail": each["url"] or "",
          "where": file["path"], "line": each["location"]["row"]}
         for each in json.loads(ruff.stdout)
+        # An old warning elsewhere in the file must not block this change.
+        if changed.intersection(range(each["location"]["row"], each["end_location"]["row"] + 1))
     ]
 
 

@@ -11,6 +11,8 @@ export interface ServiceFile {
   readonly status: string;
   /** Unified diff without file headers. */
   readonly patch?: string;
+  /** Numbers of the lines of `content` that the change added or replaced. */
+  readonly changed_lines: readonly number[];
   /** The whole file after the change. */
   readonly content?: string;
 }

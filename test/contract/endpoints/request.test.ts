@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { MAX_SERVICE_COMMENT_CHARS, MAX_SERVICE_COMMENTS } from '../../../agents/services/thread.ts';
-import { issueEvent, pullRequestEvent } from '../../fakes/events.ts';
+import { issueEvent, meshEvent, pullRequestEvent } from '../../fakes/events.ts';
 import { type ForgeContent, MemoryForge } from '../../fakes/memory-forge.ts';
 import { send, startService } from './http-service.ts';
 import { awaitEnd, bootWithService, offer } from './scene.ts';
@@ -9,7 +9,7 @@ import { awaitEnd, bootWithService, offer } from './scene.ts';
 test('endpoint / request / the events of one subject share a context on any node, and another subject has another', async (t) => {
   const { url, calls } = await startService(t, send({ analysis: 'Fine.' }));
   const [first, other] = [issueEvent(), issueEvent({ number: 2 }, { subject: 'acme/app#2' })];
-  for (const event of [first, { ...first, id: `${first.id}0` }, other]) {
+  for (const event of [first, meshEvent({ ...first, id: `${first.id}0` }), other]) {
     const node = await bootWithService({ url });
     await offer(node, event);
     await awaitEnd(node);
@@ -118,5 +118,22 @@ test('endpoint / request / a review has the comments on lines, except those on e
       ['Why?', 'a.py', 1],
       ['Ready.', undefined, undefined],
     ],
+  );
+});
+
+test('endpoint / request / a file names its added and replaced lines, and none that only surrounds them', async (t) => {
+  const { url, calls } = await startService(t, send({ analysis: '', findings: [] }));
+  const patch = '@@ -1,3 +1,4 @@\n a\n-b\n+B\n+++B\n c\n@@ -8,3 +9,2 @@\n h\n-i\n-j\n+J\n\\ No newline at end of file';
+  const removed = { ...CHANGED, path: 'old.py', status: 'removed', patch: '@@ -1 +0,0 @@\n-x = 1' } as const;
+  const forge = new MemoryForge({
+    files: { 'a.py': 'a\nB\n++B\nc\nd\ne\nf\ng\nh\nJ' },
+    changed: [{ ...CHANGED, patch }, removed],
+  });
+  const node = await bootWithService({ url }, 'when: pull_request', { forge });
+  await offer(node, pullRequestEvent());
+  await awaitEnd(node);
+  assert.deepEqual(
+    calls[0]?.body.files?.map(({ changed_lines }) => changed_lines),
+    [[2, 3, 10], []],
   );
 });
