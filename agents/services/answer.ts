@@ -17,6 +17,7 @@ import { unlessRefused } from '../context/task/unless-refused.ts';
 import { listSkippedFiles } from '../repository/diff/changed-files.ts';
 import { locateFinding } from '../repository/diff/locate.ts';
 import type { ReviewScope } from '../repository/diff/scope.ts';
+import { describeUnknownField } from './unknown-fields.ts';
 
 const MAX_PROBLEM_CHARS = 500;
 
@@ -74,6 +75,8 @@ function parseAnswer(raw: unknown, context: AnswerContext, { manifest, parts }: 
       endpoint,
       problem: `its answer is invalid: ${truncate(parts.redact(problem), MAX_PROBLEM_CHARS)}`,
     });
+  const unknown = describeUnknownField(raw);
+  if (unknown !== undefined) throw refuse(unknown);
   const schema = manifest.data
     ? ServiceAnswerSchema.extend({ data: compileDataSchema(manifest.data) })
     : ServiceAnswerSchema;

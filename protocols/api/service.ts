@@ -46,7 +46,7 @@ export interface ServiceRequest extends ProcessRequest {
   readonly documents?: readonly { readonly about: string; readonly text: string }[];
 }
 
-const ServiceFindingSchema = FindingSchema.omit({ isByRules: true }).extend({ detail: z.string().default('') });
+export const ServiceFindingSchema = FindingSchema.omit({ isByRules: true }).extend({ detail: z.string().default('') });
 
 /** What a service answers: the response of `POST /process`, with additions. Only the text is required. */
 export const ServiceAnswerSchema = z.object({

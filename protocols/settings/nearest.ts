@@ -18,7 +18,7 @@ function isPrefix(word: string, candidate: string): boolean {
  * Number of edits between two words (optimal string alignment). Unlike in the Levenshtein distance, swapping neighbours
  * is one edit, so that `prot` is close to `port`.
  */
-function editDistance(a: string, b: string): number {
+export function editDistance(a: string, b: string): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
   for (let i = 1; i <= a.length; i++) {

@@ -38,3 +38,30 @@ test('endpoint / answer / a finding outside the change keeps its place, if that 
     ['jobs/export.py:1', 'jobs/report.py:2', 'units.py:3', undefined, undefined],
   );
 });
+
+for (const [id, answer, message] of [
+  ['an error', { error: 'cargo is not installed' }, /`error`: "cargo is not installed"/],
+  ['only an error', { analysis: undefined, error: { code: 5 } }, /`error`: {"code":5}/],
+  ['a misspelled field', { degarded: true }, /`degarded`.*`degraded`/],
+  ['a field in another case', { Degraded: 'It crashed.', degraded: null }, /`Degraded`.*`degraded`/],
+  ['a misspelled field of a finding', { findings: [FINDING, { ...FINDING, lnie: 3 }] }, /`findings.1.lnie`.*`line`/],
+  ['a misspelled field of a proposal', { proposal: { title: 'A', text: 'B', manuel: 'C' } }, /`proposal.manuel`/],
+] as const) {
+  test(`endpoint / answer / ${id} fails the attempt, and is named`, async (t) => {
+    assert.match((await review(t, answer)).error?.message ?? '', message);
+  });
+}
+
+for (const [id, answer] of [
+  ['a null error', { error: null, degarded: null }],
+  ['an empty error', { error: '' }],
+  ['an empty object as its error', { error: {} }],
+  ['words of its own', { date: '2026-01-02', errors: 1, upgraded: [], tables: 2, model: 'small' }],
+  ['a finding with words of its own', { findings: [{ ...FINDING, link: 'https://lint.test/F1', column: 2, end: 9 }] }],
+  ['a similar word beside the known one', { findings: [{ ...FINDING, detail: 'A', details: { rule: 'F1' } }] }],
+] as const) {
+  test(`endpoint / answer / one with ${id} is accepted`, async (t) => {
+    const { result, error } = await review(t, answer);
+    assert.deepEqual([error, result?.read, result?.incomplete], [undefined, 'model', undefined]);
+  });
+}
