@@ -40,7 +40,7 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
   const { manifest, task, parts } = step;
   // Masked before it is truncated: a partial secret is not recognised.
   const given = redactJson(parseAnswer(raw, context, step), parts.redact) as ServiceAnswer;
-  const { analysis: text, findings, recommendations, confidence, degraded, labels, proposal, data } = given;
+  const { analysis: text, findings, recommendations, confidence, degraded, labels, proposal, obsolete, data } = given;
   const problem = degraded && truncate(degraded, MAX_PROBLEM_CHARS);
   const incomplete = gap ?? (problem ? { state: 'partial' as const, cause: 'unchecked', problem } : undefined);
   const summary = text.trim() || 'NO_REPLY';
@@ -52,7 +52,9 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
     labels: isLabelling(manifest, parts) ? labels : undefined,
     data: manifest.data && data,
   });
-  const proposed = proposal ?? (isNoReply(answer) ? undefined : { title: manifest.title, text });
+  const proposed = proposal === undefined && !isNoReply(answer) ? { title: manifest.title, text } : proposal;
+  // The text is posted as the reason.
+  const withdraws = obsolete && !isNoReply(answer);
   const skipped = listSkippedFiles(change?.change ?? []);
   const caveats = task.documents?.flatMap((each) => each.caveats ?? []) ?? [];
   return {
@@ -64,7 +66,7 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
     ...(isReview && change && { read: 'model' }),
     ...(caveats.length > 0 && { caveats }),
     ...(skipped.length > 0 && { skipped }),
-    ...(isProposing(manifest, task.event) && { proposed }),
+    ...(isProposing(manifest, task.event) && (proposed ? { proposed } : withdraws && { withdraws })),
   };
 }
 

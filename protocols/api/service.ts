@@ -57,7 +57,10 @@ export const ServiceAnswerSchema = z.object({
   /** Why the service could not do all of the work. */
   degraded: z.string().optional(),
   labels: z.array(z.string()).default([]),
-  proposal: ProposalTextSchema.optional(),
+  /** Null keeps the open proposal as it is. */
+  proposal: ProposalTextSchema.nullish(),
+  /** Without a proposal: the open one no longer applies. compat: 0.4.0 ignores it, so it may have another type. */
+  obsolete: z.boolean().optional().catch(undefined),
   data: z.unknown().optional(),
 });
 export type ServiceAnswer = z.infer<typeof ServiceAnswerSchema>;

@@ -52,6 +52,35 @@ for (const [id, [output, answer, title]] of Object.entries(CAMPAIGNS)) {
   });
 }
 
+for (const [id, second, comments] of [
+  ['a null proposal keeps the open one', { analysis: 'As last week.', proposal: null }, []],
+  ['an obsolete proposal gets the reason', { analysis: 'It is done.', proposal: null, obsolete: true }, [true]],
+] as const) {
+  test(`endpoint / campaign / ${id}`, async (t) => {
+    const { repository, forge, options } = await openForge();
+    const answers = [{ analysis: '', proposal: PROPOSAL }, second];
+    const { url } = await startService(t, (response) => send(answers.shift())(response));
+    const node = await bootWithService({ url }, `${CAMPAIGN}\noutput: issue`, options);
+    const about = { type: REPOSITORY_TASK_TYPE, kind: 'other', subject: `${repository}@generals/${GENERAL}` };
+    for (const run of [0, 1]) {
+      const event = meshEvent({ ...about, id: `github:run-${run}`, data: { defaultBranch: 'main' } });
+      await offerAlert(node, event, 0, GENERAL);
+      assert.equal((await awaitEnd(node, run)).error, undefined);
+    }
+    const [issue = assert.fail(), ...others] = (await forge.ownIssues?.({ repository }, SIGNAL)) ?? [];
+    const { items } = await forge.comments({ repository, number: issue.number }, SIGNAL);
+    assert.deepEqual(
+      [
+        issue.title,
+        issue.body.includes(PROPOSAL.text),
+        others,
+        items.map(({ body }) => body.includes(second.analysis)),
+      ],
+      [PROPOSAL.title, true, [], comments],
+    );
+  });
+}
+
 for (const [output, comments] of [
   ['comment', 1],
   ['label', 0],
