@@ -7,6 +7,8 @@ export const DefinedReviewerSchema = z.object({
   isApplied: z.literal(true).optional(),
   /** It reviews only some paths, so it is no evidence for other files. */
   hasPaths: z.literal(true).optional(),
+  /** A service answers for it. */
+  hasService: z.literal(true).optional(),
 });
 export type DefinedReviewer = z.infer<typeof DefinedReviewerSchema>;
 

@@ -109,3 +109,22 @@ test('failing services / skips neither wait for the pause after a 503, nor end i
   assert.match(checkAt(github.stateOf(draft).head)?.title ?? '', /starts when the draft is marked as ready/);
   assert.ok((calls.schema?.length ?? 0) <= before + 1);
 });
+
+test('failing services / removing the general releases the checks that waited for it, and no others (W12)', async () => {
+  const { mesh, apply, fill, check, checkAt, github } = await openOffice();
+  await apply(SERVICES);
+  const waiting = await fill(3);
+  await apply(['schema']);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(waiting.map(check), ['pending', 'pending', 'pending', 'success', 'success', 'success']);
+  await apply([]);
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(
+    new Set(waiting.map((number) => checkAt(github.stateOf(number).head)?.title)),
+    new Set(
+      [2, 3].map(
+        (version) => `Reviewed: no open findings; changed by definitions version ${version}, applied by alice`,
+      ),
+    ),
+  );
+});

@@ -88,7 +88,11 @@ export async function loadOpenFindings(
   const found = listUnfixedAt(head, recorded, current);
   const hasUnlisted = findUnlisted(review, recorded, published) || hasLostRemark(review, current, recorded);
   // Generals other than reviewers may add remarks too, such as the deployment general.
-  const histories = review.events.flatMap(({ history }) => (history && !history.settled ? [history] : []));
+  const histories = review.events.flatMap(({ history }) =>
+    history && !history.settled
+      ? { ...history, tasks: history.tasks.filter(({ general }) => !review.withdrawn?.includes(general)) }
+      : [],
+  );
   const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
   const caveats = formatCaveats(selectReviewsForHead(head, recorded.reviews), redact);
   const isShownElsewhere = service === undefined || service.serves('comment') || service.serves('review');

@@ -11,10 +11,17 @@ export function findDefinedReviewer(general: string, commit: Commit): DefinedRev
   return versions.length === 0 ? undefined : Object.assign({}, ...versions);
 }
 
-/** Whether a Markdown reviewer holds the check, and no node is working on its review. */
+/**
+ * Whether a Markdown reviewer holds the check, and its review may never end: no node is working on it, or it is up to a
+ * service, which may hang.
+ */
 export function isStalled({ defined, state, reason, cause }: GeneralProgress): boolean {
   const isAdvancing = (reason === 'queued' || reason === 'running') && cause !== REVIEW_CAUSES.offline;
-  return defined !== undefined && (state === 'pending' || state === 'given-up') && !isAdvancing;
+  return (
+    defined !== undefined &&
+    (state === 'pending' || state === 'given-up') &&
+    (!isAdvancing || defined.hasService === true)
+  );
 }
 
 /**

@@ -3,7 +3,6 @@ import type { PullRequest } from '#protocols/events/event.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
-import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import type { PollProblem } from '#roles/aggregator/poll/poller.ts';
 import { WorkQueue } from '#roles/background/work-queue.ts';
 import type { Feed } from '#roles/ports/forge/feed.ts';
@@ -14,6 +13,7 @@ import { resolveKnownName, resolveSubjectName } from '#roles/replica/tables/repo
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { mayChangeSettings } from '../../repository/diff/review-scope.ts';
 import { listMergedByOverride } from '../overrides/merged.ts';
+import { listRouteDigests } from '../queries/exclusions.ts';
 import { loadReconciliationStart } from '../queries/reconciliation-start.ts';
 import { listReviewStates, loadReviewState, type ReviewStateParts } from '../queries/review-state.ts';
 import { getSubjectRepository, pullCommitKey } from '../tables/pulls.ts';
@@ -45,6 +45,8 @@ export const RECONCILE_INTERVAL_MS = 5 * MINUTE_MS;
 const START_DELAY_MS = 15_000;
 /** Delay before a repository with unfinished work is compared again. */
 const FOLLOW_UP_MS = 30_000;
+/** No record reports that an orchestrator has other routes. */
+const ROUTES_INTERVAL_MS = 10_000;
 /** The tasks of one event end within moments of each other. */
 const DEBOUNCE_MS = 3_000;
 /** For all repositories together. A read costs up to nine requests. */
@@ -72,8 +74,9 @@ export class Reconciler {
   readonly #suspects = new Set<string>();
   readonly #queue: WorkQueue;
   #isStarted = false;
-  /** A node with a model has started, and may be the one that reviews wait for. */
-  #hasNewModel = false;
+  #cancelWatch: (() => void) | undefined;
+  /** A node with a model has started, or the routes have changed: pending reviews may have waited for that. */
+  #hasMeshChanged = false;
   /** Repositories with failed reviews, by their name in subjects, and the monotonic time of the next search. */
   #failing = { names: new Set<string>(), until: Number.NEGATIVE_INFINITY };
 
@@ -91,9 +94,11 @@ export class Reconciler {
   start(): void {
     this.#isStarted = true;
     this.#schedule(START_DELAY_MS);
+    this.#watchRoutes();
   }
 
   stop(): Promise<void> {
+    this.#cancelWatch?.();
     return this.#queue.stop();
   }
 
@@ -110,13 +115,22 @@ export class Reconciler {
     );
   }
 
+  /** Whoever removes a reviewer expects the checks that wait for it to be released now. */
+  #watchRoutes(before = ''): void {
+    const routes = listRouteDigests(this.#parts.roster, this.#options.self.org).join() || before;
+    this.#cancelWatch = this.#parts.runtime.after(ROUTES_INTERVAL_MS, () => this.#watchRoutes(routes));
+    if (before === '' || before === routes) return;
+    this.#hasMeshChanged = true;
+    this.#schedule(0);
+  }
+
   #onRecord(record: MeshRecord): void {
     const subject = this.#findSuspect(record);
     const isNewModel = record.type === 'card' && !record.isGoodbye && Boolean(record.card.models?.length);
     const isNewSettings = record.type === 'event' && mayChangeSettings(record.event);
     if (isNewSettings) this.#suspects.add(resolveSubjectName(record.event, this.#parts.tables));
     else if (subject !== undefined) this.#suspects.add(getSubjectRepository(subject));
-    else if (isNewModel) this.#hasNewModel = true;
+    else if (isNewModel) this.#hasMeshChanged = true;
     else return;
     this.#schedule(DEBOUNCE_MS);
   }
@@ -171,7 +185,7 @@ export class Reconciler {
     });
     const names = new Set(connected.map(({ name }) => name));
     for (const name of this.#watches.keys()) if (!names.has(name)) this.#watches.delete(name);
-    if (this.#hasNewModel) await this.#suspectRuleReviews();
+    if (this.#hasMeshChanged) await this.#suspectUnfinishedReviews();
     const suspects = new Set(this.#suspects);
     this.#suspects.clear();
     const start = await loadReconciliationStart(self, tables);
@@ -207,11 +221,11 @@ export class Reconciler {
     return this.#failing.names;
   }
 
-  async #suspectRuleReviews(): Promise<void> {
-    this.#hasNewModel = false;
-    for (const { subject, generals } of (await listReviewStates(this.#parts)).items) {
-      const isDue = generals.some(({ reason, cause }) => reason === 'lost' && cause === REVIEW_CAUSES.rules);
-      if (isDue) this.#suspects.add(getSubjectRepository(subject));
+  async #suspectUnfinishedReviews(): Promise<void> {
+    this.#hasMeshChanged = false;
+    for (const { subject, state } of (await listReviewStates(this.#parts)).items) {
+      const isWaiting = state === 'pending' || state === 'given-up';
+      if (isWaiting) this.#suspects.add(getSubjectRepository(subject));
     }
   }
 

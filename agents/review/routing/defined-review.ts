@@ -20,7 +20,15 @@ export function describeDefinedReview(
     reviewers: reviewers.flatMap(({ general }) => {
       const { manifest, isApplied } = generals.get(general) ?? {};
       if (manifest === undefined) return [];
-      return [{ general, ...(isApplied && { isApplied }), ...(manifest.appliesTo && { hasPaths: true as const }) }];
+      const hasService = manifest.endpoint !== undefined && { hasService: true as const };
+      return [
+        {
+          general,
+          ...(isApplied && { isApplied }),
+          ...(manifest.appliesTo && { hasPaths: true as const }),
+          ...hasService,
+        },
+      ];
     }),
     omitted: local.map(({ general }) => general).filter((name) => !reviewers.some(({ general }) => general === name)),
     restricted: reviewers.filter(isRestricted).map(({ general }) => general),
