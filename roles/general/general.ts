@@ -79,6 +79,13 @@ export interface GeneralParts extends SessionsParts, Pick<ScreeningParts, 'skips
   readonly dispatcher: Dispatcher;
 }
 
+export interface ServiceBacklog {
+  readonly general: string;
+  readonly endpoint: string;
+  /** Time since one of the general's calls last began or ended. */
+  readonly silentMs: number;
+}
+
 /** A quota may be raised, or a service started, at any time, so owners retry soon. */
 const PAUSE_RETRY_MS = 5_000;
 export const DRAIN_MS = 12_000;
@@ -331,6 +338,15 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       capacity,
       ...this.#stats.of(name),
     }));
+  }
+
+  /** Lists the generals whose tasks wait behind calls to a service, which may pass its probes and still never answer. */
+  listBacklogs(): ServiceBacklog[] {
+    const now = this.#parts.runtime.monotonic();
+    return this.#options.generals.flatMap(({ name: general, endpoint }) => {
+      if (endpoint === undefined || this.#queue.queued(general) === 0 || this.#queue.running(general) === 0) return [];
+      return { general, endpoint, silentMs: now - (this.#executions.activeAt(general) ?? now) };
+    });
   }
 
   /** Why the general's circuit is open or half-open, if it is. */

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConcernFacts } from '../../operator/health/concerns/concern.ts';
+import { checkSilentServices } from '../../operator/health/concerns/services.ts';
 import type { ServiceRequest } from '../../protocols/api/service.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
@@ -127,4 +129,27 @@ test('failing services / removing the general releases the checks that waited fo
       ),
     ),
   );
+});
+
+test('failing services / status names a silent service only while tasks wait for it', async () => {
+  const { mesh, apply, open, timeOtherPull, repair } = await openOffice();
+  const listProblems = () =>
+    checkSilentServices({ serviceBacklogs: mesh.nodeOf('staff').general?.listBacklogs() } as ConcernFacts).map(
+      ({ problem }) => problem,
+    );
+  await apply(['locales']);
+  open('locales');
+  await mesh.pass(2 * MINUTE_MS);
+  assert.deepEqual(listProblems(), []);
+  open('locales');
+  open('locales');
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(listProblems(), []);
+  await mesh.pass(MINUTE_MS);
+  // A skip is no answer of the service.
+  await timeOtherPull();
+  assert.match(listProblems().join(), /^the service locales has not answered/);
+  repair();
+  await mesh.pass(SOON_MS);
+  assert.deepEqual(listProblems(), []);
 });

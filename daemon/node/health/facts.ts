@@ -63,6 +63,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       : [],
     defined: roles.routes.current().generals,
     endpointOutages: roles.endpointHealth?.outages,
+    serviceBacklogs: roles.general?.listBacklogs(),
     model: {
       configured: roles.model !== undefined,
       problem: roles.model?.problem,

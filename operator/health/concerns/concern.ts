@@ -4,6 +4,7 @@ import type { EventId, PeerId } from '#protocols/ids.ts';
 import type { QuotaState } from '#protocols/orgs/border.ts';
 import type { JoinRefusalReason } from '#protocols/orgs/enrolment.ts';
 import type { NodeCard } from '#protocols/presence.ts';
+import type { ServiceBacklog } from '#roles/general/general.ts';
 import type { PressureStage } from '#roles/policy/pressure.ts';
 import type { FailingHook } from '#roles/ports/ingest.ts';
 import type { DuplicateNode, Member } from '#roles/ports/mesh/roster.ts';
@@ -103,6 +104,7 @@ export interface ConcernFacts {
   readonly defined?: ReadonlyMap<string, { readonly manifest: { readonly endpoint?: string } }>;
   /** The services of this node that fail their probes, by endpoint. */
   readonly endpointOutages?: ReadonlyMap<string, { readonly error: MeshError }>;
+  readonly serviceBacklogs?: readonly ServiceBacklog[];
   readonly model: {
     readonly configured: boolean;
     /** Why the last call failed; absent while the model works. */

@@ -49,6 +49,7 @@ import {
   checkNotices,
   checkPolicy,
   checkPublishing,
+  checkSilentServices,
   checkSplitReviewers,
 } from './services.ts';
 import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDamage } from './store.ts';
@@ -113,6 +114,7 @@ const NODE_CHECKS: Checks = {
   'missing-model': exceptInDemo(checkMissingModel),
   model: checkModel,
   endpoints: checkEndpoints,
+  'silent-services': checkSilentServices,
   'disabled-effects': exceptInDemo(checkDisabledEffects),
   ingest: checkIngest,
   sweeps: checkSweeps,

@@ -2,6 +2,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment, GITHUB as GITHUB_FORGE, meetsNeed } from '#protocols/work/capabilities.ts';
 import { GITEA } from '#roles/policy/forges/gitea.ts';
@@ -92,6 +93,16 @@ export function checkEndpoints({ endpointOutages }: ConcernFacts): Concern[] {
     ...withSubject(name, warning('endpoint', error.message, error.fix)),
     explains: [`unavailable-services/endpoint/${name}`],
   }));
+}
+
+/** A long call alone is no problem. A failed probe already names the service. */
+export function checkSilentServices({ serviceBacklogs = [], endpointOutages }: ConcernFacts): Concern[] {
+  return serviceBacklogs.flatMap(({ general, endpoint, silentMs }) => {
+    if (silentMs < MINUTE_MS || endpointOutages?.has(endpoint)) return [];
+    const problem = `the service ${endpoint} has not answered ${general} for over a minute, and further tasks are waiting`;
+    const fix = `Check whether the service hangs, and restart it. If its work takes this long, raise \`concurrency\` of the endpoint ${endpoint}.`;
+    return { ...withSubject(general, warning('endpoint', problem, fix)), explains: ['oldest-open-event'] };
+  });
 }
 
 export function checkDisabledEffects({ unposted = [] }: ConcernFacts): Concern[] {

@@ -44,6 +44,7 @@ export class Executions<J extends Job> {
   readonly #parts: ExecutionsParts<J>;
   readonly #running = new Set<Promise<void>>();
   readonly #controllers = new Map<J, AbortController>();
+  readonly #activeAt = new Map<string, number>();
   #isShutDown = false;
   #isStopping = false;
 
@@ -71,6 +72,11 @@ export class Executions<J extends Job> {
   begin(job: J): void {
     const general = this.#options.generals.find(({ name }) => name === job.general);
     if (general !== undefined) this.#track(this.#run(job, general));
+  }
+
+  /** Returns the monotonic time at which a task last took or freed one of the general's places. */
+  activeAt(general: string): number | undefined {
+    return this.#activeAt.get(general);
   }
 
   /** Starts nothing more, waits at most `ms` for running jobs, and aborts the rest. */
@@ -108,7 +114,9 @@ export class Executions<J extends Job> {
 
   async #run(job: J, general: OfferedGeneral): Promise<void> {
     const controller = new AbortController();
+    const markActive = () => job.isExempt || this.#activeAt.set(job.general, this.#parts.runtime.monotonic());
     this.#controllers.set(job, controller);
+    markActive();
     try {
       this.#parts.onChange();
       if (await this.#tryBegin(job)) await this.#perform(job, general, controller.signal);
@@ -117,6 +125,7 @@ export class Executions<J extends Job> {
       if (!this.#isShutDown) throw error;
     } finally {
       this.#controllers.delete(job);
+      markActive();
       this.#parts.queue.end(job);
       this.#parts.onChange(job);
       this.pump();

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
+import { checkEndpoints, checkSilentServices } from '../../../../operator/health/concerns/services.ts';
 import { HealthChannel, type HealthChannelParts } from '../../../../operator/notices/health/health-channel.ts';
 import { MAX_PROBLEMS, ProblemWatch } from '../../../../operator/notices/health/problem-watch.ts';
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import type { Notice } from '../../../../protocols/effects/notice.ts';
+import { MeshError } from '../../../../protocols/errors.ts';
 import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { cardOf } from '../../../fakes/cards.ts';
@@ -89,6 +92,20 @@ test('health notices / a lasting problem is posted once with its fix, repeated r
     'Resolved: day 7',
   ]);
   assert.equal(chat.messages[0]?.text, 'On a: day 0\nFix: Fix it.');
+});
+
+test('health notices / a service that is down and one that hangs are each named once', async () => {
+  const error = new MeshError('endpoint-unavailable', { endpoint: 'lint', problem: 'ECONNREFUSED' });
+  const facts = {
+    endpointOutages: new Map([['lint', { error }]]),
+    serviceBacklogs: ['lint', 'scan'].map((name) => ({ general: name, endpoint: name, silentMs: MINUTE_MS })),
+  } as unknown as ConcernFacts;
+  const chat = openChat('a');
+  await chat.pass(20, [...checkEndpoints(facts), ...checkSilentServices(facts)]);
+  assert.deepEqual(
+    chat.titles().map((title) => /service \w+ (is unavailable|has not answered)/.exec(title)?.[0]),
+    ['service lint is unavailable', 'service scan has not answered'],
+  );
 });
 
 test('health notices / a warning that becomes an error, and a second problem, are posted', async () => {
