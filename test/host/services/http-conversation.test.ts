@@ -37,7 +37,7 @@ test('services / over HTTP, the third answer on an issue uses what the first com
   }
   await shop.awaitComment(1, 'Answer 3 is for version 7.');
   assert.deepEqual(
-    requests.at(-1)?.comments?.map(({ body }) => body.split('\n')[0]),
+    requests.at(-1)?.comments?.map(({ body }) => /^Answer .*/m.exec(body)?.[0] ?? body),
     ['I run version 7.', 'Answer 1 is for any version.', 'It is on Linux.', 'Answer 2 is for version 7.'],
   );
   assert.doesNotMatch(JSON.stringify(requests), /<!--/);
