@@ -74,10 +74,14 @@ export class Shop {
     await this.#init(command, `${model} ${options}`);
   }
 
-  /** Sets up a node without a model, and adds the service at this port to its endpoints. */
-  async initWithService(name: string, port: number): Promise<void> {
+  async initWithoutModel(): Promise<void> {
     const options = `--provider none --webhook-url ${this.webhookUrl} --no-wait`;
     await this.#init(`mindmesh init ${this.giteaUrl}/acme/shop`, options);
+  }
+
+  /** Sets up a node without a model, and adds the service at this port to its endpoints. */
+  async initWithService(name: string, port: number): Promise<void> {
+    await this.initWithoutModel();
     this.configure(`endpoints: [{ name: ${name}, url: "http://127.0.0.1:${port}" }]`);
   }
 

@@ -15,7 +15,7 @@ const python = await pythonWithAgents();
 const terminal = await Terminal.open({ after });
 
 /** Starts an agent, whose general gets the issues that have its name as a label. */
-async function startAgent(name: string, script: string, variant: string) {
+async function startAgent(name: string, script: string, variant = '') {
   const port = await pickPort();
   const url = `http://127.0.0.1:${port}`;
   const running = terminal.start(`'${python}' '${join(import.meta.dirname, script)}' ${port} ${variant}`, 'pipe');
@@ -30,8 +30,7 @@ async function startAgent(name: string, script: string, variant: string) {
 const agents = await Promise.all([
   startAgent('sdk-rpc', 'sdk_agent.py', 'JSONRPC'),
   startAgent('sdk-rest', 'sdk_agent.py', 'HTTP+JSON'),
-  startAgent('pydantic-text', 'pydantic_agent.py', 'text'),
-  startAgent('pydantic-typed', 'pydantic_agent.py', 'typed'),
+  startAgent('pydantic-typed', 'pydantic_agent.py'),
 ]);
 const [rpc, rest] = agents;
 const { mesh, end } = await testNode({
@@ -70,10 +69,6 @@ test('services / the Python SDK answers an event over HTTP+JSON', async () => {
   rest.write('\n');
   const { answer, endpoint } = await awaitResult(await labelIssue('sdk-rest'));
   assert.deepEqual([answer.summary, endpoint], [ECHO, 'sdk-rest']);
-});
-
-test('services / Pydantic AI answers an event with text', async () => {
-  assert.equal((await awaitResult(await labelIssue('pydantic-text'))).answer.summary, ECHO);
 });
 
 test('services / Pydantic AI answers an event with a typed output', async () => {

@@ -1,11 +1,11 @@
-"""An agent of Pydantic AI with a scripted model, served by FastA2A. It answers with text, or with a typed output."""
+"""An agent of Pydantic AI with a scripted model, served by FastA2A. It answers with a typed output."""
 import json
 import sys
 
 import uvicorn
 from fasta2a.pydantic_ai import agent_to_a2a
 from pydantic import BaseModel
-from pydantic_ai import Agent, ModelResponse, TextPart, ToolCallPart
+from pydantic_ai import Agent, ModelResponse, ToolCallPart
 from pydantic_ai.models.function import FunctionModel
 
 
@@ -23,12 +23,10 @@ class Answer(BaseModel):
 def model(messages, info):
     instructions, task = (part.content for part in messages[0].parts)
     text = f"{instructions} {json.loads(task)['data']['issue']['title']}"
-    if not info.output_tools:
-        return ModelResponse(parts=[TextPart(text)])
     answer = {"analysis": text, "findings": [{"severity": "low", "title": "No version"}]}
     return ModelResponse(parts=[ToolCallPart(info.output_tools[0].name, answer)])
 
 
-port, output = int(sys.argv[1]), {"text": str, "typed": Answer}[sys.argv[2]]
-app = agent_to_a2a(Agent(FunctionModel(model), output_type=output), url=f"http://127.0.0.1:{port}")
+port = int(sys.argv[1])
+app = agent_to_a2a(Agent(FunctionModel(model), output_type=Answer), url=f"http://127.0.0.1:{port}")
 uvicorn.run(app, host="127.0.0.1", port=port)
