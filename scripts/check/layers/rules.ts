@@ -100,7 +100,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'roles/*/', imports: [OWN, ...RULES_AND_PORTS, 'roles/replica/'] },
     ...AGENT_ORDER.map((path, index) => ({ path, imports: [...MESH, ...AGENT_ORDER.slice(0, index + 1)] })),
     // These join the capabilities. Any other directory needs a place in `CAPABILITIES`.
-    ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/try/'].map((path) => ({
+    ...['agents/handlers.ts', 'agents/set-handlers.ts', 'agents/skips-service.ts', 'agents/try/'].map((path) => ({
       path,
       imports: [...MESH, 'agents/'],
     })),
