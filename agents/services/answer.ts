@@ -38,8 +38,9 @@ export interface AnswerContext {
 export async function toServiceAnalysis(raw: unknown, context: AnswerContext, step: StepContext): Promise<Analysis> {
   const { endpoint, change, isReview, gap } = context;
   const { manifest, task, parts } = step;
+  const isText = typeof raw === 'string';
   // Masked before it is truncated: a partial secret is not recognised.
-  const given = redactJson(parseAnswer(raw, context, step), parts.redact) as ServiceAnswer;
+  const given = redactJson(parseAnswer(isText ? { analysis: raw } : raw, context, step), parts.redact) as ServiceAnswer;
   const { analysis: text, findings, recommendations, confidence, degraded, labels, proposal, obsolete, data } = given;
   const problem = degraded && truncate(degraded, MAX_PROBLEM_CHARS);
   const incomplete = gap ?? (problem ? { state: 'partial' as const, cause: 'unchecked', problem } : undefined);
@@ -52,7 +53,8 @@ export async function toServiceAnalysis(raw: unknown, context: AnswerContext, st
     labels: isLabelling(manifest, parts) ? labels : undefined,
     data: manifest.data && data,
   });
-  const proposed = proposal === undefined && !isNoReply(answer) ? { title: manifest.title, text } : proposal;
+  // JSON could have had a proposal, so its `analysis` is only a report.
+  const proposed = isText && !isNoReply(answer) ? { title: manifest.title, text } : proposal;
   // The text is posted as the reason.
   const withdraws = obsolete && !isNoReply(answer);
   const skipped = listSkippedFiles(change?.change ?? []);

@@ -57,8 +57,8 @@ export const ServiceAnswerSchema = z.object({
   /** Why the service could not do all of the work. */
   degraded: z.string().optional(),
   labels: z.array(z.string()).default([]),
-  /** Null keeps the open proposal as it is. */
-  proposal: ProposalTextSchema.nullish(),
+  /** Without it, the open proposal stays as it is. */
+  proposal: ProposalTextSchema.optional(),
   /** Without a proposal: the open one no longer applies. compat: 0.4.0 ignores it, so it may have another type. */
   obsolete: z.boolean().optional().catch(undefined),
   data: z.unknown().optional(),

@@ -1,6 +1,6 @@
 import type { ServiceRequest } from '#protocols/api/service.ts';
 
-/** An answer that is not validated yet, or the id of a task that the service is still working on. */
+/** A plain text or JSON that is not validated yet, or the id of a task that the service is still working on. */
 export type ServiceReply = { readonly answer: unknown } | { readonly remoteId: string };
 
 /**

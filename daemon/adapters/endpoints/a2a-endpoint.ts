@@ -157,5 +157,5 @@ function toAnswer(all: readonly Part[]): unknown {
   if (isObject(data)) return texts.length > 0 ? { analysis: text, ...data } : data;
   const json = text.trim().replace(/^```(?:json)?\n(.*)\n```$/s, '$1');
   // Broken JSON, or no part at all, must not pass for a text without findings.
-  return json.startsWith('{') || texts.length === 0 ? parseJson(json) : { analysis: text };
+  return json.startsWith('{') || texts.length === 0 ? parseJson(json) : text;
 }

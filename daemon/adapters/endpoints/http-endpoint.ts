@@ -20,7 +20,7 @@ export function createHttpEndpoint(options: EndpointOptions): Endpoint {
         throw failed(name, `it responded to POST ${url.pathname} with HTTP ${status}: ${quote(text)}`);
       // Small servers often send JSON without its type. Broken JSON must not pass for a text without findings.
       const isJson = type.includes('json') || /^\s*\{/.test(text);
-      if (!isJson && /^text\/(plain|markdown)/.test(type)) return { answer: { analysis: text } };
+      if (!isJson && /^text\/(plain|markdown)/.test(type)) return { answer: text };
       const answer = parseJson(text);
       if (answer !== undefined) return { answer };
       throw failed(name, `its answer is neither valid JSON nor text/plain: ${quote(text)}`);

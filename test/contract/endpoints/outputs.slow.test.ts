@@ -22,7 +22,8 @@ async function openForge() {
 
 /** The output, the answer, and the title of the issue. */
 const CAMPAIGNS = {
-  'only text is proposed as an issue': ['issue', { analysis: PROPOSAL.text }, 'Helper'],
+  'only text is proposed as an issue': ['issue', PROPOSAL.text, 'Helper'],
+  'JSON without a proposal proposes nothing': ['issue', { analysis: 'All links work.' }, undefined],
   'a proposal becomes a brief that no waiver covers': [
     'pull-request',
     { analysis: '', proposal: PROPOSAL },
@@ -33,7 +34,7 @@ const CAMPAIGNS = {
 for (const [id, [output, answer, title]] of Object.entries(CAMPAIGNS)) {
   test(`endpoint / campaign / ${id}`, async (t) => {
     const { repository, forge, options } = await openForge();
-    const { url, calls } = await startService(t, send(answer));
+    const { url, calls } = await startService(t, send(answer, 200, { 'content-type': 'text/plain' }));
     const node = await bootWithService({ url }, `${CAMPAIGN}\noutput: ${output}`, options);
     const about = { type: REPOSITORY_TASK_TYPE, kind: 'other', subject: `${repository}@generals/${GENERAL}` };
     await offerAlert(node, meshEvent({ ...about, data: { defaultBranch: 'main' } }), 0, GENERAL);
