@@ -12,6 +12,7 @@ import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
 import type { Result } from '#protocols/work/result.ts';
 import type { AppliedSet } from '../ports/applied-definitions.ts';
+import type { ServiceBacklog } from '../ports/endpoints.ts';
 import type { Dispatcher, DispatchHandler } from '../ports/mesh/dispatcher.ts';
 import type { Meter } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
@@ -77,13 +78,6 @@ export interface GeneralParts extends SessionsParts, Pick<ScreeningParts, 'skips
    */
   readonly isReady?: () => boolean;
   readonly dispatcher: Dispatcher;
-}
-
-export interface ServiceBacklog {
-  readonly general: string;
-  readonly endpoint: string;
-  /** Time since one of the general's calls last began or ended. */
-  readonly silentMs: number;
 }
 
 /** A quota may be raised, or a service started, at any time, so owners retry soon. */

@@ -17,5 +17,13 @@ export interface Endpoint {
   cancel?(remoteId: string): Promise<void>;
 }
 
+/** A general whose tasks wait behind calls to its service. */
+export interface ServiceBacklog {
+  readonly general: string;
+  readonly endpoint: string;
+  /** Time since one of the general's calls last began or ended. */
+  readonly silentMs: number;
+}
+
 /** Returns the endpoint of that name, if the node's configuration lets the general use it (T14). */
 export type FindEndpoint = (name: string, general: string) => Endpoint | undefined;
