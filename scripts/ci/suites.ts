@@ -135,7 +135,7 @@ const TABLE = {
     tools: ['bwrap', 'make', 'ssh', '/usr/sbin/sshd', '/usr/share/keyrings/debian-archive-keyring.gpg'],
   },
   services: {
-    about: 'generals that are services: the Python SDK of A2A, Pydantic AI, and a linter on Gitea',
+    about: 'generals that are services: the Python SDK of A2A, Google ADK, Pydantic AI, and a linter on Gitea',
     minutes: 3,
     isForRelease: true,
     paths: [
