@@ -1,6 +1,6 @@
 import { CodeRetrieval } from '../../daemon/adapters/git/retrieval/code-retrieval.ts';
 import type { Embedder } from '../../daemon/adapters/git/retrieval/embeddings.ts';
-import { classifyFile, findExclusionByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
+import { classifyFile, isExcludedByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
 import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
 import type { FileKind, IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -51,14 +51,14 @@ export class AskedIndex {
     const { read, leftOut } = await this.#retrieval.update(INDEX, files);
     const ms = performance.now() - began;
     this.#filesRead += read;
-    const out = new Set(leftOut.map(({ path }) => path));
+    const out = new Set(leftOut);
     this.#paths = new Set(files.map(({ path }) => path).filter((path) => !out.has(path)));
     return ms;
   }
 
   /** Returns the recall, or nothing if the commit is not a usable query for these kinds of files. */
   async ask({ subject, changed }: Commit, among: readonly FileKind[]): Promise<readonly number[]> {
-    const isWanted = (path: string) => findExclusionByName(path) === undefined && among.includes(classifyFile(path));
+    const isWanted = (path: string) => !isExcludedByName(path) && among.includes(classifyFile(path));
     const wanted = changed.filter((path) => isWanted(path) && this.#paths.has(path));
     if (!isQuestion(subject) || wanted.length === 0 || wanted.length > MOST_CHANGED) return [];
     const began = performance.now();

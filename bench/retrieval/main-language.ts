@@ -1,4 +1,4 @@
-import { classifyFile, findExclusionByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
+import { classifyFile, isExcludedByName } from '../../daemon/adapters/git/retrieval/file-kinds.ts';
 
 /** File extensions of one language, or of languages that are used together. */
 const TOGETHER: readonly (readonly string[])[] = [
@@ -12,7 +12,7 @@ const TOGETHER: readonly (readonly string[])[] = [
 export function mainLanguageOf(paths: readonly string[]): readonly string[] {
   const counts = new Map<readonly string[], number>();
   const single = new Map<string, readonly string[]>();
-  for (const path of paths.filter((each) => isCode(each) && findExclusionByName(each) === undefined)) {
+  for (const path of paths.filter((each) => isCode(each) && !isExcludedByName(each))) {
     const ending = endingOf(path);
     const language = TOGETHER.find((endings) => endings.includes(ending)) ?? single.get(ending) ?? [ending];
     single.set(ending, language);

@@ -58,7 +58,7 @@ describe('the index', () => {
     const retrieval = opened();
     const read: string[] = [];
     const first = await retrieval.update('o/r', filesOf(FILES, read));
-    assert.deepEqual(first, { read: 4, kept: 0, leftOut: [{ path: 'package-lock.json', why: 'lock' }] });
+    assert.deepEqual(first, { read: 4, kept: 0, leftOut: ['package-lock.json'] });
     read.length = 0;
     const { 'src/worker.ts': _, ...rest } = FILES;
     const changed = {
@@ -85,18 +85,14 @@ describe('the index', () => {
     };
     const read: string[] = [];
     const { leftOut } = await retrieval.update('o/r', filesOf(texts, read));
-    assert.deepEqual(leftOut, [
-      { path: 'b.bin.ts', why: 'binary' },
-      { path: 'c.ts', why: 'too-large' },
-      { path: 'e.ts', why: 'too-many' },
-    ]);
+    assert.deepEqual(leftOut, ['b.bin.ts', 'c.ts', 'e.ts']);
     assert.deepEqual(read, ['a.ts', 'b.bin.ts', 'd.ts']);
     assert.deepEqual(await retrieval.update('o/r', filesOf(texts, read)), { read: 0, kept: 2, leftOut });
     const full = await opened({ indexChars: 20 }).update(
       'o/r',
       filesOf({ 'a.ts': 'const a = 1;', 'b.ts': 'const b = 1;' }),
     );
-    assert.deepEqual(full.leftOut, [{ path: 'b.ts', why: 'index-full' }]);
+    assert.deepEqual(full.leftOut, ['b.ts']);
   });
 
   test('retrieval / index / a thousand updates of one file leave no trace of the old ones', async () => {

@@ -40,33 +40,9 @@ export interface IndexUpdate {
   readonly read: number;
   /** Number of files that were indexed already. */
   readonly kept: number;
-  /** Files that no search finds, each with the reason. */
-  readonly leftOut: readonly SkippedFile[];
+  /** Paths of the files that no search finds. */
+  readonly leftOut: readonly string[];
 }
-
-export interface SkippedFile {
-  readonly path: string;
-  readonly why: SkipReason;
-}
-
-/**
- * Reason why a file is not in the index:
- * - binary: no text, by name or content
- * - lock: versions written by a package manager
- * - generated: marked as such by its name or its first lines
- * - vendored: third-party code
- * - minified: lines that nobody reads
- * - too-large, too-many, index-full: a limit of the index
- */
-export type SkipReason =
-  | 'binary'
-  | 'lock'
-  | 'generated'
-  | 'vendored'
-  | 'minified'
-  | 'too-large'
-  | 'too-many'
-  | 'index-full';
 
 export interface SearchHit {
   readonly path: string;

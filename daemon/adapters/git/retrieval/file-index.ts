@@ -1,6 +1,6 @@
 import MiniSearch, { type SearchResult } from 'minisearch';
-import type { FileKind, IndexedFile, IndexUpdate, SkippedFile, SkipReason } from '#roles/ports/code/retrieval.ts';
-import { classifyFile, findExclusionByName, findExclusionByText } from './file-kinds.ts';
+import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
+import { classifyFile, isExcludedByName, isExcludedByText } from './file-kinds.ts';
 import type { RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';
 import { extractTerms } from './terms.ts';
@@ -40,8 +40,8 @@ export class FileIndex {
     autoVacuum: false,
   });
   readonly #files = new Map<string, StoredFile>();
-  /** Files that were excluded because of their text. They are not read again until they change. */
-  readonly #excluded = new Map<string, { readonly hash: string; readonly why: SkipReason }>();
+  /** Hashes of the files that were excluded because of their text, by path. They are not read again until they change. */
+  readonly #excluded = new Map<string, string>();
   #chars = 0;
 
   constructor(bounds: RetrievalBounds) {
@@ -50,13 +50,12 @@ export class FileIndex {
 
   async update(files: readonly IndexedFile[]): Promise<IndexUpdate> {
     this.#retainOnly(new Set(files.map(({ path }) => path)));
-    const leftOut: SkippedFile[] = [];
+    const leftOut: string[] = [];
     const counts = { read: 0, kept: 0 };
     for (const file of files) {
-      const why = this.#findExclusion(file) ?? (await this.#indexFile(file, counts));
-      if (why === undefined) continue;
+      if (!this.#isExcluded(file) && (await this.#indexFile(file, counts))) continue;
       this.#remove(file.path);
-      leftOut.push({ path: file.path, why });
+      leftOut.push(file.path);
     }
     return { ...counts, leftOut };
   }
@@ -83,30 +82,27 @@ export class FileIndex {
     return [...this.#files.keys()];
   }
 
-  #findExclusion({ path, hash, bytes }: IndexedFile): SkipReason | undefined {
-    const byName = findExclusionByName(path);
-    if (byName !== undefined) return byName;
-    if (bytes !== undefined && bytes > this.#bounds.fileBytes) return 'too-large';
-    const excluded = this.#excluded.get(path);
-    if (excluded?.hash === hash) return excluded.why;
-    return !this.#files.has(path) && this.#files.size >= this.#bounds.files ? 'too-many' : undefined;
+  #isExcluded({ path, hash, bytes }: IndexedFile): boolean {
+    if (isExcludedByName(path) || this.#excluded.get(path) === hash) return true;
+    if (bytes !== undefined && bytes > this.#bounds.fileBytes) return true;
+    return !this.#files.has(path) && this.#files.size >= this.#bounds.files;
   }
 
-  async #indexFile(file: IndexedFile, counts: { read: number; kept: number }): Promise<SkipReason | undefined> {
+  /** Returns whether the file is in the index afterwards. */
+  async #indexFile(file: IndexedFile, counts: { read: number; kept: number }): Promise<boolean> {
     const { path, hash } = file;
     if (this.#files.get(path)?.hash === hash) {
       counts.kept += 1;
-      return undefined;
+      return true;
     }
     const text = await file.read();
     counts.read += 1;
     this.#remove(path);
-    const why = text.length > this.#bounds.fileBytes ? 'too-large' : findExclusionByText(text);
-    if (why !== undefined) this.#excluded.set(path, { hash, why });
+    if (text.length > this.#bounds.fileBytes || isExcludedByText(text)) this.#excluded.set(path, hash);
     // Not cached as excluded, because the removal of another file may make room.
-    else if (this.#chars + text.length > this.#bounds.indexChars) return 'index-full';
+    else if (this.#chars + text.length > this.#bounds.indexChars) return false;
     else this.#add(path, { hash, text, kind: classifyFile(path) });
-    return why;
+    return this.#files.has(path);
   }
 
   #add(path: string, file: StoredFile): void {

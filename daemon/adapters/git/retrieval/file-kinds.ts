@@ -1,4 +1,4 @@
-import type { FileKind, SkipReason } from '#roles/ports/code/retrieval.ts';
+import type { FileKind } from '#roles/ports/code/retrieval.ts';
 
 const LOCK_FILES =
   /(^|\/)(package-lock\.json|npm-shrinkwrap\.json|yarn\.lock|pnpm-lock\.yaml|bun\.lockb?|deno\.lock|Cargo\.lock|Gemfile\.lock|poetry\.lock|uv\.lock|Pipfile\.lock|composer\.lock|mix\.lock|go\.sum|flake\.lock|packages\.lock\.json)$/;
@@ -8,18 +8,10 @@ const GENERATED =
 const MINIFIED = /[.-]min\.(js|css|mjs)$/;
 const BINARY =
   /\.(png|jpe?g|gif|webp|avif|ico|bmp|tiff?|pdf|zip|gz|tgz|bz2|xz|zst|7z|jar|war|class|so|dylib|dll|exe|bin|wasm|woff2?|ttf|otf|eot|mp[34]|webm|ogg|wav|mov|sqlite3?|db|pyc|o|a|keystore|p12|pfx|der|gguf|parquet)$/i;
-/** The order matters: a lock file below vendor/ counts as a lock file. */
-const EXCLUSIONS_BY_NAME: readonly (readonly [RegExp, SkipReason])[] = [
-  [LOCK_FILES, 'lock'],
-  [VENDORED, 'vendored'],
-  [GENERATED, 'generated'],
-  [MINIFIED, 'minified'],
-  [BINARY, 'binary'],
-];
 
-/** Returns why a file with this path is never worth indexing; undefined if it may be. */
-export function findExclusionByName(path: string): SkipReason | undefined {
-  return EXCLUSIONS_BY_NAME.find(([pattern]) => pattern.test(path))?.[1];
+/** True if a file with this path is never worth indexing. */
+export function isExcludedByName(path: string): boolean {
+  return [LOCK_FILES, VENDORED, GENERATED, MINIFIED, BINARY].some((pattern) => pattern.test(path));
 }
 
 /** Marks that tools write in the first lines of generated files: https://go.dev/s/generatedcode, or `@generated`. */
@@ -28,11 +20,11 @@ const HEAD_CHARS = 1_000;
 /** Average characters per line. Prose without line breaks stays far below. */
 const MINIFIED_LINE_CHARS = 1_000;
 
-export function findExclusionByText(text: string): SkipReason | undefined {
-  if (text.includes('\0')) return 'binary';
-  if (GENERATED_MARKER.test(text.slice(0, HEAD_CHARS))) return 'generated';
+/** True if the text is binary, generated or minified. */
+export function isExcludedByText(text: string): boolean {
+  if (text.includes('\0') || GENERATED_MARKER.test(text.slice(0, HEAD_CHARS))) return true;
   const lines = text.split('\n').length;
-  return text.length / lines > MINIFIED_LINE_CHARS ? 'minified' : undefined;
+  return text.length / lines > MINIFIED_LINE_CHARS;
 }
 
 const DOCUMENT = /\.(md|mdx|markdown|rst|txt|adoc|org|html?)$|(^|\/)(README|LICENSE|NOTICE|AUTHORS|CONTRIBUTING)$/i;

@@ -4,8 +4,8 @@ import { mergeSmallChunks, splitIntoBlocks } from '../../../../../../daemon/adap
 import { fuseRankings } from '../../../../../../daemon/adapters/git/retrieval/code-retrieval.ts';
 import {
   classifyFile,
-  findExclusionByName,
-  findExclusionByText,
+  isExcludedByName,
+  isExcludedByText,
 } from '../../../../../../daemon/adapters/git/retrieval/file-kinds.ts';
 import { chooseSnippets } from '../../../../../../daemon/adapters/git/retrieval/snippets.ts';
 import { stem } from '../../../../../../daemon/adapters/git/retrieval/stem.ts';
@@ -73,7 +73,8 @@ describe('kinds of files', () => {
     'vendors/a.ts': undefined,
   } as const;
   for (const [path, why] of Object.entries(LEFT_OUT)) {
-    test(`retrieval / files / ${path} is ${why ?? 'indexed'}`, () => assert.equal(findExclusionByName(path), why));
+    test(`retrieval / files / ${path} is ${why ?? 'indexed'}`, () =>
+      assert.equal(isExcludedByName(path), why !== undefined));
   }
   const KINDS = {
     'src/worker.ts': 'code',
@@ -102,7 +103,7 @@ describe('kinds of files', () => {
   ] as const;
   for (const [text, why] of TEXTS) {
     test(`retrieval / files / the text ${JSON.stringify(text.slice(0, 20))} is ${why ?? 'indexed'}`, () =>
-      assert.equal(findExclusionByText(text), why));
+      assert.equal(isExcludedByText(text), why !== undefined));
   }
 });
 
