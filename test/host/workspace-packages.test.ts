@@ -164,10 +164,8 @@ test('host / workspace / an added package gets into the lock file without the ad
       assert.deepEqual(await app.install(never), { lockFiles: [], added: [] });
       await app.write('package.json', APP['package.json']);
       const { added, lockFiles } = await app.install(never);
-      assert.deepEqual(
-        [added, lockFiles],
-        [['half'], [{ path: 'package-lock.json', text: await app.read('package-lock.json') }]],
-      );
+      const written = await app.run({ argv: ['cat', 'package-lock.json'] }, never);
+      assert.deepEqual([added, lockFiles], [['half'], [{ path: 'package-lock.json', text: written.output }]]);
       assert.match(lockFiles[0]?.text ?? '', /"resolved": "https:\/\/registry\.npmjs\.org\/half\.tgz"/);
       assert.deepEqual(await app.install(never), { lockFiles: [], added: ['half'] });
       assert.equal((await app.run({ argv: ['npm', 'test'] }, never)).exitCode, 0);

@@ -51,7 +51,7 @@ describe('a workspace', () => {
       for (const name of await readdir(parent)) await utimes(join(parent, name), 0, 0);
       const resumed = await open('resumed');
       await (await open('new')).close();
-      assert.equal(await resumed.read('kept.txt'), 'kept');
+      assert.match(await resumed.diff(), /^\+kept$/m);
       await resumed.close();
       assert.deepEqual(await readdir(parent), ['cache']);
     });
@@ -61,7 +61,6 @@ describe('a workspace', () => {
     await withForge(async ({ open }) => {
       const workspace = await open();
       assert.deepEqual(await workspace.files(), ['.gitignore', 'README.md', 'link.txt', 'src/a.ts', 'src/out']);
-      assert.equal(await workspace.read('src/a.ts'), FILES['src/a.ts']);
       await workspace.write('src/a.ts', 'export const a = 2;\n');
       await workspace.write('test/new/a.test.ts', 'test();\n');
       await workspace.write('ignored/x', 'no\n');
@@ -106,14 +105,13 @@ describe('a workspace', () => {
       const [name = ''] = await readdir(join(dir, 'workspaces'));
       const tree = join(dir, 'workspaces', name, 'tree');
       assert.ok((await lstat(join(tree, 'link.txt'))).isFile());
-      assert.equal(await workspace.read('link.txt'), '/etc/passwd');
+      assert.equal(await readFile(join(tree, 'link.txt'), 'utf8'), '/etc/passwd');
       await assert.rejects(workspace.write('src/out/x', 'x'), fails('path-outside'));
       // Includes links made by others.
       await symlink(dir, join(tree, 'elsewhere'));
       await symlink(join(dir, 'new'), join(tree, 'dangling'));
       for (const path of ['elsewhere/x', 'dangling', 'elsewhere']) {
         await assert.rejects(workspace.write(path, 'x'), fails('path-outside'), path);
-        await assert.rejects(workspace.read(path), fails('path-outside'), path);
       }
       assert.deepEqual((await readdir(dir)).sort(), ['acme', 'workspaces']);
     });
@@ -134,12 +132,11 @@ describe('a workspace', () => {
     'a//b',
     './a',
   ];
-  test('host / workspace / paths that lead outside or into .git are neither written, read nor removed', async () => {
+  test('host / workspace / paths that lead outside or into .git are neither written nor removed', async () => {
     await withForge(async ({ open }) => {
       const workspace = await open();
       for (const path of OUTSIDE) {
         await assert.rejects(workspace.write(path, 'x'), fails('path-outside'), JSON.stringify(path));
-        await assert.rejects(workspace.read(path), fails('path-outside'), JSON.stringify(path));
         await assert.rejects(workspace.remove(path), fails('path-outside'), JSON.stringify(path));
       }
     });
@@ -178,7 +175,6 @@ describe('a workspace', () => {
       async ({ open }) => {
         const workspace = await open();
         await assert.rejects(workspace.write('a', 'x'.repeat(11)), fails('workspace-full'));
-        await assert.rejects(workspace.read('src/a.ts'), fails('workspace-full'));
       },
       { bounds: { fileBytes: 10 } },
     );

@@ -47,11 +47,6 @@ export interface Workspace {
   files(): Promise<readonly string[]>;
   /** Returns the files of the base commit, for an index. Does not include later changes. */
   baseFiles(): Promise<readonly BaseFile[]>;
-  /**
-   * Returns undefined if no such text file exists. Does not follow links.
-   * @throws MeshError `path-outside`, or `workspace-full` if the file is too large
-   */
-  read(path: string): Promise<string | undefined>;
   /** @throws MeshError `path-outside` for `..`, absolute paths, `.git` and links, `workspace-full` */
   write(path: string, text: string): Promise<void>;
   /** Does nothing if the file does not exist. @throws MeshError `path-outside` */

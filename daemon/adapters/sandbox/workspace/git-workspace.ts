@@ -66,10 +66,6 @@ export class GitWorkspace implements Workspace {
     return files.map((file) => ({ ...file, read: () => git.run(['cat-file', 'blob', file.hash]) }));
   }
 
-  read(path: string): Promise<string | undefined> {
-    return this.#tree.read(path);
-  }
-
   write(path: string, text: string): Promise<void> {
     return this.#tree.write(path, text);
   }

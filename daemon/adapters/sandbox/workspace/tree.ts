@@ -5,7 +5,7 @@ import { MeshError } from '#protocols/errors.ts';
 import { splitSafePath } from '../../git/safe-path.ts';
 
 export interface TreeBounds {
-  /** Size limit for a file that is read or written. */
+  /** Size limit for a file that is written. */
   readonly fileBytes: number;
 }
 
@@ -19,19 +19,6 @@ export class Tree {
     this.#dir = options.dir;
     this.#repository = options.repository;
     this.#bounds = options.bounds;
-  }
-
-  async read(path: string): Promise<string | undefined> {
-    const { file, stats } = await this.#locate(path);
-    if (stats === undefined || !stats.isFile()) return undefined;
-    if (stats.size > this.#bounds.fileBytes) throw this.#tooLargeError(path, stats.size);
-    const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW);
-    try {
-      const text = (await handle.readFile()).toString('utf8');
-      return text.includes('\0') ? undefined : text;
-    } finally {
-      await handle.close();
-    }
   }
 
   async write(path: string, text: string): Promise<void> {
