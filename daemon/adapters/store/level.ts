@@ -1,4 +1,4 @@
-import { mkdir, statfs } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { Level } from 'level';
 import type { MeshError } from '#protocols/errors.ts';
 import type { SignedHead } from '#protocols/records/log-chain.ts';
@@ -40,8 +40,6 @@ export interface Store {
   modelCache(options: ModelCacheOptions, now: () => number): ModelCache;
   /** Checks the whole store. @param verify whether a head is signed by its origin */
   check(verify: (head: SignedHead) => boolean): Promise<CheckReport>;
-  /** Free bytes that this user may use. */
-  freeBytes(): Promise<number>;
   close(): Promise<void>;
 }
 
@@ -91,10 +89,6 @@ export async function openStore({ dir }: StoreOptions, { runtime, stalls }: Stor
         ...report,
         problems: [...report.problems, ...files.map(({ file, problem }) => ({ log: file, problem, isFile: true }))],
       };
-    },
-    freeBytes: async () => {
-      const { bavail, bsize } = await statfs(dir);
-      return bavail * bsize;
     },
     close: async () => {
       await loading;

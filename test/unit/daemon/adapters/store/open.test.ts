@@ -40,12 +40,6 @@ describe('store / open', () => {
     assert.equal((await stat(dir)).mode & 0o777, 0o700);
   });
 
-  test('reports the free bytes', async () => {
-    const store = await open(await tempDir());
-    assert.ok((await store.freeBytes()) > 0);
-    await store.close();
-  });
-
   test('a directory is locked while another process uses it, and free once that process is killed', async () => {
     const dir = await tempDir();
     const holder = runStoreChild(['hold', dir]);
