@@ -9,6 +9,8 @@ import { epochNumber, peerNamed } from '../fakes/cards.ts';
 export interface OpenDisk {
   readonly disk: Disk;
   readonly tables: BulkTables;
+  /** Returns the number of bytes that it takes. */
+  usedBytes(): Promise<number>;
   /** Closes it in good order and opens the same data again. */
   reopen(): Promise<OpenDisk>;
   close(): Promise<void>;
@@ -240,16 +242,16 @@ export function diskSuite(name: string, open: () => Promise<OpenDisk>): void {
       }
     });
 
-    on('the room that was taken is given back', async ({ disk }) => {
+    on('the room that was taken is given back', async ({ disk, usedBytes }) => {
       const noise = (i: number) => Buffer.from(Array.from({ length: 4_000 }, (_, j) => (i * 7_919 + j * j * 31) % 251));
       for (let i = 0; i < 200; i++) {
         await disk.commit({ batches: [{ ...batchOf(A, i, i + 1), records: [noise(i)] }], ops: [] });
       }
       await disk.reclaim();
-      const before = await disk.usedBytes();
+      const before = await usedBytes();
       await cut(disk, 190);
       await disk.reclaim();
-      assert.ok((await disk.usedBytes()) < before / 2);
+      assert.ok((await usedBytes()) < before / 2);
     });
   });
 

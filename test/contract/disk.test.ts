@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { measureDirectory } from '../../daemon/adapters/store/directory-size.ts';
 import { openStore } from '../../daemon/adapters/store/level.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { silentLogger } from '../fakes/runtime-lite.ts';
@@ -50,7 +51,13 @@ describe('disk / memory / power cut', () => {
 });
 
 function openMemory(disk: MemoryDisk): OpenDisk {
-  return { disk, tables: disk, reopen: async () => openMemory(disk.crash()), close: async () => {} };
+  return {
+    disk,
+    tables: disk,
+    usedBytes: () => disk.usedBytes(),
+    reopen: async () => openMemory(disk.crash()),
+    close: async () => {},
+  };
 }
 
 async function openLevel(dir: string): Promise<OpenDisk> {
@@ -58,6 +65,7 @@ async function openLevel(dir: string): Promise<OpenDisk> {
   return {
     disk: store.disk,
     tables: store.tables,
+    usedBytes: async () => (await measureDirectory(dir)).bytes,
     reopen: async () => {
       await store.close();
       return openLevel(dir);

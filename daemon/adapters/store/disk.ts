@@ -5,7 +5,6 @@ import { type LogId, logKey } from '#protocols/ids.ts';
 import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { Batch, CommitGroup, Disk, WriteWatch } from '#roles/ports/store/disk.ts';
 import type { AbsenceFilters } from './absence.ts';
-import { measureDirectory } from './directory-size.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
@@ -164,10 +163,6 @@ export class LevelDisk implements Disk {
       sublevels.segments.prefixKey(segmentRowKey(floor, seq), 'utf8', false);
     if (!isFileBacked(db)) return;
     for (const floor of floors) await db.compactRange(segmentKey(floor, 0), segmentKey(floor, floor.length));
-  }
-
-  async usedBytes(): Promise<number> {
-    return (await measureDirectory(this.#dir)).bytes;
   }
 
   async #write(batch: ReturnType<Database['batch']>): Promise<void> {

@@ -50,6 +50,4 @@ export interface Disk {
   record(log: LogId, seq: number): Promise<Uint8Array | undefined>;
   /** Returns the space of dropped records to the file system. Slow, so call it rarely. */
   reclaim(): Promise<void>;
-  /** Returns the number of bytes that the store takes on disk. */
-  usedBytes(): Promise<number>;
 }

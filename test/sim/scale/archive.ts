@@ -88,10 +88,6 @@ export class ArchiveDisk implements Disk {
   }
 
   async reclaim(): Promise<void> {}
-
-  async usedBytes(): Promise<number> {
-    return 0;
-  }
 }
 
 export const NO_TABLES: BulkTables = {

@@ -121,13 +121,6 @@ export class SimDisk implements Disk, Tables {
 
   async reclaim(): Promise<void> {}
 
-  async usedBytes(): Promise<number> {
-    return [...this.#logs.values()].reduce(
-      (sum, { records, floor }) => sum + bytesOf(records, floor?.length ?? 0, records.length),
-      0,
-    );
-  }
-
   async read(log: LogId, from: number, limits: { records: number; bytes: number }): Promise<Batch | undefined> {
     const { records, heads, floor } = this.#log(log);
     if (from < (floor?.length ?? 0)) return undefined;

@@ -19,7 +19,6 @@ export function withCommit(disk: Disk, commit: Disk['commit']): Disk {
     headAt: (log, length) => disk.headAt(log, length),
     record: (log, seq) => disk.record(log, seq),
     reclaim: () => disk.reclaim(),
-    usedBytes: () => disk.usedBytes(),
     commit,
   };
 }
