@@ -33,7 +33,6 @@ import { createRedactor, type Redact } from '#roles/text/secrets/redact.ts';
 import { OrgMembers } from '../adapters/credentials/org-members.ts';
 import { OrgPeers } from '../adapters/credentials/org-peers.ts';
 import { RevokedNodes } from '../adapters/credentials/revoked-nodes.ts';
-import { createStaticDiscovery } from '../adapters/mesh/discovery/static.ts';
 import { createDispatcher, type MeshDispatcher } from '../adapters/mesh/dispatch/dispatcher.ts';
 import { loadIdentity } from '../adapters/mesh/identity.ts';
 import { createMeshNode, type MeshNode } from '../adapters/mesh/node.ts';
@@ -192,7 +191,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
       identity,
       runtime,
       meter: metrics,
-      discovery: createStaticDiscovery(peers),
+      discovery: { peers: () => peers, onChange: () => undefined },
       sources: overlay.sources(),
       orgOf: (peer) => getRow(tables, 'cards', peer)?.card.org,
       members,

@@ -1,6 +1,5 @@
 // One mesh node in a process of its own, for tests that kill it. Settings come in the first argument, news go to the parent.
 
-import { createStaticDiscovery } from '../../daemon/adapters/mesh/discovery/static.ts';
 import { createDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { loadIdentity } from '../../daemon/adapters/mesh/identity.ts';
 import { createMeshNode } from '../../daemon/adapters/mesh/node.ts';
@@ -9,6 +8,7 @@ import { TOPICS } from '../../protocols/names.ts';
 import type { Logger } from '../../roles/ports/runtime.ts';
 import { type ChildSettings, ChildSettingsSchema, tellParent } from './child-protocol.ts';
 import { presenceOf } from './presence-of.ts';
+import { createStaticDiscovery } from './static-discovery.ts';
 
 async function run({ keyFile, port, peers }: ChildSettings): Promise<void> {
   const { identity, privateKey } = await loadIdentity(keyFile);

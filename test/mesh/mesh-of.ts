@@ -1,6 +1,5 @@
 import { privateKeyFromProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
-import { createStaticDiscovery, type StaticDiscovery } from '../../daemon/adapters/mesh/discovery/static.ts';
 import { createIdentity } from '../../daemon/adapters/mesh/ed25519.ts';
 import { createKey } from '../../daemon/adapters/mesh/identity.ts';
 import {
@@ -13,6 +12,7 @@ import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { Identity, Logger, Meter, Runtime } from '../../roles/ports/runtime.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { createStaticDiscovery, type StaticDiscovery } from './static-discovery.ts';
 
 export interface LogLine {
   readonly level: 'debug' | 'info' | 'warn' | 'error';

@@ -1,6 +1,6 @@
-import type { Discovery, KnownPeer } from './discovery.ts';
+import type { Discovery, KnownPeer } from '../../daemon/adapters/mesh/discovery/discovery.ts';
 
-/** The peers from the configuration. `replace` applies a reloaded one. */
+/** A list of peers that a test can replace, for example once their ports are known. */
 export interface StaticDiscovery extends Discovery {
   replace(peers: readonly KnownPeer[]): void;
 }
