@@ -59,8 +59,6 @@ export interface LogSyncStats {
   /** Links on which this node reads, and how many of them have caught up. */
   readonly links: number;
   readonly live: number;
-  /** Links on which other nodes read. */
-  readonly readers: number;
   /** Logs that a peer announced and that have not fully arrived yet. */
   readonly behind: number;
 }
@@ -231,7 +229,6 @@ export class LogSync {
     return {
       links: receivers.length,
       live: receivers.filter(({ isLive }) => isLive).length,
-      readers: this.#senders.size,
       behind: this.#gossip.countBehind(),
     };
   }
