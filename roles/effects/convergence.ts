@@ -28,11 +28,6 @@ const RESUME_WINDOW_MS = HOUR_MS;
 /** Minimum delay before the next check while the service is unavailable. */
 const UNAVAILABLE_RETRY_MS = 120_000;
 
-interface Watch {
-  readonly act: EffectDescriptor;
-  readonly cancel: () => void;
-}
-
 /**
  * Removes duplicate effects. Two nodes may have written the same one, in a partition or because one took over from
  * another that was only slow. A node that learns of the other's write checks again and reduces the copies to one (E2).
@@ -41,7 +36,8 @@ interface Watch {
 export class Convergence {
   readonly #options: ConvergenceOptions;
   readonly #parts: ConvergenceParts;
-  readonly #watched = new Map<string, Watch>();
+  /** Cancels the next check, by the key of the effect. */
+  readonly #watched = new Map<string, () => void>();
   readonly #stopping = new AbortController();
   readonly #pendingChecks = new Set<Promise<void>>();
 
@@ -59,7 +55,7 @@ export class Convergence {
 
   async stop(): Promise<void> {
     this.#stopping.abort();
-    for (const { cancel } of this.#watched.values()) cancel();
+    for (const cancel of this.#watched.values()) cancel();
     this.#watched.clear();
     await Promise.allSettled(this.#pendingChecks);
   }
@@ -80,14 +76,14 @@ export class Convergence {
   }
 
   #scheduleChecks(act: EffectDescriptor, [ms, ...remaining]: readonly number[]): void {
-    this.#watched.get(act.key)?.cancel();
+    this.#watched.get(act.key)?.();
     this.#watched.delete(act.key);
     if (ms === undefined) return;
     const cancel = this.#parts.runtime.after(ms, () => {
       this.#scheduleChecks(act, remaining);
       this.#track(this.#check(act));
     });
-    this.#watched.set(act.key, { act, cancel });
+    this.#watched.set(act.key, cancel);
   }
 
   async #check(act: EffectDescriptor): Promise<void> {
