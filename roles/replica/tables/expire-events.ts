@@ -85,7 +85,7 @@ export async function findOpenBelowFloor(
     row.origin === floor.origin && row.epoch === floor.epoch && row.seq < floor.length;
   return rows
     .filter(([, row]) => isCut(getNewestPosition(row, tables)))
-    .map(([key]) => parseEventKey(key))
+    .map(([key]) => EventIdSchema.parse(key))
     .filter((eventId) => !isReceivedAfter(eventId, cutoff, tables));
 }
 
@@ -126,8 +126,4 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
       .map((position) => remove('kept', positionKey(position))),
     ...EVENT_TABLES.map((table) => remove(table, eventId)),
   ];
-}
-
-function parseEventKey(key: string): EventId {
-  return EventIdSchema.parse(key);
 }
