@@ -6,22 +6,17 @@ const STANDARD_FIELDS = new Set(['level', 'time', 'pid', 'node', 'msg']);
 
 const COLOURS: Readonly<Record<string, 'yellow' | 'red'>> = { warn: 'yellow', error: 'red', fatal: 'red' };
 
-export interface LineStyle {
-  /** Default: colours if standard error supports them. */
-  readonly isPlain?: boolean;
-}
-
 /**
  * Pretty-prints a JSON log line: `14:05:09 warn cannot reach GitHub retryMs=5000`.
  * @param json anything else is returned as it is
  */
-export function formatPrettyLine(json: string, { isPlain = false }: LineStyle = {}): string {
+export function formatPrettyLine(json: string): string {
   const parsed = parseJson(json);
   if (parsed === undefined) return json;
   const entry = asObject(parsed);
   const { time, level, msg } = entry;
   const paint = (style: Parameters<typeof styleText>[0], text: string) =>
-    isPlain ? text : styleText(style, text, { stream: process.stderr });
+    styleText(style, text, { stream: process.stderr });
   const facts = Object.entries(entry).filter(([name]) => !STANDARD_FIELDS.has(name));
   const parts = [
     `${paint('dim', formatLocalTime(String(time)))} ${level === 'info' ? '' : `${paint(COLOURS[String(level)] ?? 'dim', String(level))} `}${msg}`,

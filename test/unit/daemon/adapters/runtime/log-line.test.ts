@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { stripVTControlCharacters } from 'node:util';
 import { formatPrettyLine } from '../../../../../daemon/adapters/runtime/log-line.ts';
 
 const entry = {
@@ -9,7 +10,7 @@ const entry = {
   node: 'n1',
   msg: 'listening',
 };
-const line = (more: object) => formatPrettyLine(`${JSON.stringify({ ...entry, ...more })}\n`, { isPlain: true });
+const line = (more: object) => stripVTControlCharacters(formatPrettyLine(`${JSON.stringify({ ...entry, ...more })}\n`));
 
 const CASES: readonly (readonly [what: string, more: object, expected: string])[] = [
   ['a message', {}, '14:05:09 listening\n'],
