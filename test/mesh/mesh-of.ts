@@ -34,7 +34,7 @@ export interface TestNode {
 }
 
 export async function newKey(): Promise<Ed25519PrivateKey> {
-  const { bytes } = await createKey();
+  const bytes = await createKey();
   const key = privateKeyFromProtobuf(Buffer.from(Buffer.from(bytes).toString(), 'base64'));
   if (key.type !== 'Ed25519') throw new Error('not an Ed25519 key');
   return key;

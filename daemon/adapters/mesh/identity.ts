@@ -2,9 +2,7 @@ import { readFile, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { generateKeyPair, privateKeyFromProtobuf, privateKeyToProtobuf } from '@libp2p/crypto/keys';
 import type { Ed25519PrivateKey } from '@libp2p/interface';
-import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
-import { type PeerId, parsePeerId } from '#protocols/ids.ts';
 import type { Identity } from '#roles/ports/runtime.ts';
 import { createFileAtomic } from '../../node/config/write-file.ts';
 import { createIdentity, isConsistentKeyPair } from './ed25519.ts';
@@ -15,28 +13,22 @@ export interface LoadedIdentity {
   readonly privateKey: Ed25519PrivateKey;
 }
 
-/** A new node key: its peer id, and the bytes of its key file. */
-export interface CreatedKey {
-  readonly peer: PeerId;
-  /** One line: base64 of libp2p's protobuf form of the private key. */
-  readonly bytes: Uint8Array;
-}
-
 /**
- /**
-  * Loads the node's Ed25519 key. The first call creates it, with mode 0600.
+ * Loads the node's Ed25519 key. The first call creates it, with mode 0600.
+ * @throws MeshError `secret-exposed` if other users can access the file, `key-damaged` if it holds no Ed25519
  * key, `secret-unreadable` if this user may not read it, `data-dir-unusable` if it cannot be created.
  */
 export async function loadIdentity(keyFile: string): Promise<LoadedIdentity> {
-  if (!(await exists(keyFile))) await writeOnce(keyFile, (await createKey()).bytes);
+  if (!(await exists(keyFile))) await writeOnce(keyFile, await createKey());
   const privateKey = parseKey(keyFile, await readSecret(keyFile));
   return { identity: createIdentity(privateKey), privateKey };
 }
 
-export async function createKey(): Promise<CreatedKey> {
+/** Returns the bytes of a new key file. It is one line: base64 of libp2p's protobuf form of the private key. */
+export async function createKey(): Promise<Uint8Array> {
   const key = await generateKeyPair('Ed25519');
   const text = Buffer.from(privateKeyToProtobuf(key)).toString('base64');
-  return { peer: parsePeerId(peerIdFromPrivateKey(key).toString()), bytes: Buffer.from(`${text}\n`) };
+  return Buffer.from(`${text}\n`);
 }
 
 async function exists(file: string): Promise<boolean> {

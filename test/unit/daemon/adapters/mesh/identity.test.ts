@@ -3,7 +3,7 @@ import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, beforeEach, test } from 'node:test';
-import { createKey, loadIdentity } from '../../../../../daemon/adapters/mesh/identity.ts';
+import { loadIdentity } from '../../../../../daemon/adapters/mesh/identity.ts';
 import { hasCode } from '../../../../../protocols/errors.ts';
 import { parsePeerId } from '../../../../../protocols/ids.ts';
 
@@ -84,13 +84,6 @@ test('mesh / identity / reports a directory that cannot be written', async () =>
     loadIdentity(below),
     (error) => hasCode(error, 'secret-unreadable') || hasCode(error, 'data-dir-unusable'),
   );
-});
-
-test('mesh / identity / a key from keygen loads with the peer id that keygen showed', async () => {
-  const { peer, bytes } = await createKey();
-  await loadIdentity(file);
-  await writeFile(file, bytes);
-  assert.equal((await loadIdentity(file)).identity.peer, peer);
 });
 
 test('mesh / identity / verifies signatures with nothing but the peer id', async () => {
