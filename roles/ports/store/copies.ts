@@ -23,6 +23,4 @@ export interface Copies {
    * record of another node's log only that node counts, because nothing is known about further copies.
    */
   stored(position: Position, requirement: CopyRequirement): Promise<boolean>;
-  /** Does the same for everything before the end of a log. */
-  whenStored(end: OwnLogEnd, requirement: CopyRequirement): Promise<boolean>;
 }

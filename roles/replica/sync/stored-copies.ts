@@ -37,6 +37,7 @@ export class StoredCopies implements Copies {
     return this.whenStored({ origin, epoch, length: seq + 1 }, requirement);
   }
 
+  /** Like `stored`, for everything before the end of a log. */
   whenStored(end: OwnLogEnd, { peers, withinMs }: CopyRequirement): Promise<boolean> {
     if (this.#isStored(end, peers)) return Promise.resolve(true);
     return new Promise((resolve) => {

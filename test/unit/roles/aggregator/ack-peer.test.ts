@@ -18,7 +18,6 @@ function build(options: AggregatorOptions = {}, { held = false } = {}) {
         asked.push({ seq, peers, answer });
         runtime.after(withinMs, () => answer(false));
       }),
-    whenStored: async () => false,
   };
   const parts = { journal, tables: journal.tables, blobs: keeperOf(), runtime, meter: silentMeter, copies };
   return { aggregator: new Aggregator(options, parts), journal, runtime, asked };
