@@ -27,14 +27,13 @@ import { findOwnUnposted } from './unposted.ts';
 export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts> {
   const { loaded, core, roles, keys, webhooks } = parts;
   const { config } = loaded;
-  const { card, runtime, roster, replica, logSync, pressure, mesh } = core;
+  const { card, roster, replica, logSync, pressure, mesh } = core;
   const closed = roles.aggregator?.closed;
   const log = replica.stats();
   const offered = roster.members().flatMap(({ presence }) => presence.card.generals.map(({ name }) => name));
   return {
     self: card,
     isDemo: config.node.demo,
-    now: runtime.monotonic(),
     // A busy machine may take long to start the process, and until then the node cannot discover peers.
     uptimeMs: mesh.listeningMs(),
     members: roster.members(),

@@ -65,8 +65,6 @@ export interface ConcernFacts {
   readonly strandedRuns?: readonly string[];
   /** The node belongs to `mindmesh dev`. */
   readonly isDemo?: boolean;
-  /** Monotonic milliseconds. */
-  readonly now: number;
   /** Time since this node could first receive messages from peers. */
   readonly uptimeMs: number;
   readonly members: readonly Member[];

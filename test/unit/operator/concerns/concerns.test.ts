@@ -19,7 +19,6 @@ const general = memberOf('gen', { offers: ['security-general'] });
 /** An aggregator of a whole mesh, five minutes after its start. */
 const HEALTHY: ConcernFacts = {
   self: cardOf('me', { roles: ['aggregator'] }),
-  now: 5 * MINUTE,
   uptimeMs: 5 * MINUTE,
   members: [memberOf('me', { roles: ['aggregator'] }), orchestrator, general],
   listed: [{ peer: peerNamed('boss') }, { peer: peerNamed('gen') }],
