@@ -11,8 +11,6 @@ import { type CredentialLogs, provePresence } from './proven-presence.ts';
 
 export interface RosterOptions {
   readonly self: PeerId;
-  /** Milliseconds after which an unreachable node is removed. Default 24 h. */
-  readonly forgetAfterMs?: number;
 }
 
 export interface RosterParts {
@@ -53,7 +51,7 @@ interface MemberEntry {
  * link with it arrive (W1). Kept in memory only, because the state is stale after a restart.
  */
 export class MeshRoster implements Roster {
-  readonly #options: Required<RosterOptions>;
+  readonly #options: RosterOptions;
   readonly #parts: RosterParts;
   readonly twins: DuplicateDetector;
   readonly #entries = new Map<PeerId, MemberEntry>();
@@ -66,7 +64,7 @@ export class MeshRoster implements Roster {
 
   /** Subscribes at once, so create it before the mesh starts. */
   constructor(options: RosterOptions, parts: RosterParts) {
-    this.#options = { forgetAfterMs: FORGET_AFTER_MS, ...options };
+    this.#options = options;
     this.#parts = parts;
     this.twins = new DuplicateDetector(() => parts.runtime.monotonic());
     parts.mesh.onGossip(TOPICS.presence, (from, presence) => {
@@ -231,7 +229,7 @@ export class MeshRoster implements Roster {
       .filter(([peer]) => peer !== this.#options.self)
       .map(
         ([peer, { aliveAt }]) =>
-          aliveAt + (this.#isLive(peer, aliveAt, now) ? this.#livenessTimeoutMs() : this.#options.forgetAfterMs),
+          aliveAt + (this.#isLive(peer, aliveAt, now) ? this.#livenessTimeoutMs() : FORGET_AFTER_MS),
       );
     this.#live = this.#findLivePeers(now);
     if (expiries.length === 0) return;
@@ -244,7 +242,7 @@ export class MeshRoster implements Roster {
     const previous = this.#live;
     const known = this.#entries.size;
     for (const [peer, { aliveAt }] of this.#entries) {
-      if (peer !== this.#options.self && now - aliveAt >= this.#options.forgetAfterMs) this.#entries.delete(peer);
+      if (peer !== this.#options.self && now - aliveAt >= FORGET_AFTER_MS) this.#entries.delete(peer);
     }
     this.#scheduleExpiry();
     if (this.#entries.size !== known || this.#live.size !== previous.size) this.#notify();

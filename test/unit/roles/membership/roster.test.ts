@@ -12,11 +12,10 @@ import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 const SELF = cardOf('self');
 const OTHER = cardOf('other', { offers: ['triage-general'] });
 
-function setUp(forgetAfterMs?: number) {
+function setUp() {
   const runtime = manualRuntime();
   const bus = new GossipBus();
-  const options = { self: SELF.peer, ...(forgetAfterMs !== undefined && { forgetAfterMs }) };
-  const roster = new MeshRoster(options, { mesh: bus.mesh(SELF.peer), runtime });
+  const roster = new MeshRoster({ self: SELF.peer }, { mesh: bus.mesh(SELF.peer), runtime });
   bus.connect(SELF.peer, OTHER.peer);
   const changes: number[] = [];
   roster.onChange(() => changes.push(runtime.monotonic()));
@@ -116,13 +115,13 @@ test('membership / roster / this node is live without gossip for any time', asyn
 });
 
 test('membership / roster / a silent node is finally forgotten, and that is reported', async () => {
-  const { runtime, hear, member, changes } = setUp(60_000);
+  const { runtime, hear, member, changes } = setUp();
   hear(presenceOf(OTHER));
-  await runtime.advance(59_999);
+  await runtime.advance(86_399_999);
   assert.equal(member()?.live, false);
   await runtime.advance(1);
   assert.equal(member(), undefined);
-  assert.deepEqual(changes, [0, 15_000, 60_000]);
+  assert.deepEqual(changes, [0, 15_000, 86_400_000]);
 });
 
 test('membership / roster / connections are listed and reported', () => {
