@@ -46,7 +46,6 @@ export interface IndexUpdate {
 
 export interface SearchHit {
   readonly path: string;
-  readonly score: number;
   /** The best matching parts of the file: whole functions, classes or sections. */
   readonly snippets: readonly Snippet[];
 }

@@ -71,10 +71,10 @@ export class CodeRetrieval implements Retrieval {
     const ranked = await this.#rank(repository, query, kinds);
     const question = new Set(extractTerms(withoutStopWords(query)));
     return Promise.all(
-      ranked.slice(0, limit).map(async ({ path, score }) => {
+      ranked.slice(0, limit).map(async (path) => {
         const pieces = await this.#getChunks(repository, path);
         const lines = (repository.files.text(path) ?? '').split('\n');
-        return { path, score, snippets: chooseSnippets(lines, pieces, question) };
+        return { path, snippets: chooseSnippets(lines, pieces, question) };
       }),
     );
   }
@@ -97,8 +97,8 @@ export class CodeRetrieval implements Retrieval {
     const byVectors = await this.#ifAvailable(vectors?.search(query, MAX_RANKED));
     if (byVectors === undefined) return byWords;
     const isWanted = (path: string) => kinds === undefined || kinds.includes(files.kind(path) ?? 'code');
-    const lists = [byWords.slice(0, MAX_RANKED).map(({ path }) => path), byVectors.filter(isWanted)];
-    return fuseRankings(lists).map(([path, score]) => ({ path, score }));
+    const lists = [byWords.slice(0, MAX_RANKED), byVectors.filter(isWanted)];
+    return fuseRankings(lists).map(([path]) => path);
   }
 
   /** Returns undefined if the embeddings server is unavailable, so that indexing and search continue without it. */

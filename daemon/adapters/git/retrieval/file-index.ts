@@ -61,9 +61,9 @@ export class FileIndex {
   }
 
   /** Returns every file that contains a term of the query, best first. */
-  search(question: string, kinds?: readonly FileKind[]): readonly { readonly path: string; readonly score: number }[] {
+  search(question: string, kinds?: readonly FileKind[]): readonly string[] {
     const isWanted = ({ id }: SearchResult) => kinds === undefined || kinds.includes(this.kind(String(id)) ?? 'code');
-    return this.#words.search(question, { filter: isWanted }).map(({ id, score }) => ({ path: String(id), score }));
+    return this.#words.search(question, { filter: isWanted }).map(({ id }) => String(id));
   }
 
   text(path: string): string | undefined {

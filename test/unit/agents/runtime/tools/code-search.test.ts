@@ -23,7 +23,7 @@ function searching() {
       return { read: files.length, kept: 0, leftOut: [] };
     },
     search: async (of, query) =>
-      (indexes.get(of) ?? []).filter((path) => path.includes(query)).map((path) => ({ path, score: 1, snippets: [] })),
+      (indexes.get(of) ?? []).filter((path) => path.includes(query)).map((path) => ({ path, snippets: [] })),
   };
   const files = () => {
     const reading = Promise.withResolvers<readonly IndexedFile[]>();
