@@ -1,9 +1,10 @@
 import * as z from 'zod';
-import { CheckBodySchema, CommitTargetSchema } from '#protocols/effects/effect-bodies.ts';
+import { CheckBodySchema } from '#protocols/effects/effect-bodies.ts';
 import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
 import { type Marker, withMarker } from '#protocols/effects/marker.ts';
 import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import { buildCheckLink, type CheckAddresses } from '../../shared/effects/check-link.ts';
+import { decodeCheckTarget } from '../../shared/effects/check-status.ts';
 import { isSameLogin } from '../../shared/own-account.ts';
 import { byId, decodeInput, IdSchema, ifFound, splitRepository, toEffectRef } from '../../shared/rest.ts';
 import { truncateCheckSummary } from '../../shared/truncate.ts';
@@ -55,7 +56,7 @@ export class CheckRunEffect implements ConvergingAdapter {
   }
 
   async write(target: EffectTarget, marker: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
-    const { repository, sha } = decodeTarget(target);
+    const { repository, sha } = decodeCheckTarget(target);
     const run = { head_sha: sha, external_id: marker.key, ...buildFields(target, marker, body, this.#addresses) };
     const parameters = { ...splitRepository(repository), ...run };
     const created = await fetchOne(this.#github, CREATE, parameters, CheckRunSchema, signal);
@@ -113,13 +114,13 @@ export class CheckRunEffect implements ConvergingAdapter {
   }
 
   async #update(target: EffectTarget, { id }: CheckRun, fields: GitHubParameters, signal: AbortSignal): Promise<void> {
-    const parameters = { ...splitRepository(decodeTarget(target).repository), check_run_id: String(id) };
+    const parameters = { ...splitRepository(decodeCheckTarget(target).repository), check_run_id: String(id) };
     await ifFound(this.#github.request(UPDATE, { ...parameters, ...fields }, signal));
   }
 
   /** Returns our own runs of the commit, lowest id first. Any other App can copy an `external_id`. */
   async #listRuns(target: EffectTarget, signal: AbortSignal): Promise<readonly CheckRun[]> {
-    const { repository, sha } = decodeTarget(target);
+    const { repository, sha } = decodeCheckTarget(target);
     const parameters = { ...splitRepository(repository), ref: sha, filter: 'all' };
     const pages = { route: LIST, parameters, schema: CheckRunSchema, listField: 'check_runs' };
     const login = await this.#self();
@@ -134,7 +135,7 @@ function buildFields(target: EffectTarget, marker: Marker, body: unknown, addres
     name,
     // Any conclusion would complete the run.
     ...(unfinished === 'pending' ? { status: 'in_progress' } : { status: 'completed', conclusion }),
-    details_url: buildCheckLink(decodeTarget(target).repository, link, addresses),
+    details_url: buildCheckLink(decodeCheckTarget(target).repository, link, addresses),
     // GitHub sends an event for the check run. Its marker carries the number of hops since a person's action (T6).
     output: { title, summary: withMarker(truncateCheckSummary(summary), marker) },
   };
@@ -150,8 +151,4 @@ function isSameText(run: CheckRun, wanted: Omit<CheckRun, 'id'>): boolean {
   // Without a link, GitHub reports the App's home page.
   const isSameLink = wanted.details_url === undefined || run.details_url === wanted.details_url;
   return serialize(run) === serialize(wanted) && isSameLink;
-}
-
-function decodeTarget(target: EffectTarget) {
-  return decodeInput('check-run', CommitTargetSchema, target);
 }

@@ -37,14 +37,14 @@ export class CheckStatusEffect implements ConvergingAdapter {
 
   /** Sorted by id, lowest first. */
   async #listStatuses(target: EffectTarget, signal: AbortSignal) {
-    const { repository, sha } = decodeTarget(target);
+    const { repository, sha } = decodeCheckTarget(target);
     const parameters = { ...splitRepository(repository), ref: sha };
     const pages = { route: LIST_STATUSES, parameters, schema: StatusSchema };
     return (await this.#parts.api.fetchAll(pages, signal)).items.toSorted(byId);
   }
 
   async write(target: EffectTarget, { key }: Marker, body: unknown, signal: AbortSignal): Promise<EffectRef> {
-    const { repository, sha } = decodeTarget(target);
+    const { repository, sha } = decodeCheckTarget(target);
     const { name } = decodeInput('check-run', CheckBodySchema, body);
     const status = { sha, context: name, target_url: this.#buildLink(target, key, body), ...buildStatusFields(body) };
     const parameters = { ...splitRepository(repository), ...status };
@@ -64,7 +64,7 @@ export class CheckStatusEffect implements ConvergingAdapter {
   async remove(): Promise<void> {}
 
   #buildLink(target: EffectTarget, key: EffectKey, body: unknown): string {
-    const { repository, sha } = decodeTarget(target);
+    const { repository, sha } = decodeCheckTarget(target);
     const check = decodeInput('check-run', CheckBodySchema, body);
     const link = buildCheckLink(repository, check, this.#addresses);
     const page = new URL(link ?? `${this.#addresses.repositoryUrl(repository)}/commit/${sha}`);
@@ -92,6 +92,6 @@ function buildStatusFields(body: unknown) {
   };
 }
 
-function decodeTarget(target: EffectTarget) {
+export function decodeCheckTarget(target: EffectTarget) {
   return decodeInput('check-run', CommitTargetSchema, target);
 }
