@@ -19,10 +19,6 @@ export class EventLoopLag {
     this.#sampleFor(INITIAL_SAMPLING_MS);
   }
 
-  get isSampling(): boolean {
-    return this.#cancelStop !== undefined;
-  }
-
   /** Returns the lag since the last call, in seconds. */
   take(): { readonly median: number; readonly p99: number } {
     const seconds = (percent: number) => Math.max(0, this.#histogram.percentile(percent) / 1e6 - RESOLUTION_MS) / 1e3;
@@ -35,9 +31,6 @@ export class EventLoopLag {
   #sampleFor(ms: number): void {
     this.#histogram.enable();
     this.#cancelStop?.();
-    this.#cancelStop = this.#clock.after(ms, () => {
-      this.#cancelStop = undefined;
-      this.#histogram.disable();
-    });
+    this.#cancelStop = this.#clock.after(ms, () => this.#histogram.disable());
   }
 }

@@ -1,19 +1,22 @@
 import assert from 'node:assert/strict';
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { test } from 'node:test';
 import { EventLoopLag } from '../../../../../daemon/adapters/runtime/event-loop-lag.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
 import { waitFor } from '../../../../support/wait-for.ts';
 
-test('event loop lag / is sampled for a minute after the start, and for ten after each reading', async () => {
+test('event loop lag / is sampled for a minute after the start, and for ten after each reading', async (t) => {
+  const histogram = Object.getPrototypeOf(monitorEventLoopDelay());
+  const disable = t.mock.method(histogram, 'disable');
   const clock = manualRuntime();
   const lag = new EventLoopLag(clock);
-  const samplesAfter = async (ms: number) => {
+  const stopsAfter = async (ms: number) => {
     await clock.advance(ms);
-    return lag.isSampling;
+    return disable.mock.callCount();
   };
-  assert.deepEqual([await samplesAfter(59_000), await samplesAfter(1_000)], [true, false]);
+  assert.deepEqual([await stopsAfter(59_000), await stopsAfter(1_000)], [0, 1]);
   lag.take();
-  assert.deepEqual([await samplesAfter(599_000), await samplesAfter(1_000)], [true, false]);
+  assert.deepEqual([await stopsAfter(599_000), await stopsAfter(1_000)], [1, 2]);
 });
 
 test('event loop lag / shows a stall, also after a pause in sampling', async () => {
