@@ -62,6 +62,9 @@ export function suggestFix(review: GeneralReview, subject: string): string {
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
     return state === 'pending' ? start : `${start} ${RESUMES} To retry sooner, comment \`/mindmesh review\`.`;
   }
+  // A task that waits for its service may never have started, and then has no error of its own.
+  if (reason === 'unavailable' && review.service === 'endpoint')
+    return 'The review continues when its service is back. The warning about that service in `mindmesh status` has the error.';
   const explain = `Run \`mindmesh explain ${subject}\` to see the error.`;
   if (reason === 'failed' || reason === 'unavailable') return `The review is retried automatically. ${explain}`;
   const retry = canRetry ? `Retry now with \`mindmesh dlq retry ${subject}\`.` : ASK_AGAIN;
