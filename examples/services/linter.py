@@ -28,7 +28,7 @@ class Handler(BaseHTTPRequestHandler):
             task = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
             files = [file for file in task["files"] if file["path"].endswith(".py") and "content" in file]
             findings = [finding for file in files for finding in lint(file)]
-            status, answer = 200, {"analysis": f"Problems that Ruff found: {len(findings)}.", "findings": findings}
+            status, answer = 200, {"analysis": "", "findings": findings}
         except Exception as error:  # An answer without findings would pass the check.
             status, answer = 500, {"error": repr(error)}
         self.send_response(status)

@@ -57,15 +57,15 @@ test('services / an agent of Google ADK and a plain service use the first commen
   const model = { GOOGLE_GEMINI_BASE_URL: await serve(t, generateContent), GOOGLE_API_KEY: 'key' };
   Object.assign(terminal.env, NO_TELEMETRY, model, { PATH: `${dirname(python)}:${terminal.env.PATH}` });
   terminal.write('support/agent.py', readPage('test/host/services/adk_agent.py'));
-  terminal.write('serve.py', fillIn(SERVER, { 8001: port }));
-  terminal.start(fillIn(START, { 8001: port }));
+  terminal.write('serve.py', fillIn(SERVER, { 8002: port }));
+  terminal.start(fillIn(START, { 8002: port }));
   let calls = 0;
   const plain = await serve(t, (request) => ({
     analysis: `Service, turn ${++calls}: system ${/Debian/.exec(JSON.stringify(request)) ?? 'unknown'}.`,
   }));
 
   await shop.initWithoutModel();
-  shop.configure(`${fillIn(ENDPOINTS, { 8001: port })}  - { name: plain, url: "${plain}" }`);
+  shop.configure(`${fillIn(ENDPOINTS, { 8002: port })}  - { name: plain, url: "${plain}" }`);
   const card = `http://127.0.0.1:${port}/.well-known/agent-card.json`;
   await terminal.until('the card of the agent', async () => (await fetch(card)).ok);
   await terminal.run();
