@@ -55,7 +55,7 @@ async function problemOf(block: string): Promise<string | undefined> {
 
 /** Helm's values hold one configuration for each part. */
 function splitHelmValues(block: string): string[] {
-  if (!/^(?:settings|expose|nodeSelector):/m.test(block)) return [block];
+  if (!/^(?:settings|expose|nodeSelector|agentEgress):/m.test(block)) return [block];
   return Object.values(parse(block).settings ?? {}).map((part) => stringify(part));
 }
 
