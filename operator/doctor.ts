@@ -34,7 +34,7 @@ export function assertNoFailures(failures: readonly unknown[]): void {
   if (failures.length > 0) throw new AggregateError(failures, failures.map(errorMessage).join('; '));
 }
 
-const CHECK_TIMEOUT_MS = 20_000;
+export const CHECK_TIMEOUT_MS = 20_000;
 
 /** Runs all checks concurrently. */
 export async function runDoctorChecks(checks: readonly DoctorCheck[], runtime: Timers): Promise<CheckView[]> {

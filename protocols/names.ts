@@ -22,6 +22,7 @@ export const PROTOCOLS = {
   source: '/mindmesh/source/1',
   sourceRelay: '/mindmesh/source-relay/1',
   trial: '/mindmesh/trial/1',
+  doctor: '/mindmesh/doctor/1',
 } as const;
 export type ProtocolId = (typeof PROTOCOLS)[keyof typeof PROTOCOLS];
 

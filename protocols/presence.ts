@@ -97,6 +97,8 @@ const FEATURE_LEVELS = {
   reviewDefaults: 18,
   /** Knows `reviews.once`. compat: 0.4.0 would keep the check of a skipped push pending. */
   reviewOnce: 19,
+  /** Runs the checks of `mindmesh doctor` for other nodes. compat: 0.4.0 does not. */
+  doctor: 20,
 } as const;
 export type Feature = keyof typeof FEATURE_LEVELS;
 

@@ -92,7 +92,9 @@ async function awaitGenerals(wanted: readonly string[], { workload }: Configured
 async function runDoctor({ workload }: ConfiguredNode): Promise<CheckView[]> {
   let checks: CheckView[] = [];
   const listPending = (): string[] => {
-    checks = mindmesh<CheckView[]>(workload, ['doctor']);
+    const all = mindmesh<CheckView[]>(workload, ['doctor']);
+    // The Pod's own results come first. A problem in another cluster must not fail this install.
+    checks = all.filter(({ nodes }) => nodes === undefined || nodes[0] === all[0]?.nodes?.[0]);
     return checks.filter(isTransient).map(({ name, about }) => `${name}: ${about}`);
   };
   await waitUntil(listPending, 10, 'mindmesh doctor still reports');

@@ -138,7 +138,8 @@ describe('a released mesh behind the proxy of a company', { timeout: 9 * LONG_MS
     const doctor = async () => {
       const checks = await mesh.client('general').doctor();
       assert.doesNotMatch(JSON.stringify(checks), PASSWORD);
-      return Object.fromEntries(checks.map(({ name, state, about }) => [name, `${state}: ${about}`]));
+      const own = checks.filter(({ nodes }) => nodes?.[0] === 'general');
+      return Object.fromEntries(own.map(({ name, state, about }) => [name, `${state}: ${about}`]));
     };
     const well = await doctor();
     assert.match(well.proxy ?? '', /^ok: HTTPS_PROXY http:\/\/127\.0\.0\.1:\d+ with a password; /);

@@ -8,6 +8,7 @@ import { OrgPeers } from '../../daemon/adapters/credentials/org-peers.ts';
 import { createDispatcher, type MeshDispatcher } from '../../daemon/adapters/mesh/dispatch/dispatcher.ts';
 import { serveEditors } from '../../daemon/adapters/mesh/editors.ts';
 import { SignInPeers } from '../../daemon/web/http/auth/sign-in-peers.ts';
+import { OrgDoctor } from '../../operator/org-doctor.ts';
 import { RoutesInForce } from '../../operator/routes/routes-in-force.ts';
 import { LIMITS, PROTOCOLS, type ProtocolId, TOPICS } from '../../protocols/names.ts';
 import { decodeFrame, encodeFrame } from '../../protocols/wire/frames.ts';
@@ -95,6 +96,10 @@ before(async () => {
       { self: memberOf('any').presence.card, digest: '', isCustomised: false },
       { mesh, runtime, roster: { members }, own: { list, test: () => assert.fail('no event is sent') } },
     );
+    const checkSelf = async () => {
+      callersChecked++;
+      return [];
+    };
     const unused = () => assert.fail('the caller is unknown');
     const journal = { epoch: epochNumber(1), append: unused, read: unused, onCommit: unused };
     const listNobody = () => {
@@ -111,6 +116,8 @@ before(async () => {
     };
     new CodeServer({ ...codeParts, ...logs, identity: fakeIdentity(codeParts.self.peer) });
     relayCodeRequests(codeParts);
+    const { card } = memberOf('any').presence;
+    new OrgDoctor({ card, mesh, runtime, roster: { members }, redact: String, checkSelf, listNodes: unused });
     const findWriterRefusal = () => {
       callersChecked++;
       return { reason: 'not-opted-in', problem: 'definitions.from is empty', fix: '' } as const;
@@ -216,6 +223,7 @@ const SOUND: Readonly<Record<ProtocolId, object>> = {
   [PROTOCOLS.presence]: { type: 'presence' },
   [PROTOCOLS.signIn]: { type: 'tokens', tokens: [] },
   [PROTOCOLS.routes]: { type: 'list' },
+  [PROTOCOLS.doctor]: { type: 'check' },
   [PROTOCOLS.trial]: { file: { name: 'a.md', text: '' }, events: [], isChosen: false, matches: true, by: 'ada' },
   [PROTOCOLS.source]: sourceRequest,
   [PROTOCOLS.sourceRelay]: {

@@ -1,9 +1,11 @@
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { plural } from '#lib/plural.ts';
+import { runWithTimeout } from '#lib/timeout.ts';
 import { assertNoFailures, CheckFailure, type DoctorCheck, runDoctorChecks } from '#operator/doctor.ts';
 import { checkClockDrift, checkRejections } from '#operator/health/concerns/mesh.ts';
 import { checkStoreDamage } from '#operator/health/concerns/store.ts';
+import { type ListedNode, OrgDoctor } from '#operator/org-doctor.ts';
 import type { CheckView, DOCTOR_ENDPOINTS } from '#protocols/api/doctor.ts';
 import type { Handlers } from '#protocols/api/endpoint.ts';
 import type { Concern } from '#protocols/api/operator.ts';
@@ -11,6 +13,7 @@ import { describeAssumedContext } from '#protocols/display/context-text.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { EndpointHealth } from '#roles/general/offers/endpoint-health.ts';
 import type { Platform } from '#roles/ports/forge/platform.ts';
+import { hasLeft, selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
 import { fetchModelIds } from '../../adapters/model/fetch-models.ts';
 import { detectEncryption } from '../../adapters/store/encryption.ts';
 import type { Config } from '../config/config.ts';
@@ -19,7 +22,7 @@ import { findUnclearValues } from '../config/unclear-values.ts';
 import type { Core } from '../core.ts';
 import { listConnected } from '../forges/join-platforms.ts';
 import { listRejections } from '../health/facts.ts';
-import { loadOrgHealth } from '../health/health.ts';
+import { loadOrgHealth, loadUnheardNodes } from '../health/health.ts';
 import type { HealthParts } from '../health/parts.ts';
 import { fetchAssumedContexts } from '../models/assumed-contexts.ts';
 import { listConfiguredProviders } from '../models/model-plan.ts';
@@ -33,6 +36,7 @@ import { checkWebhookEvents } from './doctor-webhooks.ts';
 
 const HEALTH = 'health';
 
+/** Must be called before the mesh starts. */
 export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOINTS> {
   const { core, roles } = parts;
   const { config } = parts.loaded;
@@ -56,21 +60,40 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...(forges.length > 0 && config.node.roles.includes('general') ? [{ name: 'git', run: checkGits }] : []),
     ...(roles.toolChecks ?? []),
     ...(roles.endpointHealth ? buildEndpointChecks(config, roles.endpointHealth) : []),
-    { name: HEALTH, run: () => checkHealth(parts) },
   ];
   const partners = () => buildPartnerChecks(roles.partnerServices?.partners(), core.roster.members());
   const stalled = { name: 'store', run: () => Promise.reject(new MeshError('disk-stalled', {})) };
   // Each check that writes would block one of the few threads that the other commands need.
   const select = () => (core.stalls.state === 'stalled' ? [stalled] : [...checks, ...partners()]);
-  return { doctor: async () => (await runDoctorChecks(select(), core.runtime)).filter(isFirstMention) };
+  const checkSelf = () => runDoctorChecks(select(), core.runtime);
+  const { card, mesh, roster, runtime, redact } = core;
+  const org = new OrgDoctor({ card, mesh, roster, runtime, redact, checkSelf, listNodes: () => listNodes(parts) });
+  const health = { name: HEALTH, run: () => checkHealth(parts) };
+  const checkAll = async () => (await Promise.all([org.check(), runDoctorChecks([health], runtime)])).flat();
+  return {
+    doctor: async () => (core.stalls.state === 'stalled' ? checkSelf() : (await checkAll()).filter(isFirstMention)),
+  };
 }
 
-/** A concern of this node quotes the same problem that the check of that part has found. */
+/** Reads hang on a stalled disk, and the check of the store must still be reported. */
+const LIST_TIMEOUT_MS = 10_000;
+
+async function listNodes(parts: HealthParts): Promise<ListedNode[]> {
+  const { roster, replica, runtime } = parts.core;
+  const unheard = await runWithTimeout(() => loadUnheardNodes(parts), { ms: LIST_TIMEOUT_MS }, runtime);
+  const heard = selectCurrentMembers(roster.announced(), replica.tables).map((member): ListedNode => {
+    const { card } = member.presence;
+    return hasLeft(member, replica.tables) ? { card, state: 'left' } : { card, state: member.live ? 'live' : 'silent' };
+  });
+  return [...heard, ...unheard];
+}
+
+/** A concern of a node quotes the same problem that the check of that part has found. */
 function isFirstMention({ name, about }: CheckView, _: number, all: readonly CheckView[]): boolean {
   return name !== HEALTH || !all.some((row) => row.name !== HEALTH && row.state !== 'ok' && about.includes(row.about));
 }
 
-/** The other checks cover only this node, which may have no model and no GitHub credential. */
+/** Adds what the nodes have noticed during their work, including nodes that are too old to be checked. */
 async function checkHealth(parts: HealthParts): Promise<string> {
   const { concerns } = await loadOrgHealth(parts);
   const toFailure = ({ nodes, problem, fix }: Concern) =>

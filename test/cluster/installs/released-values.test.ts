@@ -45,7 +45,7 @@ describe('cluster / installs / released values', () => {
   function awaitChecks(pod: readonly string[], names: readonly string[]) {
     const areOk = async () => {
       const checks: CheckView[] = JSON.parse(await kubectl(['exec', ...pod, '--', 'mindmesh', 'doctor', '-o', 'json']));
-      const ok = checks.filter(({ state }) => state === 'ok').map(({ name }) => name);
+      const ok = checks.filter(({ state, nodes }) => state === 'ok' && nodes?.[0] === pod[0]).map(({ name }) => name);
       assert.deepEqual(new Set(names).difference(new Set(ok)), new Set(), JSON.stringify(checks));
       return true;
     };

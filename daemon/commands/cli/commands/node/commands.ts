@@ -86,10 +86,10 @@ export const NODE_COMMANDS: CommandTable = [
   },
   {
     name: 'doctor',
-    summary: "Check the node's dependencies and suggest fixes",
+    summary: 'Check the dependencies of all nodes and suggest fixes',
     featured: 'mesh',
     about:
-      'Checks peers, clock, credential, policy and disk and, if configured, the overlay network, Kubernetes, models and GitHub. Exits with 1 if a check fails.',
+      'Checks peers, clock, credential, policy and disk and, if configured, the overlay network, Kubernetes, models and GitHub, on every node of the org. Names the nodes that could not be checked. Exits with 1 if a check fails.',
     options: QUERY_OPTIONS,
     load: () => import('./doctor.ts'),
   },

@@ -57,7 +57,7 @@ export function Health() {
   );
 }
 
-/** Checks the node's dependencies. Takes some seconds, so it runs only on request. */
+/** Checks the dependencies of all nodes. Takes some seconds, so it runs only on request. */
 function Doctor() {
   const [checks, setChecks] = useState<readonly CheckView[]>([]);
   return (
@@ -69,9 +69,10 @@ function Doctor() {
       </div>
       {checks.length > 0 && (
         <ul class="plain">
-          {checks.map(({ name, state, about, fix }) => (
-            <li key={`${name}: ${about}`}>
+          {checks.map(({ name, state, about, fix, nodes }) => (
+            <li key={`${name} ${nodes}: ${about}`}>
               <State is={state} /> <strong>{name}</strong>: <Text>{about}</Text>
+              {nodes && <span class="quiet"> ({nodes.join(', ')})</span>}
               {fix && (
                 <div class="quiet">
                   <Fix>{fix}</Fix>
