@@ -251,6 +251,12 @@ export const MESH_ROWS = {
   unreadable: z.object({ problem: z.string() }),
   /** Peer → its newest card. */
   cards: z.object({ ...positionFields, at, card: NodeCardSchema, codeKey: z.string().optional() }),
+  /** (inverted time, position) of an aggregator's card → the repositories that it polled then, newest first (I5). */
+  poll_lists: NodeCardSchema.pick({ org: true, cluster: true, name: true }).extend({
+    ...positionFields,
+    at,
+    polls: z.array(z.string()),
+  }),
   /**
    * Peer → its newest record that shows a model, its last goodbye, and how much of its log an operator has forgotten.
    */

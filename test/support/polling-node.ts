@@ -45,6 +45,8 @@ export async function startPollingNode(options: PollingNodeOptions) {
       ingest: aggregator,
       cursors: { load: async (name) => cursors.get(name), save: async (name, text) => void cursors.set(name, text) },
       isReady: () => true,
+      epoch: () => journal.epoch,
+      findEarlierPolling: async () => undefined,
     },
   );
   poller.start();
@@ -61,6 +63,7 @@ export async function startPollingNode(options: PollingNodeOptions) {
     cursors,
     aggregator,
     runtime,
+    poller,
     events,
     lines: () => events().map(toLine),
     actKeys: () => records().map(({ act }) => act),

@@ -1,7 +1,9 @@
-import { readFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { ActMatcher } from '#roles/aggregator/poll/act-matcher.ts';
+import { findEarlierPolling } from '#roles/aggregator/poll/earlier-polling.ts';
 import { watchPolledRepositories, withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Poller } from '#roles/aggregator/poll/poller.ts';
 import type { CursorStore, Feed } from '#roles/ports/forge/feed.ts';
@@ -15,12 +17,25 @@ import type { Core } from '../core.ts';
 /** Builds the poller, also for an empty list, which may grow while the node runs. */
 export function composePoller(config: Config, core: Core, ingest: Ingest): Poller {
   const { repositories, interval } = config.ingest.poll;
-  const { card, replica, store, runtime, metrics, platform, isReady } = core;
+  const { card, replica, store, runtime, metrics, platform, isReady, logSync } = core;
   const openFeed = createFeedOpener(platform);
   const cursors = openCursorStore(config);
   return new Poller(
     { org: card.org, repositories, intervalMs: interval, horizonMs: config.node.retention },
-    { openFeed, cursors, ingest, journal: replica, tables: store.tables, runtime, meter: metrics, isReady },
+    {
+      openFeed,
+      cursors,
+      ingest,
+      journal: replica,
+      tables: store.tables,
+      runtime,
+      meter: metrics,
+      isReady,
+      retainCursors: cursors.retain,
+      epoch: () => replica.epoch,
+      findEarlierPolling: async (repository, boot) =>
+        logSync.isCaughtUp() ? findEarlierPolling(repository, boot, { self: card, tables: store.tables }) : undefined,
+    },
   );
 }
 
@@ -50,7 +65,9 @@ export function createFeedOpener(platform: Platforms): (repository: string) => P
     Promise.reject(new MeshError('forge-unconfigured', { repository }));
 }
 
-export function openCursorStore(config: Config): CursorStore {
+export function openCursorStore(
+  config: Config,
+): CursorStore & { retain(repositories: readonly string[]): Promise<void> } {
   const dir = join(config.node.dataDir, 'poll');
   const toFile = (repository: string) => join(dir, `${encodeURIComponent(repository.toLowerCase())}.json`);
   return {
@@ -60,5 +77,10 @@ export function openCursorStore(config: Config): CursorStore {
         throw new MeshError('file-unusable', { file: toFile(repository), problem: errorMessage(error) });
       }),
     save: (repository, cursor) => writeFileAtomic(toFile(repository), cursor),
+    retain: async (repositories) => {
+      const kept = new Set(repositories.map(toFile));
+      const files = existsSync(dir) ? (await readdir(dir)).map((name) => join(dir, name)) : [];
+      for (const file of files) if (file.endsWith('.json') && !kept.has(file)) await rm(file);
+    },
   };
 }

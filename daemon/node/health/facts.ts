@@ -92,6 +92,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     ),
     polls: roles.poller?.problems(),
     latePolls: roles.poller?.listLate(),
+    pollGaps: roles.poller?.listGaps(),
     unreconciled: roles.reconciler?.problems(),
     notices: roles.notices?.problems(),
     publishProblem: roles.publishProblem?.(),

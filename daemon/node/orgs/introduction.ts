@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { errorMessage } from '#protocols/errors.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import { timestamp } from '#protocols/time.ts';
+import { HOUR_MS, timestamp } from '#protocols/time.ts';
 import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import type { Replica } from '#roles/replica/replica.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Membership } from '../../adapters/credentials/membership.ts';
 import type { LifecycleStep } from '../lifecycle.ts';
 
@@ -21,6 +22,8 @@ const CODE_KEY_CONTEXT = Buffer.from('mindmesh/approval-codes/1\n');
 
 /** Interval of the check that the log has the newest credential. A new one is recorded at once. */
 const CHECK_INTERVAL_MS = 10_000;
+/** A node that polls repeats its card, so that its list outlasts the retention and a lost cursor can be recovered (I5). */
+const POLL_LIST_INTERVAL_MS = 6 * HOUR_MS;
 
 /**
  * Records every boot, even if there is nothing else to write. Its epoch, which presences carry, then sorts after earlier
@@ -44,8 +47,10 @@ export function createIntroductionStep({
     if (!isRunning) return;
     cancel();
     replica.refreshWriters();
+    const recordedAt = getRow(replica.tables, 'cards', card.peer)?.at ?? 0;
+    const isListDue = card.polls !== undefined && runtime.wall() - recordedAt > POLL_LIST_INTERVAL_MS;
     const recording =
-      replica.lacksCredential || isForgotten(card.peer, replica.tables) ? introduce() : Promise.resolve();
+      isListDue || replica.lacksCredential || isForgotten(card.peer, replica.tables) ? introduce() : Promise.resolve();
     recording.catch((error: unknown) =>
       runtime.log.warn(
         { problem: errorMessage(error), retryMs: CHECK_INTERVAL_MS },

@@ -151,6 +151,8 @@ export interface ConcernFacts {
     | undefined;
   /** Repositories whose polls do not fail, but are overdue. */
   readonly latePolls?: readonly string[];
+  /** Repositories in which polling has recently skipped updates. */
+  readonly pollGaps?: readonly string[];
   /** Repositories whose open pull requests this node cannot compare with their reviews (W12). */
   readonly unreconciled?: ConcernFacts['polls'];
   /** Why people are not notified of events. */

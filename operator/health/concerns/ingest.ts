@@ -80,6 +80,13 @@ export function checkLatePolls({ latePolls = [] }: ConcernFacts): Concern[] {
   return [warning('ingest', problem, fix)];
 }
 
+export function checkPollGaps({ pollGaps = [] }: ConcernFacts): Concern[] {
+  if (pollGaps.length === 0) return [];
+  const problem = `the polling of ${formatNames(pollGaps)} skipped updates that were older than node.retention or too many, so they created no events`;
+  const fix = 'Repeat the commands and approvals that got no response. This warning ends after a day.';
+  return [warning('ingest', problem, fix)];
+}
+
 export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: ConcernFacts): Concern[] {
   if (uptimeMs < STARTUP_GRACE_MS) return [];
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
+import { EpochSchema } from '#protocols/ids.ts';
 
 /** Id of a reported act → its time and its event. */
 const ReportedSchema = z.record(z.string(), z.object({ at: z.number(), eventId: z.string() }));
@@ -40,6 +41,10 @@ const CursorSchema = z.object({
   threads: z.record(z.string(), ThreadCursorSchema),
   /** Recent commits of merge queues. */
   queued: ReportedSchema.optional(),
+  /** The boot that created the cursor at the present. Removed when the logs have shown an earlier place to resume. */
+  createdIn: EpochSchema.optional(),
+  /** When updates were last skipped. */
+  skippedAt: z.number().optional(),
 });
 export type Cursor = z.infer<typeof CursorSchema>;
 

@@ -1,10 +1,9 @@
 import { asMeshError, errorMessage, hasCategory } from '#protocols/errors.ts';
 import type { PollReport } from '#protocols/presence.ts';
 import { MINUTE_MS, timestamp } from '#protocols/time.ts';
-import type { CursorStore, Feed } from '../../ports/forge/feed.ts';
+import type { Feed } from '../../ports/forge/feed.ts';
 import type { Meter } from '../../ports/runtime.ts';
-import type { ReporterParts } from './reporter.ts';
-import { RepositoryPoll, type RepositoryPollOptions } from './repository-poll.ts';
+import { RepositoryPoll, type RepositoryPollOptions, type RepositoryPollParts } from './repository-poll.ts';
 
 /** Failed requests count against the rate limit, so a repository that keeps failing skips up to this many rounds. */
 const MAX_SKIPPED_ROUNDS = 4;
@@ -20,9 +19,10 @@ export interface PollerOptions extends Omit<RepositoryPollOptions, 'repository'>
   readonly intervalMs: number;
 }
 
-export interface PollerParts extends ReporterParts {
+export interface PollerParts extends Omit<RepositoryPollParts, 'feed' | 'signal'> {
   openFeed(repository: string): Promise<Feed>;
-  readonly cursors: CursorStore;
+  /** Deletes the cursors of all other repositories, so that one that is added again starts at the present. */
+  retainCursors?(repositories: readonly string[]): Promise<void>;
   readonly meter: Meter;
   /** True once this node has caught up with the logs, and so knows which acts have an event. */
   isReady(): boolean;
@@ -130,6 +130,11 @@ export class Poller {
     return this.#watches.filter(isLate).map(({ repository }) => repository);
   }
 
+  /** Returns the repositories in which updates were recently skipped. */
+  listGaps(): string[] {
+    return this.#watches.filter(({ poll }) => poll?.hasGap()).map(({ repository }) => repository);
+  }
+
   /** @returns the milliseconds until the next round */
   async #runRound(): Promise<number> {
     const { runtime } = this.#parts;
@@ -147,6 +152,11 @@ export class Poller {
       const idlePull = idle?.watch === watch ? idle.number : undefined;
       await this.#poll(watch, idlePull).catch((error: unknown) => this.#recordFailure(watch, error));
     }
+    await this.#parts
+      .retainCursors?.(this.repositories())
+      .catch((error: unknown) =>
+        runtime.log.warn({ problem: errorMessage(error) }, 'cannot delete unused poll cursors'),
+      );
     this.#lastRoundMs = runtime.monotonic() - start;
     const next = runtime.monotonic() + this.#options.intervalMs;
     // Busy repositories take turns during the pause.

@@ -1,9 +1,11 @@
-import { HOUR_MS } from '#protocols/time.ts';
+import type { Epoch } from '#protocols/ids.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { isUnavailable } from '../../policy/failure.ts';
 import type { CursorStore, Feed, ThreadUpdate } from '../../ports/forge/feed.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import { resolveKnownName } from '../../replica/tables/repository-names.ts';
 import { type Cursor, parseCursor, type ThreadCursor } from './cursor.ts';
+import type { EarlierPolling } from './earlier-polling.ts';
 import { createReporter, type Reporter, type ReporterParts, selectNewActs } from './reporter.ts';
 import { isUpToDate, OVERLAP_MS, pollThread } from './thread-poll.ts';
 
@@ -13,6 +15,7 @@ const MAX_ACTIVE_PULLS = 20;
 const MAX_REMEMBERED_ISSUES = 2_000;
 /** One failing thread must not block the others. After this many failures, the forge itself counts as down. */
 const MAX_OUTAGES = 3;
+const GAP_REPORT_MS = DAY_MS;
 
 export interface RepositoryPollOptions {
   readonly org: string;
@@ -25,6 +28,10 @@ export interface RepositoryPollParts extends ReporterParts {
   readonly feed: Feed;
   readonly cursors: CursorStore;
   readonly signal: AbortSignal;
+  /** The current boot. */
+  epoch(): Epoch;
+  /** Returns undefined also while logs are still arriving. */
+  findEarlierPolling(repository: string, boot: Epoch): Promise<EarlierPolling | undefined>;
 }
 
 /** Polls one repository. The cursor is saved after the events, so a crash leads only to duplicates (I2, I5). */
@@ -54,6 +61,11 @@ export class RepositoryPoll {
       .map(({ state }) => state.number);
   }
 
+  /** Whether updates were skipped recently. */
+  hasGap(): boolean {
+    return this.#now > 0 && (this.#cursor?.skippedAt ?? 0) > this.#now - GAP_REPORT_MS;
+  }
+
   /** Loads the cursor, or starts at the forge's current time. */
   async open(): Promise<Cursor> {
     this.#cursor ??= (await this.#load()) ?? (await this.#begin());
@@ -68,12 +80,15 @@ export class RepositoryPoll {
    */
   async *run(idlePull?: number): AsyncGenerator<void, readonly unknown[]> {
     const cursor = await this.open();
+    await this.#rewind(cursor);
     const { items, now, cut } = await this.#parts.feed.listUpdated(cursor.since, this.#parts.signal);
     this.#now = now;
     const since = Math.max(cursor.since, now - this.#options.horizonMs);
     const updates = items.filter(({ updatedAt }) => updatedAt >= since).sort((a, b) => a.updatedAt - b.updatedAt);
-    if (cut || updates.length < items.length)
+    if (cut || updates.length < items.length) {
       this.#log.warn({}, 'skipping updates that are too old or exceed the limit; they create no events');
+      cursor.skippedAt = now;
+    }
     const failures = yield* this.#tryEach(updates, (update) => this.#pollThread(update, cursor, since));
     if (updates.every((update) => isUpToDate(cursor.threads[update.number], update))) advance(cursor, items, now);
     const idle = this.#listOpenPulls().filter(({ state }) => state.number === idlePull);
@@ -89,7 +104,8 @@ export class RepositoryPoll {
     this.#saved = await this.#parts.cursors.load(this.#options.repository);
     if (this.#saved === undefined) return undefined;
     const cursor = parseCursor(this.#saved);
-    if (cursor === undefined) this.#log.warn({}, 'the poll cursor is corrupt; skipping events since the last poll');
+    if (cursor === undefined)
+      this.#log.warn({}, 'the poll cursor is corrupt; resuming from the logs, or else skipping to the present');
     return cursor;
   }
 
@@ -98,7 +114,23 @@ export class RepositoryPoll {
     if (cut) this.#log.warn({ followed: items.length }, 'too many open pull requests; tracking only the latest');
     this.#log.info({ since: new Date(now).toISOString() }, 'polling started');
     const threads = items.map((state) => [state.number, { state, readAt: 0, activeAt: 0, acts: {}, checks: {} }]);
-    return { startedAt: now, since: now, threads: Object.fromEntries(threads) };
+    return { startedAt: now, since: now, threads: Object.fromEntries(threads), createdIn: this.#parts.epoch() };
+  }
+
+  /**
+   * Moves a new cursor back to where a lost one was. Runs in every round, because a node with an empty disk looks like a
+   * first install until a peer connects. Acts that are read again are duplicates of their events (I2).
+   */
+  async #rewind(cursor: Cursor): Promise<void> {
+    const { repository, horizonMs } = this.#options;
+    const earlier = cursor.createdIn && (await this.#parts.findEarlierPolling(repository, cursor.createdIn));
+    if (!earlier) return;
+    // Updates beyond the horizon are a gap only if the repository was no longer polled then.
+    const since = Math.max(earlier.since, Math.min(earlier.aliveAt, cursor.startedAt - horizonMs));
+    cursor.since = cursor.startedAt = Math.min(cursor.startedAt, since);
+    cursor.createdIn = undefined;
+    for (const thread of Object.values(cursor.threads)) thread.readAt = 0;
+    this.#log.info({ since: new Date(cursor.since).toISOString() }, 'polling resumed from the logs');
   }
 
   async #save(): Promise<void> {

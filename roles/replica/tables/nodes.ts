@@ -1,8 +1,8 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { comparePositions, type Position } from '#protocols/ids.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
-import { type TableOp, tableKey } from '../../ports/store/tables.ts';
-import { byType, type EntryOf, type Projection, put, type RowReader } from './projection.ts';
+import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
+import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
 import { decodeRow, type Row } from './rows.ts';
 import { applyCard } from './writers.ts';
 
@@ -56,6 +56,28 @@ function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReade
   const known = rows.get('credentials', key);
   const row = applyCard(known, position, record);
   return row === undefined || row === known ? [] : [put('credentials', key, row)];
+}
+
+/** The history of the aggregators' lists of polled repositories, from which a lost cursor is recovered (I5). */
+export const POLL_LISTS: Projection = {
+  name: 'poll-lists',
+  version: 1,
+  tables: ['poll_lists'],
+  ignoresCopies: true,
+  isRebuiltAfterDowngrade: true,
+  project: byType({
+    card: ({ record: { card, at }, position }) => {
+      const { peer, roles, org, cluster, name, polls = [] } = card;
+      if (peer !== position.origin || !roles.includes('aggregator') || !isValidTime(at)) return [];
+      return [put('poll_lists', toPollListKey(at, position), { ...position, at, org, cluster, name, polls })];
+    },
+  }),
+  expireWithRecord: ({ type, at }, position) =>
+    type === 'card' ? [remove('poll_lists', toPollListKey(at, position))] : [],
+};
+
+function toPollListKey(at: number, position: Position): string {
+  return tableKey(newestFirst(at), positionKey(position));
 }
 
 /** Which nodes have had a model, which ones have said goodbye, and which ones an operator has forgotten. */

@@ -6,7 +6,7 @@ import { DEAD_LETTERS, PROGRESS } from './ends.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
 import { EXPOSURES } from './exposures.ts';
 import { KEPT } from './kept.ts';
-import { CARDS, GENERALS, NODES } from './nodes.ts';
+import { CARDS, GENERALS, NODES, POLL_LISTS } from './nodes.ts';
 import { APPROVALS, SESSION_ORDERS } from './people.ts';
 import type { Projection } from './projection.ts';
 import { REPOSITORIES } from './repositories.ts';
@@ -38,6 +38,7 @@ export const MESH_PROJECTIONS: readonly Projection[] = [
   GENERALS,
   CARDS,
   NODES,
+  POLL_LISTS,
   UNREADABLE,
   SUMMARIES,
 ];

@@ -69,7 +69,16 @@ test('aggregator / poller / a busy repository takes turns with a quiet one, and 
     },
   });
   const cursors = { load: async () => undefined, save: async () => {} };
-  const parts = { runtime, meter: countingMeter(), openFeed, cursors, tables: { get: () => {} }, isReady: () => true };
+  const parts = {
+    runtime,
+    meter: countingMeter(),
+    openFeed,
+    cursors,
+    epoch: () => runtime.ulid(),
+    findEarlierPolling: async () => undefined,
+    tables: { get: () => {} },
+    isReady: () => true,
+  };
   const options = { org: 'acme', repositories: ['acme/busy', 'acme/quiet'], intervalMs: 30_000, horizonMs: 3_600_000 };
   const poller = new Poller(options, parts as unknown as PollerParts);
   poller.start();

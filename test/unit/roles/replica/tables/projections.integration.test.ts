@@ -23,7 +23,7 @@ import {
   usageRecord,
   usageTotalsRecord,
 } from '../../../../fakes/agent-records.ts';
-import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
+import { cardOf, epochNumber, peerNamed } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { variantOf } from '../../../../fakes/exposures.ts';
 import { seeded, shuffled } from '../../../../fakes/manual-runtime.ts';
@@ -514,7 +514,7 @@ function randomRecord(random: () => number): MeshRecord {
         order: (['pause', 'resume', 'cancel', 'steer'] as const)[below(4)] ?? 'pause',
         text: `say ${below(2)}`,
       }),
-    () => cardRecord('a', fields),
+    () => cardRecord('a', { ...fields, card: cardOf('a', { roles: ['aggregator'], polls: ['0a1b2c3d'] }) }),
     () => cardRecord('a', { ...fields, definitions: signSet('a', { version: 1 + below(2) }) }),
     () => cardRecord('b', { ...fields, credential: `${below(3)}`, issuer: 'issuer' }),
     ...OF_CAPABILITIES.flatMap(({ listMakers }) => listMakers({ random, below, number, fields })),
