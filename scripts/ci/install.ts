@@ -1,6 +1,8 @@
 import { agentImage } from '../build/images/agent-image.ts';
 import { daemonImage } from '../build/images/daemon-image.ts';
 import { installTestBase } from '../build/images/test-base.ts';
+import { nodeProgram } from '../build/packages/node-program.ts';
+import { platformOf } from '../build/packages/platforms.ts';
 import { installActionlint, installCompose, installRipgrep } from '../build/packages/programs.ts';
 import { installAgents, installFormerPi, installOtherAgents } from '../rigs/agents/install.ts';
 import { fetchBuildPackages, installAct, installGitLabCiLocal } from '../rigs/ci-runners/install.ts';
@@ -27,7 +29,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
   services: [installGitea, installPythonAgents],
-  packages: [installCompose, daemonImage, agentImage, installTestBase],
+  packages: [installCompose, daemonImage, agentImage, installTestBase, () => nodeProgram(platformOf('linux-arm64'))],
   recipes: [
     installAct,
     installActionlint,

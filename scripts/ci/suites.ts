@@ -28,6 +28,12 @@ const PYTHON: readonly Tool[] = [
   '/usr/lib/python3/dist-packages/pip',
   '/usr/share/doc/python3-venv',
 ];
+const ARM64: readonly Tool[] = [
+  'qemu-aarch64',
+  'aarch64-linux-gnu-strip',
+  '/usr/aarch64-linux-gnu/lib/libatomic.so.1',
+  '/usr/aarch64-linux-gnu/lib/libstdc++.so.6',
+];
 
 const inHost = (...names: readonly string[]) => names.map((name) => `host/${name}`);
 
@@ -148,7 +154,7 @@ const TABLE = {
     tools: ['python3', '/usr/share/doc/python3-venv'],
   },
   packages: {
-    about: 'packages, images and compose; the README and the server manual as typed',
+    about: 'packages, images and compose; a node on emulated arm64; the README and the server manual as typed',
     minutes: 14,
     isForRelease: true,
     paths: [
@@ -160,8 +166,9 @@ const TABLE = {
       'docs/getting-started.md',
       'docs/running.md',
     ],
-    tests: inHost('packages', 'images', 'dockerfile', 'compose', 'readme', 'running'),
+    tests: inHost('packages', 'images', 'dockerfile', 'compose', 'readme', 'running', 'arm64'),
     tools: [
+      ...ARM64,
       'buildah',
       'bwrap',
       'caddy',

@@ -6,12 +6,15 @@ import { delimiter, join } from 'node:path';
 /** Programs in PATH, or files by their absolute path, that tests need → the Debian packages that contain them. */
 export const TOOLS = {
   '/etc/protocols': 'netbase',
+  '/usr/aarch64-linux-gnu/lib/libatomic.so.1': 'libatomic1-arm64-cross',
+  '/usr/aarch64-linux-gnu/lib/libstdc++.so.6': 'libstdc++6-arm64-cross',
   '/usr/bin/pytest-3': 'python3-pytest',
   '/usr/lib/python3/dist-packages/pip': 'python3-pip',
   '/usr/sbin/sshd': 'openssh-server',
   '/usr/share/doc/python3-venv': 'python3-venv',
   '/usr/share/i18n/locales': 'locales',
   '/usr/share/keyrings/debian-archive-keyring.gpg': 'debian-archive-keyring',
+  'aarch64-linux-gnu-strip': 'binutils-aarch64-linux-gnu',
   bash: 'bash',
   buildah: 'buildah',
   bwrap: 'bubblewrap',
@@ -40,6 +43,7 @@ export const TOOLS = {
   'prometheus-alertmanager': 'prometheus-alertmanager',
   promtool: 'prometheus',
   python3: 'python3',
+  'qemu-aarch64': 'qemu-user',
   'redis-server': 'redis-server',
   rsync: 'rsync',
   skopeo: 'skopeo',
