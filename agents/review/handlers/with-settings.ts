@@ -1,8 +1,10 @@
+import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import type { AgentHandler } from '#roles/general/workflow/runner.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
 import { getHeadToReview, parseReviewCommand } from '#roles/policy/review.ts';
+import { isOwnWork } from '#roles/replica/tables/developed-pulls.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { isReviewTask } from '../../context/prompts/reply.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
@@ -27,18 +29,25 @@ export function withRepositorySettings(next: AgentHandler, parts: AgentParts): A
   return async (runner, context, session) => {
     const step = createStepContext(context, parts);
     if (!isReview(step)) return next(runner, context, session);
-    const { settings, problems } = await loadSettingsWithProblems(step.toolContext);
-    const exclusion = await findExclusion(settings.reviews, step);
+    const { reviews, problems } = await loadReviewSettings(step);
+    const exclusion = await findExclusion(reviews, step);
     const analysis =
-      exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion, settings.reviews);
+      exclusion === undefined ? await next(runner, context, session) : toSkippedAnalysis(exclusion, reviews);
     return problems.length === 0 || isWait(analysis) ? analysis : { ...analysis, notes: [...problems] };
   };
 }
 
 export async function isExcludedBySettings(step: StepContext): Promise<boolean> {
   if (!isReview(step)) return false;
-  const { settings } = await loadSettingsWithProblems(step.toolContext);
-  return (await findExclusion(settings.reviews, step)) !== undefined;
+  return (await findExclusion((await loadReviewSettings(step)).reviews, step)) !== undefined;
+}
+
+/** The developer repairs its draft by the reviews, so only the repository's own `drafts` skips that. */
+async function loadReviewSettings({ task, toolContext, parts }: StepContext) {
+  const { settings, layers = [], problems } = await loadSettingsWithProblems(toolContext);
+  if (!isOwnWork(task.event, parts.tables)) return { reviews: settings.reviews, problems };
+  const { drafts = true } = layers.find(({ source }) => REPOSITORY_SETTINGS_FILES.includes(source))?.values ?? {};
+  return { reviews: { ...settings.reviews, drafts, once: false }, problems };
 }
 
 /** Whether the task reviews an open pull request for the mesh. The settings do not apply to direct requests. */
