@@ -21,6 +21,7 @@ import { HttpServer } from '../web/http/server.ts';
 import { composeAccess } from './access.ts';
 import { composeA2a } from './api/a2a.ts';
 import { composeBackup } from './api/backup.ts';
+import { followDefinitionsDir } from './api/definitions-dir.ts';
 import { composeMcp } from './api/mcp.ts';
 import { withResolvedNames } from './api/names.ts';
 import { composeOperatorApi } from './api/operator.ts';
@@ -78,7 +79,8 @@ export async function composeServers(
   const findConfigMistakes = composeConfigMistakes(loaded, token);
   const health = { loaded, core, roles, queries, tokens, webhooks, refusedJoins, keys, findConfigMistakes };
   const { summaries, steps: filling } = composeSummaries(core);
-  const api = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
+  const handlers = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
+  const { api, steps: applying } = followDefinitionsDir(config.definitions.dir, handlers, core);
   const operator = operatorRoutes(api, core.redact);
   const serve = (role: RoleName, own: readonly Routes[], front?: FrontHandler) => {
     const routes = [opsRoutes(role, ops), operator, ...own];
@@ -125,7 +127,14 @@ export async function composeServers(
     { start: () => secrets.start(), stop: () => secrets.stop() },
   ]);
   // Requests in flight still need the reader.
-  return [composeHealth(health), ...filling, ...(webhooks ? [webhooks.reader] : []), ...access.steps, http];
+  return [
+    composeHealth(health),
+    ...filling,
+    ...applying,
+    ...(webhooks ? [webhooks.reader] : []),
+    ...access.steps,
+    http,
+  ];
 }
 
 /** Also accepts the configured tailnet users, who need no token. */

@@ -84,6 +84,10 @@ export function resolveSettings(
       ...withAbsoluteKey(validated.overlay, absolute),
       ...(validated.overlay.tailscaled && { tailscaled: resolveFrom(base, validated.overlay.tailscaled) }),
     },
+    definitions: {
+      ...validated.definitions,
+      ...(validated.definitions.dir && { dir: resolveFrom(base, validated.definitions.dir) }),
+    },
     embeddings: withAbsoluteKey(validated.embeddings, absolute),
     slack: { ...validated.slack, ...(validated.slack.token && { token: absolute(validated.slack.token) }) },
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
