@@ -1,7 +1,7 @@
 import { createSecureContext } from 'node:tls';
 import * as z from 'zod';
+import { KNOWN_KEYS, type Part, SECRET_TYPES } from '../../daemon/commands/cli/commands/org/known-keys.ts';
 import { parseJson } from '../../lib/json.ts';
-import { KNOWN_KEYS, type Part, SECRET_TYPES } from '../generate/deploy/known-keys.ts';
 import type { Keys } from './keys.ts';
 import { coreObject, type Manifest } from './manifest.ts';
 import type { NodeSettings } from './settings.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
@@ -103,7 +103,89 @@ test('contract / init / it replaces neither the settings of an install nor the k
     ['settings: { ops: {} }', false],
   );
 
+  await init(0, `${line} --bootstrap acme`, TOKEN);
+  rmSync(join(dir, 'acme/keys'), { recursive: true });
+  assert.match(await init(1, `${line} --bootstrap acme`, TOKEN), /did not create a root key for acme/);
+});
+
+test('contract / init / a directory with mindmesh.yaml names what it removes, and needs no keys', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
   await init(0, `${line} --helm acme`, TOKEN);
   rmSync(join(dir, 'acme/keys'), { recursive: true });
-  assert.match(await init(1, `${line} --helm acme`, TOKEN), /did not create a root key for acme/);
+  write(read('acme/values.yaml').replace('  ops:\n', '$&    jobs: { host: "off" }\n'), 'acme/values.yaml');
+  const printed = await init(0, '--helm acme --poll-interval 47s');
+  assert.match(printed, /removed settings\.ops\.jobs\.host.*add it to that file/s);
+  assert.doesNotMatch(printed, /No changes|keys\/values\.yaml/);
+  assert.deepEqual([values().settings.ops.ingest.poll.interval, existsSync(join(dir, 'acme/keys'))], ['47s', false]);
+
+  await init(0, '--helm acme --token-file -', TOKEN);
+  assert.deepEqual(values('keys/values.yaml'), {
+    org: {},
+    keys: { 'github-token': ACCOUNTS.alice.token },
+    tailnet: {},
+  });
+});
+
+const FILE = '--helm acme/values.yaml';
+
+/** Returns the Secrets of the kustomization, as `NAMESPACE FILE`. */
+function listSecrets({ secretGenerator }: { secretGenerator: { namespace: string; files: string[] }[] }): string[] {
+  return secretGenerator.flatMap(({ namespace, files }) => files.map((file) => `${namespace} ${file.split('=')[1]}`));
+}
+
+test('contract / init / one file has every setting, keeps what people wrote, and each key goes where it is read', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  assert.match(
+    await init(0, `${line} ${FILE}`, TOKEN),
+    /kubectl apply -k acme\/keys\n.*--namespace mindmesh --values acme\/values.yaml\n/,
+  );
+  assert.deepEqual(readdirSync(join(dir, 'acme')), ['keys', 'values.yaml']);
+  const mine = `${read('acme/values.yaml').replace('  ops:\n', '$&    jobs: { host: off } # mine\n')}replicas: { generals: 2 }\n`;
+  write(mine, 'acme/values.yaml');
+  assert.match(await init(0, '--helm acme'), /No changes to/);
+  assert.equal(read('acme/values.yaml'), mine);
+
+  write('xoxb-of-the-bot', 'bot');
+  write('tskey-joins', 'auth');
+  write('http://proxy:3128', 'acme/keys/https-proxy');
+  const more = '--chat slack:#ops --chat-token-file bot --tailnet-key auth --headscale https://hs.example.org';
+  assert.match(await init(0, `${FILE} ${more}`), /Changed acme\/values.yaml:.*set settings\.shared\.notices\n/s);
+  assert.match(read('acme/values.yaml'), /jobs: \{ host: off \} # mine\n.*replicas: \{ generals: 2 \}\n/s);
+  assert.deepEqual(values().tailnet, { loginServer: 'https://hs.example.org' });
+  const readers = (file: string) =>
+    listSecrets(values('keys/kustomization.yaml')).flatMap((each) =>
+      each.endsWith(` ${file}`) ? each.split(' ', 1) : [],
+    );
+  assert.deepEqual(readers('slack-token'), ['mindmesh', 'mindmesh-border']);
+  assert.deepEqual(readers('https-proxy'), ['mindmesh', 'mindmesh-agents', 'mindmesh-border']);
+  assert.deepEqual(
+    [readers('issuer.json'), readers('tailnet-key'), readers('root.json')],
+    [['mindmesh'], ['mindmesh-border'], []],
+  );
+  for (const key of ['admin-token', 'mesh-secret', 'github-token', 'slack-token'])
+    assert.ok(!read('acme/values.yaml').includes(read(`acme/keys/${key}`).trim()), key);
+});
+
+test('contract / init / a clone checks the file, adds a repository, and replaces one key without the others', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  rmSync(join(dir, 'acme/keys'), { recursive: true });
+  const { org, existingSecrets } = values();
+  assert.match(await init(0, `${line.split(' ')[0]}2 ${FILE}`), /The repositories were not tested/);
+  assert.deepEqual(values().settings.shared.ingest.poll.repositories, ['acme/app', 'acme/app2']);
+  assert.match(await init(1, `${FILE} --webhook-url https://hooks.example.org`), /No webhook was added/);
+
+  await init(0, `${line} ${FILE}`, TOKEN);
+  assert.deepEqual(listSecrets(values('keys/kustomization.yaml')), [
+    'mindmesh github-token',
+    'mindmesh-agents github-token',
+  ]);
+  assert.deepEqual([values().org, values().existingSecrets], [org, existingSecrets]);
+
+  const valid = read('acme/values.yaml');
+  write(valid.replace('requireCredentials', 'requireCredential'), 'acme/values.yaml');
+  const at = valid.split('\n').findIndex((each) => each.includes('requireCredentials')) + 1;
+  assert.match(await init(2, FILE), new RegExp(`values\\.yaml:${at}\\b`));
+  write(`${valid}generals: { typo.md: "---\\nwehn: {}\\n---\\nText." }\n`, 'acme/values.yaml');
+  assert.match(await init(2, FILE), /typo\.md:2/);
 });

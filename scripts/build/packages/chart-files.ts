@@ -2,6 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, parseAllDocuments, stringify } from 'yaml';
 import * as z from 'zod';
+import { UNREAD_SETTINGS } from '../../../daemon/commands/cli/commands/init/cluster/split-settings.ts';
+import { KNOWN_KEYS, SECRET_TYPES } from '../../../daemon/commands/cli/commands/org/known-keys.ts';
 import { ExposeSchema, renameNamespaces, SHIPPED_LAYOUT } from '../../../daemon/commands/cli/commands/org/layout.ts';
 import { SettingsSchema } from '../../../daemon/node/config/config.ts';
 import { DEVELOPER, GENERALS } from '../../../protocols/generals.ts';
@@ -9,7 +11,6 @@ import { PORTS } from '../../../protocols/names.ts';
 import { BORDER_PORT } from '../../../protocols/orgs/border.ts';
 import { OFF_WORDS, ON_WORDS } from '../../../protocols/settings/off.ts';
 import { RUN_KINDS } from '../../../protocols/work/run.ts';
-import { KNOWN_KEYS, SECRET_TYPES } from '../../generate/deploy/known-keys.ts';
 import { buildSandboxObjects, DEVELOPER_ACCOUNT } from '../../generate/deploy/sandboxes.ts';
 import { COMMON_CONTAINER, COMMON_POD } from '../../generate/deploy/workload.ts';
 import {
@@ -98,6 +99,7 @@ function shippedFacts(): object {
     generals: GENERALS.map(({ name }) => name),
     developer: { name: DEVELOPER, account: DEVELOPER_ACCOUNT },
     settings: shapeOf(z.toJSONSchema(SettingsSchema, { io: 'input', unrepresentable: 'any' })),
+    unreadSettings: UNREAD_SETTINGS,
     addressPattern: z.toJSONSchema(ExposeSchema.shape.address).pattern,
     platformValues: Object.keys(PLATFORM_VALUES),
     keys: KNOWN_KEYS,

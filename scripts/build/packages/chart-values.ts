@@ -70,7 +70,7 @@ export const PLATFORM_VALUES = {
 export const ChartValuesSchema = z
   .looseObject({
     image: text.describe(
-      'Image of the nodes. Coding agents use `NAME-agent:TAG`, unless `settings.ops.jobs.image` is set.',
+      'Image of the nodes. With `settings.shared`, an image without a tag gets the version of the chart. Coding agents use `NAME-agent:TAG`, unless `settings.ops.jobs.image` is set.',
     ),
     profile: LayoutSchema.shape.profile.nullable().meta({
       description: '`small`: two Pods. `full`: Pods for each role and general, with autoscalers.',
@@ -176,8 +176,10 @@ export const ChartValuesSchema = z
       .describe('Resource `requests` and `limits` by workload name.'),
     ...PLATFORM_VALUES,
     generals: z
-      .record(text, z.record(text, text))
-      .describe('Files of your generals, by general and file name: `{ code-review-general: { context.hbs: TEXT } }`.'),
+      .record(text, text.or(z.record(text, text)))
+      .describe(
+        'Your generals. Single files, like `{ billing.md: TEXT, routes.yaml: TEXT }`, become the applied set. A directory of a general is a mapping: `{ code-review-general: { context.hbs: TEXT } }`.',
+      ),
     ingress: z
       .strictObject({
         enabled: z.boolean().describe('Whether to create an Ingress for each host.'),
@@ -202,13 +204,14 @@ export const ChartValuesSchema = z
       ),
     settings: z
       .object({
-        ops: mapping.describe('`mindmesh.yaml` of the orchestrators and aggregators.'),
+        shared: mapping.optional().describe('`mindmesh.yaml` of all nodes, which `mindmesh init` edits.'),
+        ops: mapping.describe('Settings of the orchestrators and aggregators, which override the shared ones.'),
         agents: mapping.describe(
-          '`mindmesh.yaml` of the generals. `tools.kubernetes.enabled` also installs a role that lets them read the cluster, except Secrets. `sandbox.jobs.enabled` installs the namespace `NAME-sandboxes`, and a role that lets the developer start Jobs there.',
+          'Settings of the generals, which override the shared ones. `tools.kubernetes.enabled` also installs a role that lets them read the cluster, except Secrets. `sandbox.jobs.enabled` installs the namespace `NAME-sandboxes`, and a role that lets the developer start Jobs there.',
         ),
       })
       .describe(
-        'docs/configuration.md lists every key. `{ file: keys/NAME }` refers to an entry of `keys`. `mesh.join` defaults to the nodes of this release. `definitions: { from: [orchestrators] }` in both parts lets the Pods run what `mindmesh apply` writes, and requires `org`.',
+        'docs/configuration.md lists every key. `{ file: keys/NAME }` refers to an entry of `keys`. `mesh.join` defaults to the nodes of this release. `definitions: { from: [orchestrators] }` lets the Pods run the applied set, and requires `org`.',
       ),
   })
   .partial();

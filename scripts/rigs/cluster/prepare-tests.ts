@@ -6,7 +6,9 @@ import { goImage, nodeImage, postgresImage, pythonImage, pythonWheels } from '..
 import { installHelm, installHelm3, installRegistry } from '../../build/packages/programs.ts';
 import { selectTests } from '../../ci/collect-tests.ts';
 import { hasTool } from '../../ci/tools.ts';
+import { installFlux } from '../flux/install.ts';
 import { installGitea } from '../gitea/install.ts';
+import { daemonOfRelease } from '../surface/daemon-of-release.ts';
 import { releasedChart, releasedInstall } from '../surface/released-install.ts';
 import { NEWEST_RELEASE } from '../surface/releases.ts';
 import { tailnetPrograms } from '../tailnet/tailnet.ts';
@@ -67,6 +69,8 @@ function needsOf(texts: readonly string[]): readonly Need[] {
     { sign: 'releasedChart(NEWEST_RELEASE)', tools: {}, get: () => releasedChart(NEWEST_RELEASE) },
     { sign: 'releasedInstall()', tools: {}, get: releasedInstall },
     { sign: 'releasedInstall(NEWEST_RELEASE)', tools: {}, get: () => releasedInstall(NEWEST_RELEASE) },
+    { sign: 'daemonOfRelease(', tools: {}, get: async () => (await daemonOfRelease(NEWEST_RELEASE)).args.join() },
+    { sign: 'startFlux(', tools: {}, get: installFlux },
     { sign: 'images/language-images.ts', tools: {}, get: daemonImage },
     { sign: 'nodeImage(', tools: {}, get: nodeImage },
     { sign: 'goImage(', tools: {}, get: goImage },

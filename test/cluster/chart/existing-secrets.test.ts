@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { createOrg } from '../../../daemon/adapters/credentials/org-folder.ts';
+import { KNOWN_KEYS, SECRET_TYPES } from '../../../daemon/commands/cli/commands/org/known-keys.ts';
 import {
   containerOf,
   coreObject,
@@ -16,15 +17,15 @@ import {
   refOf,
 } from '../../../scripts/bootstrap/manifest.ts';
 import { validateNode } from '../../../scripts/bootstrap/validate.ts';
-import { KNOWN_KEYS, SECRET_TYPES } from '../../../scripts/generate/deploy/known-keys.ts';
 import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { fillIn, readExamples, readSection } from '../../journeys/manual.ts';
+import { RELEASED_GITOPS } from '../installs/released-guide.ts';
 import { CHART, dir, HELM_3, HELM_4, parseObjects, readWarnings, render, renderText } from './render.ts';
 
 const acme = await createOrg(join(dir, 'acme'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
-const [homeYaml] = readExamples('docs/kubernetes.md', '## Install with Argo CD or Flux').yaml;
-const HOME = parse(fillIn(homeYaml, { PUBLIC_KEY: acme.key }));
-const EU = parse(readExamples('docs/clusters.md', '## Join with Argo CD or Flux').yaml[1] ?? '');
+const [homeYaml] = readExamples('docs/reference/kubernetes.md', '## Existing Secrets').yaml;
+const HOME = parse(fillIn(RELEASED_GITOPS + homeYaml, { PUBLIC_KEY: acme.key }));
+const EU = parse(readExamples('docs/clusters.md', '## Join with Argo CD or Flux').yaml[0] ?? '');
 const AUTH_KEY = { name: 'own-tailnet', key: 'auth' };
 
 /** Every predefined key in a Secret of the user. */

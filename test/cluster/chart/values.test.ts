@@ -25,11 +25,11 @@ test('chart / values / unknown ones are named without their content, and restart
   const expected = [
     'NodeSelector is an unknown value. Did you mean nodeSelector?',
     'fullnameOverride is an unknown value. Remove it.',
-    'model is an unknown value. Move it below settings.ops or settings.agents.',
+    'model is an unknown value. Move it below settings.shared, settings.ops or settings.agents.',
     'setings is an unknown value. Did you mean settings?',
     'serviceAccount.name is an unknown value. Remove it.',
     'settings.agnets is an unknown value. Did you mean settings.agents?',
-    'settings.github is an unknown value. Move it below settings.ops or settings.agents.',
+    'settings.github is an unknown value. Move it below settings.shared, settings.ops or settings.agents.',
   ];
   for (const helm of [HELM_3, HELM_4]) {
     const objects = render(values, { helm });

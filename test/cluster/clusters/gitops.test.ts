@@ -1,15 +1,17 @@
-// A platform team installs two clusters from its private registry, only with `helm template | kubectl apply` and with
-// Secrets of its own, as the manual's sections on Argo CD and Flux say.
+// A platform team installs two clusters from its private registry, as the manual's sections on Argo CD and Flux say:
+// the first with Flux, and the second with `helm template | kubectl apply` and Secrets of its own.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { parse, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import { NODE, NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
 import { postWebhook } from '../../support/github.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { MODEL_KEY, startKeyedModel } from '../installs/keyed-model.ts';
-import { ingestUrl, whileWebhooksArrive } from '../installs/operator.ts';
+import { ingestUrl, manual, whileWebhooksArrive } from '../installs/operator.ts';
+import { startFlux } from './flux.ts';
+import { startForge } from './forge.ts';
 import { WAIT_MS } from './incident.ts';
 import { openPair } from './pair.ts';
 import { type PublishedRelease, publishRelease } from './published-release.ts';
@@ -29,7 +31,9 @@ const PLACEMENT = {
 
 const { home, eu, write } = await openPair(import.meta.filename, { hasIncident: false, hasRelease: false });
 const models = { home: await startKeyedModel(), eu: await startKeyedModel() };
+const forge = await startForge();
 let release: PublishedRelease;
+let stopFlux: (() => Promise<void>) | undefined;
 
 /** Returns the block of a guide that contains the text, with the addresses of this test. */
 function block(guide: keyof typeof GUIDES, part: string): string {
@@ -38,18 +42,24 @@ function block(guide: keyof typeof GUIDES, part: string): string {
   return found.replaceAll('registry.example.org', release.location).replaceAll('mesh.example.org', NODE_ADDRESS);
 }
 
-function readValues(guide: keyof typeof GUIDES) {
-  const withServer = { 'provider: anthropic': `provider: anthropic, baseUrl: '${models[guide].url}'` };
-  return fillIn(block(guide, 'existingSecrets'), withServer);
-}
-
 /** Returns the guide's `helm template`, without the pipe. */
 function renderCommand(guide: keyof typeof GUIDES): string {
-  return block(guide, 'kubectl apply').split('|')[0] ?? '';
+  return block(guide, 'grep').split('|')[0] ?? '';
 }
 
-function apply(site: Site, guide: keyof typeof GUIDES): Promise<string> {
-  return site.type(`set -o pipefail; ${renderCommand(guide)} | kubectl apply -f -`);
+/** Does what Flux's kustomize controller does after a commit, and waits for that revision of the release. */
+async function commit(revision: number): Promise<void> {
+  await home.type('kubectl apply -k acme');
+  const isReleased = async () => {
+    const { status } = JSON.parse(await home.type('kubectl get helmrelease/mindmesh -n mindmesh -ojson'));
+    assert.partialDeepStrictEqual(
+      status.history?.[0],
+      { version: revision, status: 'deployed' },
+      JSON.stringify(status),
+    );
+    return true;
+  };
+  await waitFor(`revision ${revision}`, isReleased, WAIT_MS);
 }
 
 async function createPullSecret(site: Site, namespace: string): Promise<void> {
@@ -75,22 +85,42 @@ function listRunning(site: Site): Promise<string> {
 describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
   before(async () => {
     release = await publishRelease([home.cluster, eu.cluster]);
+    stopFlux = await startFlux();
   });
 
-  after(() => Promise.all([release?.stop(), models.home.stop(), models.eu.stop()]));
+  after(() => Promise.all([stopFlux?.(), forge.stop(), release?.stop(), models.home.stop(), models.eu.stop()]));
 
-  test('the home cluster pulls chart and image, and starts with existing Secrets', async () => {
-    await home.type(block('home', 'org init'));
-    write('anthropic', `${MODEL_KEY}\n`);
-    await home.type(block('home', 'create secret'));
-    for (const namespace of ['mindmesh', 'mindmesh-agents']) await createPullSecret(home, namespace);
-    const [publicKey] = JSON.parse(await home.type('cat acme-keys/issuer.json')).keys;
-    const values = parse(fillIn(readValues('home'), { PUBLIC_KEY: publicKey }) + block('eu', 'expose:'));
-    values.existingSecrets.keys['registry-auth'] = { name: PULL_SECRET, key: '.dockerconfigjson' };
-    write('values.yaml', stringify(values));
+  test('Flux installs the values of init, and the image gets the tag of the chart', async () => {
+    await forge.create('shop', { 'README.md': '# Shop\n' });
+    write('forge-token', forge.keys['gitea-token']);
+    for (const file of ['model-key', 'anthropic']) write(file, `${MODEL_KEY}\n`);
+    await home.type(`mkdir -p -m 700 acme/keys && cp ${release.authFile} acme/keys/registry-auth
+      openssl rand -hex 32 | tee webhook-secret > acme/keys/github-webhook-secret`);
+    const server = { 'https://git.example.org': forge.url, anthropic: `anthropic --model-url ${models.home.url}` };
+    await home.type(fillIn(manual('--helm acme/values.yaml \\'), server));
+    const [expose] = blocksOf(readSection('docs/clusters.md', '## Expose the home cluster'), 'yaml').slice(1);
+    const added = `image: ${release.location}/mindmesh\n${fillIn(expose, { 'mesh.example.org': NODE_ADDRESS })}`;
+    await home.type('cat >> acme/values.yaml', added);
+    await home.type('kubectl apply -k acme/keys');
     assert.doesNotMatch(await home.type(block('home', 'grep')), /WARNING/);
-    await home.type(block('home', 'kubectl apply'));
+    const login = { '  ref: {': '  secretRef: { name: mindmesh-key-registry }\n  ref: {' };
+    write('acme/flux.yaml', fillIn(block('home', 'HelmRelease'), login));
+    write('acme/kustomization.yaml', block('home', 'configMapGenerator'));
+    await commit(1);
     await assertPulled(home);
+  });
+
+  test('Flux adds a general without a restart', async () => {
+    const running = await listRunning(home);
+    const [generals] = blocksOf(readSection('docs/kubernetes.md', '### Change the install'), 'yaml');
+    await home.type('cat >> acme/values.yaml', generals);
+    await commit(2);
+    await waitFor(
+      'the general',
+      async () => /^billing /m.test(await home.type(home.inPod('mindmesh generals'))),
+      WAIT_MS,
+    );
+    assert.equal(await listRunning(home), running);
   });
 
   test("it stores only webhooks with the Secret's signature, and calls the model with the Secret's key", async () => {
@@ -106,10 +136,13 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
     await eu.type(block('eu', 'create secret'));
     await createPullSecret(eu, 'mindmesh-agents');
     await eu.type('kubectl create priorityclass platform --value=1000');
-    write('eu.yaml', readValues('eu') + stringify({ ...PLACEMENT, imagePullSecrets: [{ name: PULL_SECRET }] }));
+    const values = fillIn(block('eu', 'existingSecrets'), {
+      'provider: anthropic': `provider: anthropic, baseUrl: '${models.eu.url}'`,
+    });
+    write('eu.yaml', values + stringify({ ...PLACEMENT, imagePullSecrets: [{ name: PULL_SECRET }] }));
     await eu.type(`kubectl taint node ${NODE} dedicated=agents:NoSchedule`);
     assert.doesNotMatch(await eu.type(block('eu', 'grep')), /WARNING/);
-    await apply(eu, 'eu');
+    await eu.type(`set -o pipefail; ${renderCommand('eu')} | kubectl apply -f -`);
     const readReason = () => eu.readPod('.status.conditions[?(@.type=="PodScheduled")].message');
     // The scheduler checks taints first, so this message also shows that the Pod tolerates them.
     await waitFor('the selector to exclude the machine', async () => /selector/.test(await readReason()), WAIT_MS);
@@ -125,7 +158,7 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
   });
 
   for (const [guide, site, file] of [
-    ['home', home, 'values.yaml'],
+    ['home', home, 'acme/values.yaml'],
     ['eu', eu, 'eu.yaml'],
   ] as const) {
     test(`${guide}: the output is the same twice, and neither it nor the values hold a secret`, async () => {
@@ -133,18 +166,20 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
       assert.equal(await site.type(renderCommand(guide)), output);
       assert.doesNotMatch(output, /^kind: Secret$/m);
       const inGit = output + (await site.type(`cat ${file}`));
-      const secrets = (await site.type('cat mesh-secret webhook-secret anthropic invite')).trim().split('\n');
+      const secrets = (await site.type('cat acme/keys/{mesh-secret,admin-token} webhook-secret anthropic invite'))
+        .trim()
+        .split('\n');
       for (const secret of secrets) assert.ok(!inGit.includes(secret), secret);
       assert.doesNotMatch(inGit, /PRIVATE KEY/);
     });
-
-    test(`${guide}: applying it again changes and restarts nothing`, async () => {
-      const running = await listRunning(site);
-      await site.type(`set -o pipefail; ${renderCommand(guide)} | kubectl diff -f -`);
-      await apply(site, guide);
-      assert.equal(await listRunning(site), running);
-    });
   }
+
+  test('applying the second cluster again changes and restarts nothing', async () => {
+    const running = await listRunning(eu);
+    for (const verb of ['diff', 'apply'])
+      await eu.type(`set -o pipefail; ${renderCommand('eu')} | kubectl ${verb} -f -`);
+    assert.equal(await listRunning(eu), running);
+  });
 
   test('the joined Pod restarts with its used invite, and without its Secret', async () => {
     const { peer } = await eu.mindmesh<StatusView>('status');

@@ -1,8 +1,7 @@
 // An operator exposes a Helm release at a NodePort, and adds a cluster with the script, as docs/clusters.md says.
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { manual } from '../installs/operator.ts';
-import { RELEASED_INSTALL } from '../installs/released-guide.ts';
+import { RELEASED_EXPOSE, RELEASED_INSTALL, RELEASED_UPGRADE } from '../installs/released-guide.ts';
 import {
   assertInvestigated,
   assertKeptCredential,
@@ -34,7 +33,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
     pair.write('values.yaml', JSON.stringify({ keys: { ...keys.home, ...forge.keys }, settings: { ops, agents } }));
     pair.write('webhook-secret', 'what GitHub signs with');
     await home.type(RELEASED_INSTALL);
-    await home.type(page('expose.address'));
+    await home.type(RELEASED_EXPOSE);
     assert.match(await home.type('kubectl get service mindmesh-exposed -n mindmesh'), /NodePort/);
   });
 
@@ -52,7 +51,7 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
     assertTracedToPullRequest(pair, forge));
 
   test('both upgrade without an invite', async () => {
-    await home.type(`${manual('helm upgrade mindmesh').trim()} --set image=${NEXT_IMAGE}`);
+    await home.type(`${RELEASED_UPGRADE} --set image=${NEXT_IMAGE}`);
     assert.match(await eu.type(page('--image IMAGE\n')), /The cluster eu works/);
     assert.equal(await eu.readPod('.spec.containers[0].image'), NEXT_IMAGE);
   });
@@ -70,9 +69,9 @@ describe('cluster / clusters / join by script', { timeout: 1_800_000 }, () => {
   test('null and off end the exposure of the home cluster', async () => {
     const listServices = () => home.type('kubectl get services -n mindmesh');
     for (const off of ['null', 'off']) {
-      await home.type(page('expose.address').replace('--wait', ''));
+      await home.type(RELEASED_EXPOSE.replace('--wait', ''));
       assert.match(await listServices(), /mindmesh-exposed/);
-      await home.type(`${manual('helm upgrade mindmesh').trim().replace('--wait', '')} --set expose.address=${off}`);
+      await home.type(`${RELEASED_UPGRADE.replace('--wait', '')} --set expose.address=${off}`);
       assert.doesNotMatch(await listServices(), /mindmesh-exposed/, off);
     }
   });

@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, describe, test } from 'node:test';
+import { stringify } from 'yaml';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { blocksOf, readSection } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { manual } from '../installs/operator.ts';
 import { assertAnswers } from './checks.ts';
 import { startForge } from './forge.ts';
 import { WAIT_MS } from './incident.ts';
@@ -31,14 +33,13 @@ async function writeDirectory(): Promise<void> {
   const [ops, agents] = [{ ...work.settings.ops, ...REQUIRED }, work.settings.agents];
   pair.configure('../acme', { ...work.keys, 'mesh-secret': secret }, ops, agents);
   const node = { cluster: 'acme' };
-  const secrets = { secret, keys: work.keys, org: { issuer: await home.type('cat ../acme/keys/issuer.json') } };
   const values = {
     expose: { address: NODE_ADDRESS, type: 'NodePort' },
-    settings: { ops: { ...ops, node }, agents: { ...agents, node } },
+    settings: { shared: { ...ops, node } },
   };
-  await home.type('mkdir -p acme/keys');
-  pair.write('acme/values.yaml', JSON.stringify(values));
-  pair.write('acme/keys/values.yaml', JSON.stringify(secrets));
+  await home.type('mkdir acme && cp -r ../acme/keys acme && chmod 600 acme/keys/*');
+  pair.write('acme/values.yaml', stringify(values));
+  await home.type('mindmesh init --helm acme/values.yaml');
 }
 
 const readPeer = async () => (await home.mindmesh<StatusView>('status')).peer;
@@ -51,9 +52,7 @@ describe('cluster / clusters / restore', { timeout: 1_800_000 }, () => {
   test('a mesh with an added cluster, a finding, an approval and an applied set is backed up', async () => {
     assert.deepEqual(OTHERS, []);
     await writeDirectory();
-    await home.type(
-      'helm install mindmesh mindmesh-chart-0.5.0.tgz --values acme/values.yaml,acme/keys/values.yaml --wait',
-    );
+    await home.type(manual('--wait --namespace mindmesh'));
     pair.write('eu.yaml', JSON.stringify({ keys: standIns.keys.eu, settings: { agents: standIns.settings.eu } }));
     await eu.type((await pair.invite('helm upgrade')).replace('--wait', '--wait --values eu.yaml'));
     // Its node copies all records. While it is stopped, only the backup can return them.
@@ -98,7 +97,7 @@ describe('cluster / clusters / restore', { timeout: 1_800_000 }, () => {
 
   test('the script restores it in an empty cluster, after it has rejected a truncated backup', async () => {
     peer = await readPeer();
-    await home.type(`${BACK_UP}helm uninstall mindmesh\n${DELETE_NAMESPACES}`);
+    await home.type(`${BACK_UP}helm uninstall mindmesh --namespace mindmesh\n${DELETE_NAMESPACES}`);
     assert.match((await home.attempt(`${BY_SCRIPT.trim()} --no-volumes`)).stderr, /--restore is for a home cluster/);
     await home.type('head -c -20 backup.gz > truncated.gz');
     const options = `--image ${IMAGE} --expose ${NODE_ADDRESS} --expose-type NodePort`;

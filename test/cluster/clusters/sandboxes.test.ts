@@ -11,7 +11,8 @@ import { goImage, postgresImage, pythonImage, pythonWheels } from '../../../scri
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { blocksOf, readSection } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { ingestUrl, manual } from '../installs/operator.ts';
+import { ingestUrl } from '../installs/operator.ts';
+import { RELEASED_EXPOSE, RELEASED_UPGRADE } from '../installs/released-guide.ts';
 import { INSTALL_COMMANDS, openOffice, WAIT_MS } from '../sandboxes/office.ts';
 import { openPair, page } from './pair.ts';
 
@@ -81,7 +82,7 @@ describe('cluster / clusters / sandboxes', { timeout: 1_800_000 }, () => {
       'values.yaml',
       JSON.stringify({ ...values, settings: { ...values.settings, agents: { ...agents, sandbox: {} } }, userId: 4321 }),
     );
-    await home.type(manual('helm upgrade mindmesh'));
+    await home.type(RELEASED_UPGRADE);
     assert.doesNotMatch(
       await home.type('kubectl get rolebindings --all-namespaces'),
       /^mindmesh-sandboxes +mindmesh-sandboxes/m,
@@ -102,7 +103,7 @@ describe('cluster / clusters / sandboxes', { timeout: 1_800_000 }, () => {
 
   test('a cluster that joins with the script builds that issue in Go, in Jobs of its own', async () => {
     await eu.loadImage(await goImage());
-    await home.type(page('expose.address'));
+    await home.type(RELEASED_EXPOSE);
     const invite = `${page('org invite').trim()} --generals triage-general,developer-general`;
     const output = await waitFor('an invite', () => home.type(invite), WAIT_MS);
     const command = output.split('\n').find((line) => line.trim().startsWith('scripts/bootstrap-org.sh')) ?? '';

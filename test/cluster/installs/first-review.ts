@@ -40,13 +40,17 @@ export async function prepareFirstReview(forge: Forge, cwd: string, heading: str
   giveImage(await agentImage());
   tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.5.0`);
   await forge.create('shop', { [FINDING.where]: SHARE });
-  const model = new LLMock({ host: NODE_ADDRESS, port: 0, auth: { apiKeys: [MODEL_KEY] } });
-  scriptCheck(model);
-  model.on({ predicate: () => true }, ({ messages }) => {
-    const findings = JSON.stringify(messages).includes('=> cents / 2') ? [FINDING] : [];
-    return { content: JSON.stringify({ summary: 'Read.', findings, recommendations: [], confidence: 0.9 }) };
-  });
-  await model.start();
+  const startModel = async (key: string, port: number) => {
+    const server = new LLMock({ host: NODE_ADDRESS, port, auth: { apiKeys: [key] } });
+    scriptCheck(server);
+    server.on({ predicate: () => true }, ({ messages }) => {
+      const findings = JSON.stringify(messages).includes('=> cents / 2') ? [FINDING] : [];
+      return { content: JSON.stringify({ summary: 'Read.', findings, recommendations: [], confidence: 0.9 }) };
+    });
+    await server.start();
+    return server;
+  };
+  let model = await startModel(MODEL_KEY, 0);
   writeFileSync(join(cwd, 'forge-token'), `${forge.keys['gitea-token']}\n`);
   writeFileSync(join(cwd, 'model-key'), `${MODEL_KEY}\n`);
 
@@ -57,15 +61,25 @@ export async function prepareFirstReview(forge: Forge, cwd: string, heading: str
     '--provider anthropic': `--provider anthropic --model-url ${model.url}/v1`,
   });
   const type = (text: string) => shell(`${PRELUDE}\n${text}`, cwd);
-  const read = <T>(path: string) => forge.owner.request<T>(`GET /repos/acme/shop/${path}`);
   return {
     commands,
     type,
     stop: () => model.stop(),
 
-    async assertReviewed(): Promise<void> {
+    /** From now on, the model accepts only this key. */
+    async replaceKey(key: string): Promise<void> {
+      const { port } = model;
+      await model.stop();
+      model = await startModel(key, port);
+      writeFileSync(join(cwd, 'model-key'), `${key}\n`);
+    },
+    wasAsked: (text: string) => model.getRequests().some(({ body }) => JSON.stringify(body).includes(text)),
+    addRepository: (name: string) => forge.create(name, { [FINDING.where]: SHARE }),
+
+    async assertReviewed(repository = 'shop', author = 'alice'): Promise<void> {
+      const read = <T>(path: string) => forge.owner.request<T>(`GET /repos/acme/${repository}/${path}`);
       const files = { [FINDING.where]: SHARE.replace('Math.floor(cents / 2)', 'cents / 2') };
-      const number = await forge.propose('shop', { author: 'alice', title: 'Simplify shares', files });
+      const number = await forge.propose(repository, { author, title: 'Simplify shares', files });
       const findRemark = async () => {
         const [review] = await read<{ id: number }[]>(`pulls/${number}/reviews`);
         return (
@@ -77,7 +91,7 @@ export async function prepareFirstReview(forge: Forge, cwd: string, heading: str
         [path, body.includes(FINDING.title), body.includes(FINDING.replacement)],
         [FINDING.where, true, true],
       );
-      const isFailed = async () => (await read<{ state: string }>('commits/alice/status')).state === 'failure';
+      const isFailed = async () => (await read<{ state: string }>(`commits/${author}/status`)).state === 'failure';
       await waitFor('the check to fail', isFailed, WAIT_MS);
     },
 
@@ -98,7 +112,7 @@ export async function prepareFirstReview(forge: Forge, cwd: string, heading: str
     /** @param folder that `init` writes */
     async assertRepeatable(folder: string): Promise<void> {
       const objects =
-        'kubectl get statefulsets,configmaps,secrets -n $n --field-selector=metadata.name!=kube-root-ca.crt';
+        'kubectl get statefulsets,configmaps,secrets -n $n --selector=owner!=helm --field-selector=metadata.name!=kube-root-ca.crt';
       const snapshot = async () => [
         await nodePods(),
         await type(`find ${folder} -type f ! -name installed.log | sort | xargs sha256sum`),

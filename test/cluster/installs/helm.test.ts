@@ -24,7 +24,7 @@ import {
   tagImage,
   whileWebhooksArrive,
 } from './operator.ts';
-import { RELEASED_INSTALL } from './released-guide.ts';
+import { RELEASED_INSTALL, RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const SUITE = { timeout: 1_800_000 };
@@ -148,7 +148,7 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
     await ageCrd();
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
-      assert.match(await type(manual('helm upgrade mindmesh')), /have no volumes/);
+      assert.match(await type(RELEASED_UPGRADE), /have no volumes/);
       await awaitImage(`${REPOSITORY}:0.5.0`);
     });
     assert.equal(await secrets('ops'), keys);

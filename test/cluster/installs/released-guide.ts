@@ -1,11 +1,35 @@
 // The Helm install as the manual of 0.3.0 had it, with values that are written by hand. They must keep working.
 import { parse } from 'yaml';
+import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import type { Forge } from '../clusters/forge.ts';
 
 /** Reads `values.yaml` and `webhook-secret`. */
 export const RELEASED_INSTALL = `mindmesh org init acme --dir acme-keys
 helm install mindmesh mindmesh-chart-0.5.0.tgz --values values.yaml --wait \\
   --set-file org.issuer=acme-keys/issuer.json --set-file keys.github-webhook-secret=webhook-secret
+`;
+
+/** Reads `values.yaml`. The release keeps its keys. */
+export const RELEASED_UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.5.0.tgz --values values.yaml --wait';
+export const RELEASED_EXPOSE = `${RELEASED_UPGRADE} --set expose.address=${NODE_ADDRESS} --set expose.type=NodePort`;
+
+/** The values for Argo CD and Flux, up to 0.4.0. */
+export const RELEASED_GITOPS = `
+image: registry.example.org/mindmesh:0.5.0
+profile: small
+volumes: { enabled: true }
+namespaces: { ops: mindmesh, agents: mindmesh-agents, jobs: mindmesh-jobs, border: mindmesh-border }
+ingress:
+  hosts: { webhooks: webhooks.example.org, orchestrator: mindmesh.example.org }
+settings:
+  ops:
+    node: { cluster: home }
+    org: { requireCredentials: true }
+    model: &model { provider: anthropic, apiKey: { file: keys/anthropic } }
+  agents:
+    node: { cluster: home }
+    model: *model
+    sandbox: { jobs: { enabled: true } }
 `;
 
 const VALUES = `

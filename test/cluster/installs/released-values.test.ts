@@ -14,8 +14,8 @@ import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
 import { MODEL_KEY, startKeyedModel } from './keyed-model.ts';
-import { manual, mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWebhooksArrive } from './operator.ts';
-import { RELEASED_INSTALL } from './released-guide.ts';
+import { mindmesh, nodePods, REPOSITORY, ROOT, shell, tagImage, whileWebhooksArrive } from './operator.ts';
+import { RELEASED_INSTALL, RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const WAIT_MS = 120_000;
@@ -79,7 +79,7 @@ describe('cluster / installs / released values', () => {
     const pods = await nodePods();
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
       writeValues({ node: { region: 'north' } });
-      await type(manual('helm upgrade mindmesh'));
+      await type(RELEASED_UPGRADE);
       assert.equal(JSON.parse(await mindmesh('mindmesh', 'status', '--output=json')).region, 'north');
     });
     assert.equal((await nodePods())['generals-0'], pods['generals-0']);

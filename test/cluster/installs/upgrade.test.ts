@@ -4,20 +4,24 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
+import { deriveNamespaces } from '../../../daemon/commands/cli/commands/org/layout.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm } from '../../../scripts/build/packages/programs.ts';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
+import { daemonOfRelease } from '../../../scripts/rigs/surface/daemon-of-release.ts';
 import { imageOf, releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
 import { NEWEST_RELEASE } from '../../../scripts/rigs/surface/releases.ts';
 import { readExamples } from '../../journeys/manual.ts';
+import { startForge } from '../clusters/forge.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
 import { MODEL_KEY, startKeyedModel } from './keyed-model.ts';
-import { awaitImage, manual, ROOT, shell, whileWebhooksArrive } from './operator.ts';
+import { awaitImage, manual, mindmesh, ROOT, shell, whileWebhooksArrive } from './operator.ts';
+import { RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-upgrade-'));
@@ -76,19 +80,23 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
   test('a Helm release keeps its objects, its keys and its events', async () => {
     writeValues(home);
     await type(`helm install mindmesh released.tgz ${values} --wait`);
-    await assertUpgrades('mindmesh', manual('helm upgrade mindmesh'));
+    await assertUpgrades('mindmesh', RELEASED_UPGRADE);
   });
 
   test('it then moves from values to existing Secrets, and keeps its events', async () => {
     await type(manual('> mesh-secret', 'reference/kubernetes'));
-    await type(manual('create secret generic acme-nodes').replace(/.*create namespace.*/, ''));
-    const guide = readExamples('docs/kubernetes.md', '## Install with Argo CD or Flux');
+    await type(`for namespace in mindmesh mindmesh-agents; do
+        kubectl create secret generic acme-nodes -n $namespace --from-file=mesh-secret --from-file=anthropic
+      done
+      kubectl create secret generic acme-webhooks -n mindmesh --from-file=webhook-secret
+      kubectl create secret generic acme-issuer -n mindmesh --from-file=acme-keys/issuer.json`);
+    const guide = readExamples('docs/reference/kubernetes.md', '## Existing Secrets');
     const { org, existingSecrets } = parse(guide.yaml[0] ?? '');
     const [publicKey] = JSON.parse(await type('cat acme-keys/issuer.json')).keys;
     writeValues({ ...home, org: { ...org, publicKeys: [publicKey] }, existingSecrets });
     let answers = 0;
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
-      await type(manual('helm upgrade mindmesh'));
+      await type(RELEASED_UPGRADE);
       answers = model.countAnswers();
     });
     assert.ok(model.countAnswers() > answers);
@@ -98,8 +106,48 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     assert.doesNotMatch(atob(kept), new RegExp(`${SECRET}|${MODEL_KEY}|PRIVATE KEY`));
   });
 
+  test('a directory of its init keeps its namespaces and its commands, also in a clone, and moves to one file', async (t) => {
+    const forge = await startForge();
+    t.after(forge.stop);
+    await forge.create('shop', { 'README.md': '# Shop\n' });
+    writeFileSync(join(dir, 'forge-token'), forge.keys['gitea-token']);
+    const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
+    const [init, helm] = manual('--values acme/keys/values.yaml', 'reference/kubernetes').trim().split('\n');
+    const upgrade = `${helm} --namespace team`;
+    await type(`helm uninstall mindmesh --wait
+      mkdir -p -m 700 acme/keys && cp webhook-secret acme/keys/github-webhook-secret
+      ${command} ${args.join(' ')} init ${forge.url}/acme/shop --helm acme --token-file forge-token \\
+        --provider anthropic --model-url ${model.url} --model-key-file anthropic
+      ${upgrade.replace('mindmesh-chart-0.5.0.tgz', 'released.tgz')} --create-namespace`);
+    await assertUpgrades('team', `${init}\n${upgrade}`);
+
+    const readKeys = () => kubectl(['get', 'secrets', '-n', 'team', '-l!owner', '-ojsonpath={.items[*].data}']);
+    const keys = await readKeys();
+    await type(`mkdir -p clone/acme && cp acme/*.yaml clone/acme && cp mindmesh-chart-0.5.0.tgz clone && cd clone
+      sed -i 's/^node:/&\\n  region: north/' acme/mindmesh.yaml
+      ${init}
+      ${upgrade.replace(' --values acme/keys/values.yaml', '')}`);
+    assert.equal(JSON.parse(await mindmesh('team', 'status', '--output=json')).region, 'north');
+    assert.equal(await readKeys(), keys);
+
+    // As the reference says for the move to one file.
+    const shared = parse(await type('cat acme/mindmesh.yaml'));
+    const moved = {
+      ...parse(await type('cat acme/values.yaml')),
+      namespaces: deriveNamespaces('team'),
+      settings: { shared },
+    };
+    writeFileSync(join(dir, 'acme/values.yaml'), stringify(moved));
+    await whileWebhooksArrive('team', SECRET, () =>
+      type(`rm acme/mindmesh.yaml acme/keys/values.yaml
+        mindmesh init --helm acme/values.yaml
+        kubectl apply -k acme/keys
+        ${upgrade.replace(' --values acme/keys/values.yaml', '')}`),
+    );
+  });
+
   test('an install by helm template and kubectl apply keeps its objects and its events', async () => {
-    await type('helm uninstall mindmesh --wait');
+    await type('helm uninstall mindmesh --namespace team --wait');
     // Without a cluster, the chart renders the full profile, whose twenty Pods do not fit on a small machine.
     const generals = Object.fromEntries(GENERALS.map(({ name }) => [name, 0]));
     writeValues({

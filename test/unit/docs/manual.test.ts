@@ -20,7 +20,8 @@ const OF_POLICIES = /^orgs:/m;
 /** Top-level key that only the `routes.yaml` of a set has. */
 const OF_SETS = /^paused:/m;
 /** Settings of other programs. */
-const OF_OTHERS = /^(?:apiVersion|model_list|on|receivers|repos|review(?:-comments)?|scrape_configs):/m;
+const OF_OTHERS =
+  /^(?:configMapGenerator|apiVersion|model_list|on|receivers|repos|review(?:-comments)?|scrape_configs):/m;
 
 /** A snippet is part of the settings of a node that is in a mesh and may write at GitHub. */
 const ENVIRONMENT = {
@@ -55,7 +56,8 @@ async function problemOf(block: string): Promise<string | undefined> {
 
 /** Helm's values hold one configuration for each part. */
 function splitHelmValues(block: string): string[] {
-  if (!/^(?:settings|expose|nodeSelector|agentEgress):/m.test(block)) return [block];
+  if (!/^(?:settings|expose|nodeSelector|agentEgress|existingSecrets):|^generals:\n +\S+\.md:/m.test(block))
+    return [block];
   return Object.values(parse(block).settings ?? {}).map((part) => stringify(part));
 }
 

@@ -41,14 +41,14 @@ export class Checklist {
     return this.#timeoutMs > 0;
   }
 
-  tick(text: string): void {
-    this.#stdout.write(format(this.#paint.green('✓'), text));
+  tick(text: string, ...details: string[]): void {
+    this.#stdout.write(format(this.#paint.green('✓'), text, details));
   }
 
-  /** Marks a setup step as done that changed something on the forge. */
-  tickChange(text: string): void {
+  /** Marks a setup step as done that changed something besides the configuration. */
+  tickChange(text: string, ...details: string[]): void {
     this.#hasChanges = true;
-    this.tick(text);
+    this.tick(text, ...details);
   }
 
   /** Prints a step that the command does not wait for. */

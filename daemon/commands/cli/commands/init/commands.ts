@@ -61,7 +61,12 @@ export const INIT_COMMANDS: CommandTable = [
       },
       { name: 'chat', type: 'text', value: 'CHANNEL', help: 'where notices go: slack:#NAME or discord:#NAME' },
       { name: 'chat-token-file', type: 'text', value: 'FILE', help: 'file with the token of the chat bot' },
-      { name: 'helm', type: 'text', value: 'DIR', help: 'set up Kubernetes: write values and keys for Helm to DIR' },
+      {
+        name: 'helm',
+        type: 'text',
+        value: 'FILE',
+        help: 'set up Kubernetes: edit this file of Helm values, and write keys/ beside it; a directory gets mindmesh.yaml and a copy for Helm',
+      },
       {
         name: 'bootstrap',
         type: 'text',
@@ -85,7 +90,7 @@ export const INIT_COMMANDS: CommandTable = [
     examples: [
       ['mindmesh init acme/app', 'Create a GitHub App for a repository'],
       ['mindmesh init https://git.example.com/acme/app', 'Connect to Gitea or Forgejo'],
-      ['mindmesh init acme/app --helm acme', 'Prepare an install in Kubernetes'],
+      ['mindmesh init acme/app --helm acme/values.yaml', 'Prepare an install in Kubernetes'],
       ['mindmesh init --effects all', 'Also allow the mesh to open and merge pull requests'],
     ],
     load: () => import('./init.ts'),

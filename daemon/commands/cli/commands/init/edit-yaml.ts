@@ -20,32 +20,34 @@ export class ListEdit {
   }
 }
 
-/** Sets keys in valid YAML, and keeps its other keys and comments. Returns the same text if no value differs. */
-export function editYaml(text: string, changes: Changes): string {
+/** Sets keys below a root in valid YAML, and keeps its other keys and comments. Returns the same text if no value differs. */
+export function editYaml(text: string, changes: Changes, root: readonly string[] = []): string {
   if (Object.keys(changes).length === 0) return text;
   // With this schema every scalar is a string, so none is reformatted.
   const document: Document = parseDocument(text, { schema: 'failsafe' });
   const before: unknown = document.toJS();
   const edits = Object.entries(changes)
     .filter(([, value]) => !(value instanceof ListEdit))
-    .map(([key, value]) => ({ path: key.split('.'), value: toStrings(value) }))
+    .map(([key, value]) => ({ path: [...root, ...key.split('.')], value: toStrings(value) }))
     .filter(({ path, value }) => !isDeepStrictEqual(getAtPath(before, path), value));
   for (const { path, value } of edits) {
     for (let depth = 0; depth < path.length; depth++) ensureMap(document, path.slice(0, depth));
     if (value === undefined) document.deleteIn(path);
     else setValue(document, path, value);
   }
-  for (const [key, value] of Object.entries(changes)) if (value instanceof ListEdit) editList(document, key, value);
+  for (const [key, value] of Object.entries(changes))
+    if (value instanceof ListEdit) editList(document, [...root, key], value);
   return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
 }
 
-function editList(document: Document, key: string, { comment, added, removed }: ListEdit): void {
-  ensureMap(document, []);
-  if (!document.has(key)) {
-    const name = Object.assign(document.createNode(key), { commentBefore: ` ${comment}` });
-    document.add(document.createPair(name, []));
+function editList(document: Document, path: readonly string[], { comment, added, removed }: ListEdit): void {
+  const parent = path.slice(0, -1);
+  ensureMap(document, parent);
+  if (!document.hasIn(path)) {
+    const name = Object.assign(document.createNode(path.at(-1)), { commentBefore: ` ${comment}` });
+    document.addIn(parent, document.createPair(name, []));
   }
-  const list = document.get(key, true);
+  const list = document.getIn(path, true);
   // The user's own notation, such as an alias or a single item, stays as it is.
   if (!isSeq(list)) return;
   const getName = (item: unknown) => (isMap(item) ? String(item.get('name')) : '');
@@ -56,7 +58,7 @@ function editList(document: Document, key: string, { comment, added, removed }: 
       Object.assign(document.createNode(toStrings(item.value), { flow: true }), { comment: ` ${item.comment}` }),
     );
   }
-  if (list.items.length === 0) document.delete(key);
+  if (list.items.length === 0) document.deleteIn(path);
 }
 
 /** A section may be absent, blank, or an alias whose anchor must not change with it. */

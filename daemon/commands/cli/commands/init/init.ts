@@ -18,7 +18,7 @@ import { findClusterTarget } from './cluster/target.ts';
 import type { InitContext } from './context.ts';
 import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
 import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
-import { type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
+import { FORGE_NAMES, type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
 import { connectApp } from './github-app.ts';
 import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
@@ -99,14 +99,14 @@ async function setUp(context: InitContext): Promise<void> {
     if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
     else checklist.show(await checkNode(context));
   }
-  if (checklist.isComplete) checklist.note('Next:', ...listNextSteps(context, settings));
+  if (checklist.isComplete) checklist.note('Next:', ...(await listNextSteps(context, settings)));
 }
 
-function listNextSteps({ files, terminal }: InitContext, settings: Settings): string[] {
+async function listNextSteps({ files, terminal }: InitContext, settings: Settings): Promise<string[]> {
   const off = listDisabledRoutes(settings);
   const ui = files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd);
   return [
-    ...(files.cluster ? listInstallSteps(files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
+    ...(files.cluster ? await listInstallSteps(files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
     'Comment `/mindmesh review` on any open pull request to start a review.',
     ...(settings.effects.checks === 'on'
       ? ['To block merges, require the `mindmesh` check in branch protection.']
@@ -132,10 +132,12 @@ function describeIssues({ command }: NodeFiles, settings: Settings): string[] {
 }
 
 async function connectForge(context: InitContext, plan: ForgePlan, effects: EffectChoice): Promise<ForgePlan> {
-  const { github } = (await context.files.load()).settings;
+  const { github, gitea } = (await context.files.load()).settings;
   const token = await askToken(context, plan);
   const isApp = plan.forge === 'github' && (github.app !== undefined || (token === undefined && !plan.isConnected));
   if (isApp && token !== undefined) throw usageError('this node has a GitHub App, so it would ignore a token');
+  const credential = plan.forge === 'gitea' ? gitea.token : (github.app?.privateKey ?? github.token);
+  if (token === undefined && context.files.lacksSecret(credential)) return saveUntested(context, plan, effects);
   const connected = await (isApp ? connectApp(context, plan, effects) : connectToken(context, plan, effects, token));
   const interval = formatDuration((await context.files.load()).settings.ingest.poll.interval);
   if (plan.polls)
@@ -146,6 +148,23 @@ async function connectForge(context: InitContext, plan: ForgePlan, effects: Effe
       `To poll up to ${MAX_POLLED_REPOSITORIES} repositories as well: ${context.files.command} ${plan.siteUrl}/OWNER/NAME`,
     );
   return connected;
+}
+
+async function saveUntested(
+  { files, checklist }: InitContext,
+  plan: ForgePlan,
+  effects: EffectChoice,
+): Promise<ForgePlan> {
+  await files.save({ ...plan.changes, ...effects.changes });
+  const cause = `the credential for ${FORGE_NAMES[plan.forge]} is not in this directory`;
+  if (plan.webhookUrl !== undefined || (!plan.polls && plan.repositories.length > 0))
+    checklist.fail(`No webhook was added, because ${cause}`, 'Add --poll, or run this command where the keys are.');
+  else
+    checklist.warn(
+      `The repositories were not tested, because ${cause}`,
+      'After the install, `mindmesh doctor` tests them.',
+    );
+  return plan;
 }
 
 function readTimeout(args: Args): number | undefined {

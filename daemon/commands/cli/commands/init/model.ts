@@ -153,19 +153,21 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
   const { files, questions, checklist, signal } = context;
   const { key } = answer;
   const changes = { ...answer.changes, ...(key && { 'model.apiKey': files.secretRef(KEY_FILE) }) };
-  const model = await loadModel(context, { changes, key });
   const save = async () => {
     if (key) await files.saveSecret(KEY_FILE, key.reveal());
     await files.save(changes);
   };
-  if (files.cluster && SERVICE_HOST.test(URL.parse(model.baseUrl ?? '')?.hostname ?? '')) {
+  const { baseUrl = '', apiKey, providers } = (await files.load(changes)).settings.model;
+  const lacksKey = files.lacksSecret(key ? undefined : apiKey, ...providers.map((each) => each.apiKey));
+  if (lacksKey || (files.cluster && SERVICE_HOST.test(URL.parse(baseUrl)?.hostname ?? ''))) {
     await save();
     checklist.warn(
-      'The model was not tested, because only Pods reach it',
+      `The model was not tested, because ${lacksKey ? 'its key is not in this directory' : 'only Pods reach it'}`,
       'After the install, `mindmesh doctor` tests it.',
     );
     return key;
   }
+  const model = await loadModel(context, { changes, key });
   let names: readonly string[];
   const waiting = { blockers: ['Waiting for the model to answer a test prompt'] };
   const progress = setTimeout(() => checklist.show(waiting), SLOW_PROBE_MS);

@@ -1,4 +1,5 @@
 import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { access, chown, constants, lchown, realpath, stat } from 'node:fs/promises';
 import { dirname, join, parse } from 'node:path';
 import { joinShellWords } from '#lib/shell-words.ts';
@@ -26,6 +27,7 @@ import {
   runAsServiceUser,
 } from '../../client/service.ts';
 import type { Service, Terminal } from '../../terminal.ts';
+import { SHARED, selectShared } from './cluster/helm-values.ts';
 import { type ClusterTarget, formatNewSettings } from './cluster/target.ts';
 import { type Changes, editYaml } from './edit-yaml.ts';
 
@@ -52,7 +54,8 @@ export class NodeFiles {
   }
 
   static forCluster(cluster: ClusterTarget): NodeFiles {
-    return new NodeFiles({ args: {}, environment: { cwd: cluster.dir, env: POD_VARIABLES } }, cluster);
+    const args = cluster.isOneFile ? { config: cluster.valuesName } : {};
+    return new NodeFiles({ args, environment: { cwd: cluster.dir, env: POD_VARIABLES } }, cluster);
   }
 
   /** Opens the configuration that other commands use in this directory. @throws MeshError `not-allowed`, `file-unusable` */
@@ -77,16 +80,15 @@ export class NodeFiles {
 
   /** The start of a command line that changes this setup. */
   get command(): string {
-    return joinShellWords([
-      'mindmesh',
-      'init',
-      ...(this.cluster ? [`--${this.cluster.installer}`, this.cluster.given] : []),
-    ]);
+    if (this.cluster === undefined) return 'mindmesh init';
+    const { installer, given, valuesName, isOneFile } = this.cluster;
+    return joinShellWords(['mindmesh', 'init', `--${installer}`, isOneFile ? join(given, valuesName) : given]);
   }
 
   /** Loads the settings as they would be with these changes. @throws MeshError `config-invalid` */
   async load(changes: Changes = {}): Promise<LoadedSettings> {
-    const text = editYaml(await this.#readText(), changes);
+    const edited = editYaml(await this.#readText(), changes, this.#root);
+    const text = this.cluster?.isOneFile ? selectShared(edited) : edited;
     const hidden = this.listOverrides([...this.#chosenKeys, ...Object.keys(changes)]);
     const env = { ...this.#environment.env, ...Object.fromEntries(hidden.map(({ name }) => [name, undefined])) };
     const read = async (path: string) => (path === this.file ? Buffer.from(text) : REAL_FILE_SYSTEM.read(path));
@@ -104,8 +106,13 @@ export class NodeFiles {
   async save(changes: Changes): Promise<void> {
     await this.load(changes);
     for (const key of Object.keys(changes)) this.#chosenKeys.add(key);
+    await this.saveValues(changes, this.#root);
+  }
+
+  /** Applies changes below any path of the file, without checking them. */
+  async saveValues(changes: Changes, root: readonly string[] = []): Promise<void> {
     const before = await this.#readText();
-    const text = editYaml(before, changes);
+    const text = editYaml(before, changes, root);
     if (text === before) return;
     const old = await stat(this.file).catch(() => undefined);
     const path = old === undefined ? this.file : await realpath(this.file);
@@ -156,6 +163,16 @@ export class NodeFiles {
     return runAsServiceUser(this.service, () =>
       readSecret(key, ref, this.#environment, { files: REAL_FILE_SYSTEM, form }),
     );
+  }
+
+  /** Whether one of these secrets is only in the cluster, as in a clone of a Helm install. */
+  lacksSecret(...refs: readonly (SecretRef | undefined)[]): boolean {
+    return this.cluster?.hasOrg === true && refs.some((ref) => ref?.file !== undefined && !existsSync(ref.file));
+  }
+
+  /** The path of the settings in the file. */
+  get #root(): readonly string[] {
+    return this.cluster?.isOneFile ? SHARED : [];
   }
 
   /** Returns the user who runs the node, if root is setting it up. */

@@ -8,6 +8,8 @@
 {{- $references := get $v.references $w.namespace }}
 {{- $existingKeys := get $references "mindmesh-keys" | default dict }}
 {{- $isIssuer := and $v.issuer (eq $w.name "mindos-orchestrator") }}
+{{- /* Also without files, so that deleting the last one removes its general. */}}
+{{- $appliesSet := and (eq $w.name "mindos-orchestrator") (or $v.definitions $v.config.ops.definitions) }}
 {{- $isMember := and $v.issuer (not $isIssuer) }}
 {{- $isBorder := eq $w.namespace "border" }}
 {{- $runKinds := and $w.hasTemplates $v.shipped.runKinds | default list }}
@@ -79,6 +81,9 @@ containers:
       {{- if or (hasKey $keys "npmrc") (hasKey $existingKeys "npmrc") }}
       - { name: npm_config_userconfig, value: /etc/mindmesh/keys/npmrc }
       {{- end }}
+      {{- if $appliesSet }}
+      - { name: MINDMESH_DEFINITIONS_DIR, value: /etc/mindmesh-definitions }
+      {{- end }}
       {{- if $v.issuer }}
       - { name: MINDMESH_ORG, valueFrom: { configMapKeyRef: { name: mindmesh-org, key: name } } }
       {{- end }}
@@ -110,6 +115,9 @@ containers:
       - { name: data, mountPath: /var/lib/mindmesh }
       - { name: tmp, mountPath: /tmp }
       - { name: config, mountPath: /etc/mindmesh, readOnly: true }
+      {{- if $appliesSet }}
+      - { name: mindmesh-definitions, mountPath: /etc/mindmesh-definitions, readOnly: true }
+      {{- end }}
       {{- range $v.extraVolumeMounts }}
       - {{ toJson . }}
       {{- end }}
@@ -136,6 +144,9 @@ volumes:
   - { name: data, emptyDir: {} }
   {{- end }}
   - { name: tmp, emptyDir: {} }
+  {{- if $appliesSet }}
+  - { name: mindmesh-definitions, configMap: { name: mindmesh-definitions, optional: true } }
+  {{- end }}
   {{- range $v.extraVolumes }}
   - {{ toJson . }}
   {{- end }}

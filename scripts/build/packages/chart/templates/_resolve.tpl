@@ -15,6 +15,11 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $v "warnings" list }}
   {{- include "mindmesh.resolvePlatform" . }}
   {{- include "mindmesh.resolveReferences" . }}
+  {{- /* compat: 0.4.0 has no `settings.shared`. Values without it keep the objects and the image that they had. */}}
+  {{- $_ = set $v "hasShared" (and (kindIs "map" $v.settings) (hasKey $v.settings "shared")) }}
+  {{- /* Such values need nothing from an earlier upgrade, so they render the same with and without a cluster. */}}
+  {{- $_ = set $v "isComplete" (and $v.hasShared $v.namesSecrets) }}
+  {{- include "mindmesh.resolveImage" . }}
   {{- include "mindmesh.resolveKept" . }}
   {{- include "mindmesh.resolveSettings" . }}
   {{- include "mindmesh.resolveSandboxes" . }}
@@ -38,6 +43,15 @@ only once, so that all templates see the same random secret.
 {{/* (list $ VALUE): not empty for false, null, an empty string, and words such as `off`. */}}
 {{- define "mindmesh.isOff" }}
   {{- if or (not (last .)) (has (last . | toString | trim | lower) (first .).Values.resolved.shipped.words.off) }}true{{ end }}
+{{- end }}
+
+{{- define "mindmesh.resolveImage" }}
+  {{- $v := .Values.resolved }}
+  {{- if and $v.hasShared (not (regexMatch "[:@][^/]+$" $v.image)) }}
+    {{- $_ := set $v "image" (print $v.image ":" .Chart.AppVersion) }}
+  {{- else if not (has (regexFind `:\d+\.\d+\.\d+$` $v.image) (list "" (print ":" .Chart.AppVersion))) }}
+    {{- include "mindmesh.warn" (list . (printf "image has the tag of another version than this chart. Set the tag %s." .Chart.AppVersion)) }}
+  {{- end }}
 {{- end }}
 
 {{/* An upgrade that sets any value resets all others. Values whose loss would lose data are kept in a Secret. */}}
@@ -87,7 +101,7 @@ only once, so that all templates see the same random secret.
     {{- if include "mindmesh.isOff" (list $ (dig $section $key "" $kept)) }}{{ $_ := unset (get $kept $section) $key }}{{ end }}
   {{- end }}
   {{- range $key, $value := $kept }}{{ $_ := set $v $key $value }}{{ end }}
-  {{- $_ = set $v "kept" $kept }}
+  {{- $_ = set $v "kept" (and $v.seesCluster (or $stored (not $v.isComplete)) $kept) }}
   {{- $_ = set $v "parts" (list "ops" "agents" (and $v.tailnet.authKey "border") | compact) }}
   {{- $_ = set $v "allParts" (append $v.parts "jobs") }}
   {{- if $v.org.invite }}
@@ -101,27 +115,55 @@ only once, so that all templates see the same random secret.
   {{- end }}
 {{- end }}
 
-{{/* Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not built in. */}}
+{{/* (list $ PART CONFIG): adds the settings of `ops` or `agents` to CONFIG, after the shared ones that its roles read. */}}
+{{- define "mindmesh.addSettings" }}
+  {{- $v := (first .).Values.resolved }}
+  {{- $part := index . 1 }}
+  {{- $own := get $v.settings $part | default dict | deepCopy }}
+  {{- $shared := $v.settings.shared | default dict | deepCopy }}
+  {{- range get $v.shipped.unreadSettings $part }}
+    {{- $path := splitList "." . }}
+    {{- $section := $shared }}
+    {{- range initial $path }}{{ $section = get $section . | default dict }}{{ end }}
+    {{- $_ := unset $section (last $path) }}
+  {{- end }}
+  {{- /* Helm has merged the chart's defaults into the part, where they would override a shared setting. */}}
+  {{- range $name, $section := get ((first .).Files.Get "files/defaults.yaml" | fromYaml).settings $part }}
+    {{- range $key, $default := $section }}
+      {{- if and (hasKey (get $shared $name | default dict) $key) (deepEqual (dig $name $key "" $own) $default) }}{{ $_ := unset (get $own $name) $key }}{{ end }}
+    {{- end }}
+  {{- end }}
+  {{- $_ := mergeOverwrite (last .) $shared $own }}
+{{- end }}
+
+{{/*
+Sets `config`, the mindmesh.yaml of each namespace with nodes, and `custom`, the generals that are not built in. Moves the
+single files of `generals`, which the orchestrators apply as a set, to `definitions`.
+*/}}
 {{- define "mindmesh.resolveSettings" }}
   {{- $v := .Values.resolved }}
   {{- $names := $v.shipped.generals }}
   {{- $custom := list }}
+  {{- $_ := set $v "definitions" dict }}
   {{- range $name, $files := $v.generals }}
-    {{- if not (or (has $name $names) (hasPrefix "_" $name)) }}
+    {{- if kindIs "string" $files }}
+      {{- $_ = set $v.definitions $name $files }}
+      {{- $_ = unset $v.generals $name }}
+    {{- else if not (or (has $name $names) (hasPrefix "_" $name)) }}
       {{- $manifest := get $files "manifest.json" | fromJson }}
       {{- $specialisations := required (printf "generals.%s requires a manifest.json with specialisations" $name) $manifest.specialisations }}
       {{- $custom = append $custom (dict "name" $name "specialisations" $specialisations) }}
     {{- end }}
   {{- end }}
-  {{- $_ := set $v "custom" $custom }}
+  {{- $_ = set $v "custom" $custom }}
 
   {{- $live := lookup "v1" "ConfigMap" $v.namespaces.ops "mindmesh" | dig "data" "mindmesh.yaml" "" | fromYaml }}
   {{- $_ = set $v "liveOrg" (dig "node" "org" "" $live) }}
   {{- $_ = set $v "config" dict }}
   {{- range $part := $v.parts }}
-    {{- $defaults := dict "node" dict "mesh" (dict "join" (list (print "mindmesh-peers." $v.namespaces.ops) (print "mindmesh-peers." $v.namespaces.agents))) }}
-    {{- if $v.org.invite }}{{ $_ = set $defaults "mesh" dict }}{{ end }}
-    {{- if $custom }}{{ $_ = set $defaults "generals" (concat $names $custom) }}{{ end }}
+    {{- $config := dict "node" dict "mesh" (dict "join" (list (print "mindmesh-peers." $v.namespaces.ops) (print "mindmesh-peers." $v.namespaces.agents))) }}
+    {{- if $v.org.invite }}{{ $_ = set $config "mesh" dict }}{{ end }}
+    {{- if $custom }}{{ $_ = set $config "generals" (concat $names $custom) }}{{ end }}
     {{- if ne $part "agents" }}
       {{- $jobs := dict }}
       {{- $image := splitList "@" $v.image | first }}
@@ -131,11 +173,11 @@ only once, so that all templates see the same random secret.
       {{- $pullSecrets := prepend $v.imagePullSecrets (include "mindmesh.secretOfKey" (list $ "registry-auth")) }}
       {{- with compact $pullSecrets | uniq }}{{ $_ = set $jobs "imagePullSecrets" . }}{{ end }}
       {{- with $v.volumes.storageClass }}{{ $_ = set $jobs "storageClass" . }}{{ end }}
-      {{- $_ = set $defaults "jobs" $jobs }}
+      {{- $_ = set $config "jobs" $jobs }}
     {{- else if $v.generals }}
-      {{- $_ = set $defaults.node "generalsDir" "generals" }}
+      {{- $_ = set $config.node "generalsDir" "generals" }}
     {{- end }}
-    {{- $config := eq $part "agents" | ternary $v.settings.agents $v.settings.ops | default dict | deepCopy | mergeOverwrite $defaults }}
+    {{- include "mindmesh.addSettings" (list $ (eq $part "agents" | ternary "agents" "ops") $config) }}
     {{- /* If an upgrade reset the org name, new nodes would reject the old ones, which have the events. */}}
     {{- if or $v.issuer.org (eq ($config.node.org | default "local") "local") }}
       {{- $_ = set $config.node "org" (coalesce $v.issuer.org $v.liveOrg "local") }}

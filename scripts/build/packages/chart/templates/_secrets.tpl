@@ -32,7 +32,7 @@ by the chart's own names of Secret and field. A namespace gets only the keys tha
   {{- $v := .Values.resolved }}
   {{- $live := lookup "v1" "Secret" $v.namespaces.ops "mindmesh" }}
   {{- $meshSecret := coalesce $v.secret (dig "data" "secret" "" $live | b64dec) (and $v.seesCluster (randAlphaNum 64)) }}
-  {{- $keyFile := "[fF]ile\":\"(?:\\./)?keys/[^\"]+" }}
+  {{- $keyFile := `(?:[fF]ile":"(?:\./)?|tokenFile":"/etc/mindmesh/)keys/[^"]+` }}
   {{- $used := list }}
   {{- $_ := set $v "secrets" dict }}
   {{- $_ = set $v "references" dict }}

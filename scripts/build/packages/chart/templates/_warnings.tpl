@@ -12,8 +12,8 @@
   {{- $known := concat (.Files.Get "files/defaults.yaml" | fromYaml | keys) $ofParentCharts }}
   {{- include "mindmesh.reportKeys" (list . "" (omit .Values.AsMap "resolved") $known) }}
   {{- include "mindmesh.reportKeys" (list . "serviceAccount." $v.serviceAccount (list "annotations")) }}
-  {{- include "mindmesh.reportKeys" (list . "settings." $v.settings (list "ops" "agents")) }}
-  {{- range $part := without $v.parts "border" }}
+  {{- include "mindmesh.reportKeys" (list . "settings." $v.settings (list "shared" "ops" "agents")) }}
+  {{- range $part := prepend (without $v.parts "border") "shared" }}
     {{- include "mindmesh.reportSettings" (list $ (print "settings." $part) (get ($v.settings | default dict) $part) $v.shipped.settings) }}
   {{- end }}
 {{- end }}
@@ -78,7 +78,7 @@
       {{- $name := trunc 64 $key }}
       {{- $fix := "Remove it." }}
       {{- if and (hasKey $root.Values.resolved.shipped.settings.fields $key) (has $prefix (list "" "settings.")) }}
-        {{- $fix = "Move it below settings.ops or settings.agents." }}
+        {{- $fix = "Move it below settings.shared, settings.ops or settings.agents." }}
       {{- else }}
         {{- with include "mindmesh.suggest" (list $name $known) }}{{ $fix = printf "Did you mean %s%s?" $prefix . }}{{ end }}
       {{- end }}

@@ -32,6 +32,13 @@
   {{- fail (printf "the installed nodes belong to the org %s, but org.issuer is for %s, whose nodes would not get their events. To start over, uninstall first" $v.liveOrg $v.issuer.org) }}
 {{- end }}
 
+{{- /* Complete values have no kept namespaces to be compared with. */}}
+{{- range and $v.isComplete (lookup "apps/v1" "StatefulSet" "" "").items | default list }}
+  {{- if and (include "mindmesh.owns" (list $ .)) (not (has .metadata.namespace (values $v.namespaces))) }}
+    {{- fail (printf "the values must keep the namespace %s, because the data there cannot be moved. To start over, uninstall first" .metadata.namespace) }}
+  {{- end }}
+{{- end }}
+
 {{- $scalable := list }}
 {{- range $v.workloads }}{{ $scalable = append $scalable .name }}{{ end }}
 {{- range keys $v.replicas $v.resources }}

@@ -25,6 +25,13 @@ metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-partners
 data: { orgs.yaml: {{ toJson $v.org.partners }} }
 {{- end }}
 {{- end }}
+{{- with and (has "ops" $v.parts) $v.definitions }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "mindmesh-definitions" "namespace" $v.namespaces.ops)) }}
+data: {{ toJson . }}
+{{- end }}
 {{- with $v.generals }}
 ---
 apiVersion: v1

@@ -20,7 +20,7 @@ apiVersion: v1
 kind: Secret
 metadata: {{ include "mindmesh.metadata" (list $ (dict "name" "tailnet-state" "namespace" $v.namespaces.border)) }}
 {{- end }}
-{{- if $v.seesCluster }}
+{{- if $v.kept }}
 ---
 apiVersion: v1
 kind: Secret

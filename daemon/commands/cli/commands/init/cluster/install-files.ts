@@ -1,22 +1,30 @@
+import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
 import { openOrg } from '../../../../../adapters/credentials/org-folder.ts';
+import { exists } from '../../../../../node/config/exists.ts';
+import { createFileAtomic } from '../../../../../node/config/write-file.ts';
 import { VERSION } from '../../maintenance/version.ts';
 import { createFolder, readFolderInfo, setLayout } from '../../org/folder.ts';
+import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { InitContext } from '../context.ts';
 import { type ForgePlan, listConnectedForges } from '../forge-plan.ts';
-import { VALUES_FILE, writeSecretValues, writeValues } from './helm-values.ts';
+import { writeSecrets } from './helm-secrets.ts';
+import { listChanges, readValues } from './helm-values.ts';
+import { VALUES_FILE, writeSecretValues, writeValues } from './legacy.ts';
 import { splitSettings } from './split-settings.ts';
 import type { ClusterTarget } from './target.ts';
 
-/** Writes what the installer reads beside `mindmesh.yaml`. Writes nothing until a forge is connected. */
+/** Writes what the installer reads besides the settings. Writes nothing until a forge is connected. */
 export async function writeInstallFiles(
-  { files, terminal }: InitContext,
-  { installer, dir, org }: ClusterTarget,
+  context: InitContext,
+  target: ClusterTarget,
   plans: readonly ForgePlan[],
 ): Promise<void> {
+  const { files, terminal } = context;
+  const { installer, dir, org, hasOrg } = target;
   const loaded = await files.load();
   if (listConnectedForges(loaded, false).length === 0) return;
   const { effects, mesh } = loaded.settings;
@@ -26,16 +34,33 @@ export async function writeInstallFiles(
 
   const keysDir = join(dir, 'keys');
   // The root key may be kept offline.
-  if ((await readIssuer(join(keysDir, ORG_FILES.issuer))) === undefined)
+  if (!hasOrg && (await readIssuer(join(keysDir, ORG_FILES.issuer))) === undefined)
     await openOrg(keysDir, { org, network: mesh.network }, terminal.now() / 1_000);
   const webhookHost = findIngressHost(plans);
-  if (installer === 'helm') {
-    await writeSecretValues(keysDir);
-    return writeValues(dir, splitSettings((await files.load()).text ?? '', files.file), webhookHost);
-  }
+  if (installer === 'helm') return writeHelmFiles(context, target, webhookHost);
   await createFolder(dir, org);
   const { layout } = await readFolderInfo(dir);
   await setLayout(dir, { ...layout, sharesSettings: true, ...(webhookHost && { webhookHost }) });
+}
+
+async function writeHelmFiles(
+  { files, checklist }: InitContext,
+  { dir, given, valuesName, values, isOneFile, hasOrg }: ClusterTarget,
+  webhookHost: string | undefined,
+): Promise<void> {
+  const [file, keysDir] = [join(dir, valuesName), join(dir, 'keys')];
+  for (const name of hasOrg ? [] : ['mesh-secret', ...(isOneFile ? ['admin-token'] : [])])
+    await createFileAtomic(join(keysDir, name), `${randomBytes(32).toString('hex')}\n`);
+  if (!isOneFile) {
+    if (await exists(keysDir)) await writeSecretValues(keysDir);
+    await writeValues(file, splitSettings((await files.load()).text ?? '', files.file), webhookHost);
+  } else if (webhookHost !== undefined) await files.saveValues({ 'ingress.hosts.webhooks': webhookHost });
+  if (isOneFile && (await exists(keysDir))) await writeSecrets(keysDir, files);
+
+  const changes = values ? listChanges(values.at(), (await readValues(file))?.at()) : [];
+  if (!isOneFile && changes.some((line) => line.startsWith('removed')))
+    changes.push('The settings there are a copy of mindmesh.yaml. To keep a removed one, add it to that file.');
+  if (changes.length > 0) checklist.tickChange(`Changed ${join(given, valuesName)}:`, ...changes);
 }
 
 /** An IP address or a port cannot be the host of an Ingress, and leads to the Service in another way. */
@@ -44,19 +69,29 @@ function findIngressHost(plans: readonly ForgePlan[]): string | undefined {
   return urls.find(({ hostname, port }) => port === '' && isIP(hostname.replace(/^\[|\]$/g, '')) === 0)?.hostname;
 }
 
-export function listInstallSteps({ installer, dir, given, org }: ClusterTarget): string[] {
-  const values = [VALUES_FILE, `keys/${VALUES_FILE}`].flatMap((file) => ['--values', join(given, file)]);
-  const command =
-    installer === 'helm'
-      ? joinShellWords([
-          'helm',
-          'upgrade',
-          '--install',
-          'mindmesh',
-          `mindmesh-chart-${VERSION}.tgz`,
-          '--wait',
-          ...values,
-        ])
-      : `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir])} --image IMAGE`;
-  return [`Install or update the cluster: ${command}`, `Keep a copy of ${join(given, 'keys')}, which git ignores.`];
+export async function listInstallSteps({
+  installer,
+  dir,
+  given,
+  org,
+  valuesName,
+  values,
+  isOneFile,
+}: ClusterTarget): Promise<string[]> {
+  const [keys, hasKeys] = [join(given, 'keys'), await exists(join(dir, 'keys'))];
+  const helm = ['helm', 'upgrade', '--install', 'mindmesh', `mindmesh-chart-${VERSION}.tgz`, '--wait'];
+  if (isOneFile) helm.push('--namespace', String(values?.at('namespaces', 'ops') ?? DEFAULT_LAYOUT.namespaces.ops));
+  helm.push(
+    '--values',
+    join(given, valuesName),
+    ...(hasKeys && !isOneFile ? ['--values', join(keys, VALUES_FILE)] : []),
+  );
+  const script = `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir])} --image IMAGE`;
+  return [
+    ...(hasKeys && isOneFile
+      ? [`Store new or changed keys in the cluster: ${joinShellWords(['kubectl', 'apply', '-k', keys])}`]
+      : []),
+    `Install or update the cluster: ${installer === 'helm' ? joinShellWords(helm) : script}`,
+    ...(hasKeys ? [`Keep a copy of ${keys}, which git ignores.`] : []),
+  ];
 }

@@ -5,9 +5,11 @@ import { invalidConfigError } from '../../../../../node/config/load.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Pods get the secrets that their settings name, so each part gets only the keys that its roles read. */
-const ONLY_OPS = ['ingest', 'notices', 'slack', 'discord', 'git', 'jobs', 'org', 'border', 'mesh.expose'];
-const ONLY_AGENTS = ['tools', 'endpoints', 'sandbox', 'alerts.repositories'];
+/** Pods get the secrets that their settings name, so each part omits the keys that only the other part's roles read. */
+export const UNREAD_SETTINGS = {
+  ops: ['tools', 'endpoints', 'sandbox', 'alerts.repositories'],
+  agents: ['ingest', 'notices', 'slack', 'discord', 'git', 'jobs', 'org', 'border', 'mesh.expose'],
+} as const;
 
 /**
  * Splits one `mindmesh.yaml` into those of a cluster: `ops` for orchestrators and aggregators, `agents` for generals.
@@ -16,7 +18,7 @@ const ONLY_AGENTS = ['tools', 'endpoints', 'sandbox', 'alerts.repositories'];
 export function splitSettings(text: string, file: string): { readonly ops: Values; readonly agents: Values } {
   const { value, problems } = parseConfig(text, file);
   if (problems.length > 0) throw invalidConfigError(problems);
-  return { ops: omit(value, ONLY_AGENTS), agents: omit(value, ONLY_OPS) };
+  return { ops: omit(value, UNREAD_SETTINGS.ops), agents: omit(value, UNREAD_SETTINGS.agents) };
 }
 
 function omit(values: Values, keys: readonly string[]): Values {

@@ -1,13 +1,15 @@
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { MeshError } from '#protocols/errors.ts';
 import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
+import { isDirectory } from '../../../../../node/config/definition-files.ts';
 import { exists } from '../../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../../node/config/paths.ts';
 import { type Args, getString, usageError } from '../../../args.ts';
 import type { Terminal } from '../../../terminal.ts';
 import { isOrgFolder, readFolderInfo } from '../../org/folder.ts';
-import { classifyValues } from './helm-values.ts';
+import { formatNewValues, type HelmValues, readValues, SHARED } from './helm-values.ts';
+import { MARK, VALUES_FILE } from './legacy.ts';
 
 /** The directory from which a Kubernetes cluster is installed. */
 export interface ClusterTarget {
@@ -17,6 +19,13 @@ export interface ClusterTarget {
   /** The directory as the user wrote it. */
   readonly given: string;
   readonly org: string;
+  /** The name of Helm's values in the directory, and their content before this run. */
+  readonly valuesName: string;
+  readonly values: HelmValues | undefined;
+  /** The settings are a part of Helm's values, and the directory has no `mindmesh.yaml`. */
+  readonly isOneFile: boolean;
+  /** The organisation has keys, although a clone does not have them. New ones would make another organisation. */
+  readonly hasOrg: boolean;
 }
 
 /**
@@ -25,49 +34,55 @@ export interface ClusterTarget {
  */
 export async function findClusterTarget(args: Args, terminal: Terminal): Promise<ClusterTarget | undefined> {
   const installer = args.helm === undefined ? 'bootstrap' : 'helm';
-  const given = getString(args, installer);
-  if (given === undefined) {
+  const path = getString(args, installer);
+  if (path === undefined) {
     if (args['tailnet-key'] === undefined && args.headscale === undefined) return undefined;
     throw usageError('--tailnet-key and --headscale require --helm or --bootstrap');
   }
   if (['helm', 'bootstrap', 'config'].filter((option) => args[option] !== undefined).length > 1)
     throw usageError('use only one of --helm, --bootstrap and --config');
+  const namesFile = installer === 'helm' && /\.ya?ml$/i.test(path) && !isDirectory(resolveArgPath(path, terminal));
+  const [given, valuesName] = namesFile ? [dirname(path), basename(path)] : [path, VALUES_FILE];
   const dir = resolveArgPath(given, terminal);
+  const values = installer === 'helm' ? await readValues(join(dir, valuesName)) : undefined;
+  const isOneFile = values === undefined ? namesFile : values.at(...SHARED) !== undefined;
   const issuer = await readIssuer(join(dir, 'keys', ORG_FILES.issuer));
   const org = issuer?.org ?? getString(args, 'org') ?? basename(dir);
-  if (!OrgNameSchema.safeParse(org).success)
+  const hasOrg =
+    values !== undefined && (!isOneFile || (values.at('org', 'name') ?? values.at('org', 'issuer')) !== undefined);
+  if (!hasOrg && !OrgNameSchema.safeParse(org).success)
     throw usageError(`${org} is not a valid name for an org: pass --org with lowercase letters, digits and -`);
 
-  const state = await (installer === 'helm' ? classifyValues(dir) : classifyFolder(dir));
-  if (state === 'by-hand') {
+  if (values ? !isOneFile && !values.text.includes(MARK) : installer === 'bootstrap' && (await isByHand(dir))) {
     const problem = `${given} has an install that init did not write, whose settings and secrets it would replace`;
     const fix = 'Change that install in its own files (docs/kubernetes.md#settings), or name a new directory.';
     throw new MeshError('setup-failed', { problem, fix });
   }
-  // A clone has everything but the keys. With new ones, the nodes would belong to another organisation.
-  if (state === 'written' && issuer === undefined)
+  // The script installs the keys with the settings, so it cannot run in a clone.
+  if (installer === 'bootstrap' && issuer === undefined && (await isOrgFolder(dir)))
     throw new MeshError('org-exists', { org, sign: `the folder ${dir}` });
-  return { installer, dir, given, org };
+  return { installer, dir, given, org, valuesName, values, isOneFile, hasOrg };
 }
 
-async function classifyFolder(dir: string): ReturnType<typeof classifyValues> {
-  if (!(await isOrgFolder(dir))) return 'new';
+async function isByHand(dir: string): Promise<boolean> {
   // The script generates this key at its first run.
-  const isInstalled = await exists(join(dir, 'keys/mesh-secret'));
-  return isInstalled && !(await readFolderInfo(dir)).layout.sharesSettings ? 'by-hand' : 'written';
+  const isInstalled = (await isOrgFolder(dir)) && (await exists(join(dir, 'keys/mesh-secret')));
+  return isInstalled && !(await readFolderInfo(dir)).layout.sharesSettings;
 }
 
-/** Returns the start of a new `mindmesh.yaml`. */
-export function formatNewSettings({ installer, org }: ClusterTarget): string {
-  const command = installer === 'helm' ? '`mindmesh init --helm DIR` and `helm upgrade`' : 'bootstrap-org.sh';
-  return `# The configuration of all nodes. After a change, run ${command} again.
-# \`mindmesh config docs\` lists all keys. \`mindmesh init\` keeps what you add.
-
-node:
+/** Returns the start of a new file with the settings. */
+export function formatNewSettings({ installer, org, isOneFile }: ClusterTarget): string {
+  const settings = `node:
   cluster: ${org} # should be the label \`cluster\` of your alerts
 org:
   requireCredentials: true # lets you add clusters
 definitions:
-  from: [orchestrators] # lets \`mindmesh apply\` add generals and automations
+  from: [orchestrators] # lets you add generals and automations
 `;
+  if (isOneFile) return formatNewValues(settings);
+  const command = installer === 'helm' ? '`mindmesh init --helm DIR` and `helm upgrade`' : 'bootstrap-org.sh';
+  return `# The configuration of all nodes. After a change, run ${command} again.
+# \`mindmesh config docs\` lists all keys. \`mindmesh init\` keeps what you add.
+
+${settings}`;
 }

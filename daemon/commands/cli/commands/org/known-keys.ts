@@ -1,4 +1,4 @@
-import type { Namespaces } from '../../../daemon/commands/cli/commands/org/layout.ts';
+import type { Namespaces } from './layout.ts';
 
 export type Part = keyof Namespaces | 'sandboxes';
 
