@@ -1,11 +1,10 @@
 import * as z from 'zod';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import type { OutputFormat } from '../ports/models/model.ts';
 
 const CACHE = new WeakMap<z.ZodType, unknown>();
 
 /** Returns the JSON schema of an output format, computed once. */
 export function toFormJsonSchema({ schema }: OutputFormat<unknown>): unknown {
-  const cached = CACHE.get(schema) ?? z.toJSONSchema(schema);
-  CACHE.set(schema, cached);
-  return cached;
+  return getOrCreate(CACHE, schema, () => z.toJSONSchema(schema));
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { plural } from '#lib/plural.ts';
 import { findActionsRun } from '#protocols/repositories/actions-run.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -171,9 +172,7 @@ function withoutExcluded(text: string, exclusions: readonly string[]): string {
   const isExcluded = (word: string) => {
     if (!literals.some((parts) => parts.every((part) => word.toLowerCase().includes(part)))) return false;
     const names = word.split('/').filter((name) => name !== '' && name !== '.');
-    const result = known.get(word) ?? names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/')));
-    known.set(word, result);
-    return result;
+    return getOrCreate(known, word, () => names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/'))));
   };
   const namesExcluded = (line: string) =>
     (line.match(/[\w@./-]{1,300}/g) ?? []).some((word) => /[./]/.test(word) && isExcluded(word));

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { isObject } from '#lib/json.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import { compileDataSchema } from '#protocols/work/answer-data.ts';
@@ -85,14 +86,12 @@ export function getAnswerForm(
     setsLabels = manifest.output === 'label',
   }: FormOptions = {},
 ): OutputFormat<ModelAnswer> {
-  const forms = FORMS.get(manifest) ?? new Map<string, OutputFormat<ModelAnswer>>();
+  const forms = getOrCreate(FORMS, manifest, () => new Map());
   const key = `${settles} ${hasLines} ${hasTeam} ${namesChange} ${proposes} ${setsLabels}`;
-  const form = forms.get(key) ?? {
+  return getOrCreate(forms, key, () => ({
     name: 'answer',
     schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange, proposes, setsLabels }),
-  };
-  FORMS.set(manifest, forms.set(key, form));
-  return form;
+  }));
 }
 
 function buildSchema(

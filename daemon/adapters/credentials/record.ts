@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { parseJson } from '#lib/json.ts';
 import {
   CREDENTIAL_TIMES,
@@ -99,9 +100,7 @@ export class CredentialRecord {
   }
 
   revoked(org: string): RevokedSet {
-    const known = this.#revoked.get(org) ?? mergeRevocations(this.lists(org));
-    this.#revoked.set(org, known);
-    return known;
+    return getOrCreate(this.#revoked, org, () => mergeRevocations(this.lists(org)));
   }
 
   /** Calls the listener with each new list, before it is on disk. */

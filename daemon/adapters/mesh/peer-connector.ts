@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { Meter, Runtime } from '#roles/ports/runtime.ts';
@@ -189,9 +190,7 @@ export class PeerConnector {
   }
 
   #getOrCreateTarget(peer: PeerId): DialTarget {
-    const existing = this.#targets.get(peer);
-    if (existing !== undefined) return existing;
-    const target: DialTarget = {
+    return getOrCreate(this.#targets, peer, () => ({
       failures: 0,
       dialling: undefined,
       problem: undefined,
@@ -199,9 +198,7 @@ export class PeerConnector {
       wantedAt: Number.NEGATIVE_INFINITY,
       unreachedSince: undefined,
       waiting: [],
-    };
-    this.#targets.set(peer, target);
-    return target;
+    }));
   }
 
   #isWanted({ wantedAt }: DialTarget): boolean {

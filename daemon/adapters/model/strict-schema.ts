@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { isObject } from '#lib/json.ts';
 import { sumBy } from '#lib/sum.ts';
 
@@ -57,9 +58,7 @@ interface Dialect {
 function memoize(convert: (schema: unknown) => Record<string, unknown>) {
   const cache = new WeakMap<z.ZodType, Record<string, unknown>>();
   return (schema: z.ZodType): Record<string, unknown> => {
-    const converted = cache.get(schema) ?? convert(z.toJSONSchema(schema));
-    cache.set(schema, converted);
-    return converted;
+    return getOrCreate(cache, schema, () => convert(z.toJSONSchema(schema)));
   };
 }
 

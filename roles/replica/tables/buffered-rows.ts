@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { BulkTables, KeyRange, Rows, TableOp } from '../../ports/store/tables.ts';
 import { compareKeys } from '../../ports/store/tables.ts';
@@ -141,11 +142,7 @@ export class BufferedRows implements BulkTables {
 }
 
 function ensureTable(changes: Changes, table: TableName): Map<string, unknown> {
-  const known = changes.get(table);
-  if (known !== undefined) return known;
-  const rows = new Map<string, unknown>();
-  changes.set(table, rows);
-  return rows;
+  return getOrCreate(changes, table, () => new Map());
 }
 
 /**

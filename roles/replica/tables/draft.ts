@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { TableOp, Tables } from '../../ports/store/tables.ts';
 import type { RowReader } from './projection.ts';
@@ -23,11 +24,7 @@ export class Draft implements RowReader {
   }
 
   apply(ops: readonly TableOp[]): void {
-    for (const { table, key, value } of ops) {
-      const changed = this.#changed.get(table) ?? new Map<string, unknown>();
-      changed.set(key, value);
-      this.#changed.set(table, changed);
-    }
+    for (const { table, key, value } of ops) getOrCreate(this.#changed, table, () => new Map()).set(key, value);
   }
 
   ops(): readonly TableOp[] {

@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { LogId, PeerId, Position } from '#protocols/ids.ts';
 import type { DecodedRecord } from '#protocols/records/record.ts';
@@ -65,10 +66,8 @@ export class Projector {
   }
 
   #selectProjections(type: string): readonly Projection[] {
-    const known = this.#byType.get(type);
-    if (known !== undefined) return known;
-    const selected = this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true);
-    this.#byType.set(type, selected);
-    return selected;
+    return getOrCreate(this.#byType, type, () =>
+      this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true),
+    );
   }
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Finding } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
@@ -35,14 +36,12 @@ export class NewLines {
   }
 
   of(file: ChangedFile): readonly NewLine[] {
-    const cached = this.#cache.get(file);
-    if (cached !== undefined) return cached;
-    const lines = parseDiffLines(file.patch ?? '').flatMap(({ text, line }): NewLine[] => {
-      const isNew = line !== undefined && text.startsWith('+') && !this.#removed.has(text.slice(1).trim());
-      return isNew ? [{ text: text.slice(1), line }] : [];
-    });
-    this.#cache.set(file, lines);
-    return lines;
+    return getOrCreate(this.#cache, file, () =>
+      parseDiffLines(file.patch ?? '').flatMap(({ text, line }): NewLine[] => {
+        const isNew = line !== undefined && text.startsWith('+') && !this.#removed.has(text.slice(1).trim());
+        return isNew ? [{ text: text.slice(1), line }] : [];
+      }),
+    );
   }
 
   /** Returns whether any removed line matches. */

@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { sumBy } from '#lib/sum.ts';
 import { type Hunk, listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
@@ -47,16 +48,12 @@ export class Diffs {
 
   /** Returns the text files that a reviewer would read. */
   listFiles(commit: Commit): Promise<FileChange[]> {
-    const files = this.#files.get(commit) ?? this.#readFiles(commit);
-    this.#files.set(commit, files);
-    return files;
+    return getOrCreate(this.#files, commit, () => this.#readFiles(commit));
   }
 
   /** Returns the hunks that change more than comments and formatting in source files. Check the size first. */
   listSources(commit: Commit): Promise<SourceChange[]> {
-    const sources = this.#sources.get(commit) ?? this.#readSources(commit);
-    this.#sources.set(commit, sources);
-    return sources;
+    return getOrCreate(this.#sources, commit, () => this.#readSources(commit));
   }
 
   async #readFiles(commit: Commit): Promise<FileChange[]> {

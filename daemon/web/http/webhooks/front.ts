@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { asMeshError, MeshError, restoreError } from '#protocols/errors.ts';
 import { isForm, isJson } from '#protocols/events/media-type.ts';
 import type { Source } from '#protocols/names.ts';
@@ -229,9 +230,7 @@ function createEndpoint(path: string, source: Source): WebhookEndpoint {
   const labels = { method: 'POST', endpoint: path };
   const byStatus = new Map<number, StatusLabels>();
   const labelsOf = (status: number) => {
-    const known = byStatus.get(status) ?? { ...labels, status: String(status) };
-    byStatus.set(status, known);
-    return known;
+    return getOrCreate(byStatus, status, () => ({ ...labels, status: String(status) }));
   };
   return { path, source, labels, labelsOf };
 }

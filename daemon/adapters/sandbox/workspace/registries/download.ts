@@ -4,6 +4,7 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { createOriginConnection, type OriginConnection } from '../../../network/process-wide.ts';
 import { findLogin, type Login } from './login.ts';
 import type { Registry } from './registry.ts';
@@ -86,9 +87,9 @@ export class Downloader {
   }
 
   #trust(caFile: string): Promise<SecureContext> {
-    const context = this.#contexts.get(caFile) ?? readFile(caFile, 'utf8').then((ca) => createSecureContext({ ca }));
-    this.#contexts.set(caFile, context);
-    return context;
+    return getOrCreate(this.#contexts, caFile, () =>
+      readFile(caFile, 'utf8').then((ca) => createSecureContext({ ca })),
+    );
   }
 
   async #send(
