@@ -1,6 +1,6 @@
 import { runWithTimeout } from '#lib/timeout.ts';
 import { sharedKey } from '#protocols/effects/effects.ts';
-import { errorMessage, hasCategory } from '#protocols/errors.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
@@ -15,6 +15,7 @@ import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { READY_LABEL } from '../develop/tables/development-rule.ts';
 import { nameNextIssue } from '../repository/issues/chain.ts';
+import { findIssue } from '../repository/issues/find-issue.ts';
 import { hasFindingAtLeast } from '../runtime/outputs/output.ts';
 import { findAlertRepository } from './alert-repository.ts';
 import { findEarlierIssue } from './earlier-alerts.ts';
@@ -80,7 +81,7 @@ async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<strin
   if (!(await isPrivateRepository(forge, repository, signal)))
     return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private repository in alerts.issues.`;
   let number = await findEarlierIssue(step.task.event, repository, step.parts);
-  let issue = number === undefined ? undefined : await readEarlierIssue(number, scope);
+  let issue = number === undefined ? undefined : await findIssue(forge, { repository, number }, signal);
   for (let passed = 0; ; passed++) {
     if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
     if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
@@ -88,20 +89,6 @@ async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<strin
       return `No issue was opened in ${repository}: this alert has too many closed issues. Open one manually.`;
     number = await createIssue(analysis, number, scope);
     issue = await forge.issue({ repository, number }, signal);
-  }
-}
-
-/** Undefined if it was deleted or moved. */
-async function readEarlierIssue(
-  number: number,
-  { repository, forge, signal }: IssueScope,
-): Promise<ForgeIssue | undefined> {
-  try {
-    const issue = await forge.issue({ repository, number }, signal);
-    return issue.number === number ? issue : undefined;
-  } catch (error) {
-    if (hasCategory(error, 'not-found') || hasCategory(error, 'refused')) return undefined;
-    throw error;
   }
 }
 

@@ -1,3 +1,4 @@
+import { ignoreError } from '#lib/ignore-error.ts';
 import { hasCode } from '#protocols/errors.ts';
 import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
 import { detectLanguage } from '#roles/text/diff/language.ts';
@@ -59,10 +60,5 @@ export async function loadRepositoryFacts(files: readonly BaseFile[]): Promise<R
 
 /** Returns undefined for an unreadable file, so that the others still count. */
 async function tryRead(file: BaseFile): Promise<string | undefined> {
-  try {
-    return await file.read();
-  } catch (error) {
-    if (!hasCode(error, 'git-failed')) throw error;
-    return undefined;
-  }
+  return ignoreError(file.read(), (error) => hasCode(error, 'git-failed'));
 }

@@ -1,3 +1,4 @@
+import { ignoreError } from '#lib/ignore-error.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { type EventId, EventIdSchema, type LogId, logKey, type Position } from '#protocols/ids.ts';
 import { encodeRecord } from '#protocols/records/encode-record.ts';
@@ -56,12 +57,7 @@ async function reissueEvent(eventId: EventId, log: LogId, parts: ReissueParts): 
 
 /** Returns undefined for a record that the credential of this node does not allow. Nodes that may write it keep it. */
 async function tryAppend({ record }: Fact, journal: Journal): Promise<Position | undefined> {
-  try {
-    return await journal.append(record);
-  } catch (error) {
-    if (hasCode(error, 'record-refused')) return undefined;
-    throw error;
-  }
+  return ignoreError(journal.append(record), (error) => hasCode(error, 'record-refused'));
 }
 
 function contentKey({ record }: Fact): string {

@@ -1,13 +1,13 @@
-import { hasCategory, MeshError } from '#protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import type { IssuePlan } from '#protocols/work/issue-plan.ts';
 import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
 import type { StepResult } from '#roles/general/workflow/workflow.ts';
 import type { Effect, EffectService } from '#roles/ports/effects.ts';
-import type { ForgeIssue } from '#roles/ports/forge/forge.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
+import { findIssue } from '../../../repository/issues/find-issue.ts';
 import { parseRelayFacts } from '../../tables/development-rule.ts';
 import { isPlanApproved, listPartIssues, withNumber } from '../../tables/issue-plan.ts';
 import { loadStoredConversation, recordConversation } from '../conversation-store.ts';
@@ -42,7 +42,9 @@ export async function advancePlan(
   const issues = plan.issues ?? (await openSubIssues(plan, approval?.at ?? plan.proposedAt, scope, parts));
   const planned = listPartIssues(context.event.subject, plan);
   const states = issues.map(async (number, index) => {
-    return { number, state: classifyPart(await readPart(number, scope, parts), planned[index]?.textHash ?? '') };
+    const ref = { repository: context.event.repository, number };
+    const issue = parts.forge && (await findIssue(parts.forge, ref, context.signal));
+    return { number, state: classifyPart(issue, planned[index]?.textHash ?? '') };
   });
   const halt = reading.isOpen ? (isPlanApproved(plan, approval) ? undefined : 'denied') : 'closed';
   const progress: Progress = { parts: await Promise.all(states), halt, code: known?.code };
@@ -105,20 +107,5 @@ async function linkPart(
       { eventId: link.eventId, problem: error.message },
       'cannot link a sub-issue to its parent; continuing without the link',
     );
-  }
-}
-
-async function readPart(
-  number: number,
-  { context }: IssueScope,
-  { forge }: ProductOwnerParts,
-): Promise<ForgeIssue | undefined> {
-  try {
-    const issue = await forge?.issue({ repository: context.event.repository, number }, context.signal);
-    // The forge redirects to an issue that was moved.
-    return issue?.number === number ? issue : undefined;
-  } catch (error) {
-    if (hasCategory(error, 'not-found') || hasCategory(error, 'refused')) return undefined;
-    throw error;
   }
 }
