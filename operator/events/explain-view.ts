@@ -7,20 +7,12 @@ import type { PeerId, SlotId } from '#protocols/ids.ts';
 import { logKey, type Position } from '#protocols/ids.ts';
 import type { CircuitStatus } from '#protocols/presence.ts';
 import { AlertOutcomeSchema } from '#protocols/records/alert-decision.ts';
+import type { OfferNote } from '#protocols/work/offer-note.ts';
 import type { Judgement } from '#protocols/work/verdicts.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
 import { getEventTitle } from '#roles/policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '#roles/replica/tables/event-history.ts';
 import { findFix } from '../work/task-lines.ts';
-
-/** One offer of this node, and the reply. */
-export interface OfferNote {
-  readonly slot: SlotId;
-  readonly to: PeerId;
-  /** Wall-clock milliseconds. */
-  readonly at: number;
-  readonly answer: string;
-}
 
 export interface Circuit extends CircuitStatus {
   /** Set if the general's own service is unavailable. */

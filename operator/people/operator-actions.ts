@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { asObject } from '#lib/json.ts';
+import type { OperatorAction } from '#protocols/api/endpoint.ts';
 import { buildSlotId, computeDigest, EventIdSchema } from '#protocols/ids.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
@@ -8,16 +9,6 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-
-/** What a person did through the operator API. */
-export interface OperatorAction {
-  /** Name of the endpoint, e.g. `orderSession`. */
-  readonly name: string;
-  /** The authenticated caller. */
-  readonly by: string;
-  readonly request: unknown;
-  readonly answer: unknown;
-}
 
 export interface OperatorActionParts {
   readonly journal: Journal;

@@ -10,18 +10,9 @@ import {
   OfferClaimsSchema,
   RESULT_TYPE,
 } from '#protocols/orgs/border.ts';
-import type { Attestation } from '#protocols/orgs/proof.ts';
+import type { Attestation, ExpectedSigner } from '#protocols/orgs/proof.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
-
-/** The expected signer of a text, and the time of signing. */
-interface ExpectedSigner {
-  readonly type: string;
-  readonly org: string;
-  readonly peer: PeerId;
-  /** Wall-clock milliseconds. The credential has to have been valid then. */
-  readonly at: number;
-}
 
 /** Returns what a node of another org signed earlier, or why the signature proves nothing. */
 export type AttestationOpener = (

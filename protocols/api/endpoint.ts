@@ -79,3 +79,13 @@ type CallInput<Input, Output> = {
 
 /** A handler may return a readonly array. */
 type HandlerResult<Response> = Response extends readonly (infer Item)[] ? readonly Item[] : Response;
+
+/** What a person did through the operator API. */
+export interface OperatorAction {
+  /** Name of the endpoint, e.g. `orderSession`. */
+  readonly name: string;
+  /** The authenticated caller. */
+  readonly by: string;
+  readonly request: unknown;
+  readonly answer: unknown;
+}

@@ -7,6 +7,7 @@ import { WIRE_VERSION } from '#protocols/names.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '#protocols/records/record.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
 import type { Note } from '#protocols/work/dispatch.ts';
+import type { OfferNote } from '#protocols/work/offer-note.ts';
 import type { Follower } from '../background/follower.ts';
 import type { Dispatcher } from '../ports/mesh/dispatcher.ts';
 import type { Roster } from '../ports/mesh/roster.ts';
@@ -33,7 +34,6 @@ import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
 import { ActDeduplicator } from './same-act.ts';
 import { SubjectNumbers } from './subject-numbers.ts';
-import type { OfferNote } from './task/offers-log.ts';
 import { TaskScheduler } from './task/scheduler.ts';
 import type { TaskPhase } from './task/state.ts';
 

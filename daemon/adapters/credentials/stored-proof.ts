@@ -1,5 +1,4 @@
-import type { PeerId } from '#protocols/ids.ts';
-import type { Attestation } from '#protocols/orgs/proof.ts';
+import type { Attestation, ExpectedSigner } from '#protocols/orgs/proof.ts';
 import { findCredentialProblem, mergeRevocations, type RevokedSet } from '#roles/policy/credential.ts';
 import type { Identity } from '#roles/ports/runtime.ts';
 import { readJws } from './jws.ts';
@@ -10,14 +9,6 @@ export interface StoredAttestationParts {
   /** Returns the `mesh.network` of an org. */
   readonly networkOf: (org: string) => string;
   readonly verify: Identity['verify'];
-}
-
-export interface ExpectedSigner {
-  readonly type: string;
-  readonly org: string;
-  readonly peer: PeerId;
-  /** When the text was received, in wall-clock milliseconds. */
-  readonly at: number;
 }
 
 /** Today's revocations do not apply: the text was checked against the lists of its time when it arrived. */

@@ -6,12 +6,13 @@ import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Offer, OfferReply, Priority } from '#protocols/work/dispatch.ts';
+import type { OfferNote } from '#protocols/work/offer-note.ts';
 import type { ReviewTeam } from '#protocols/work/review-team.ts';
 import { BACKOFF_CAP_MS } from '../../policy/backoff.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { FullMarks } from './full-marks.ts';
-import { type OfferNote, OffersLog } from './offers-log.ts';
+import { OffersLog } from './offers-log.ts';
 import { assigneeOf, countPriorAttempts, hasFailed, type OfferOutcome, type TaskState } from './state.ts';
 
 /** The content of a task's offers. Everything but the model and the team is the same for all tasks of an event. */

@@ -1,13 +1,5 @@
-import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
-
-/** One offer of this node and its outcome. Only a hint for people: the records say what really happened. */
-export interface OfferNote {
-  readonly slot: SlotId;
-  readonly to: PeerId;
-  /** Wall-clock milliseconds of the answer. */
-  readonly at: number;
-  readonly answer: string;
-}
+import type { EventId } from '#protocols/ids.ts';
+import type { OfferNote } from '#protocols/work/offer-note.ts';
 
 const CAPACITY = 4_096;
 

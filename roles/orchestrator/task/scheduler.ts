@@ -12,6 +12,7 @@
 
 import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 import type { Note } from '#protocols/work/dispatch.ts';
+import type { OfferNote } from '#protocols/work/offer-note.ts';
 import { limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -21,7 +22,6 @@ import { type TaskEntry, type TaskTerms, taskKey } from './entry.ts';
 import { FullMarks } from './full-marks.ts';
 import { type Assignment, OfferSender, type OfferSenderParts } from './offer-sender.ts';
 import { isEligible } from './offers.ts';
-import type { OfferNote } from './offers-log.ts';
 import {
   type OfferOutcome,
   type PeerAvailability,

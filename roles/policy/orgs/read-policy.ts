@@ -1,3 +1,4 @@
+import type { Mistake } from '#protocols/definitions/file-problems.ts';
 import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { isOwnerAndName } from '#protocols/repositories/repository-pattern.ts';
 import { collectProblems, parseSettings, type SettingsDocument } from '#protocols/settings/document.ts';
@@ -42,7 +43,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
       const problem = runPolicyTest(policy, test);
       return problem === undefined ? [] : [{ path: ['tests', index], text: problem }];
     });
-  const toProblems = (found: readonly PolicyIssue[]) => found.map(({ path, text }) => createProblem(path, text));
+  const toProblems = (found: readonly Mistake[]) => found.map(({ path, text }) => createProblem(path, text));
   const declared = buildPolicy(parsed.data);
   const problems = toProblems([...issues, ...runTests(declared)]);
   if (problems.length > 0) return { ok: false, problems };
@@ -63,12 +64,7 @@ function findBlankConditions({ blanks }: SettingsDocument): (readonly PropertyKe
   return blanks.filter((path) => !BLANK_ALLOWED.test(formatPath(path)));
 }
 
-interface PolicyIssue {
-  readonly path: readonly PropertyKey[];
-  readonly text: string;
-}
-
-function checkOrgNames({ orgs }: OrgsFile, self: string | undefined): PolicyIssue[] {
+function checkOrgNames({ orgs }: OrgsFile, self: string | undefined): Mistake[] {
   return Object.keys(orgs).flatMap((name) => {
     const path = ['orgs', name];
     if (name === self) return [{ path, text: 'is this organisation itself: list only other organisations' }];
@@ -79,7 +75,7 @@ function checkOrgNames({ orgs }: OrgsFile, self: string | undefined): PolicyIssu
 }
 
 /** The holder of a key that two orgs share could impersonate both. */
-function checkOrgKeys({ orgs }: OrgsFile): PolicyIssue[] {
+function checkOrgKeys({ orgs }: OrgsFile): Mistake[] {
   const owners = new Map<string, string>();
   return Object.entries(orgs).flatMap(([name, { keys }]) =>
     keys.flatMap((key) => {
@@ -91,7 +87,7 @@ function checkOrgKeys({ orgs }: OrgsFile): PolicyIssue[] {
 }
 
 /** Decisions name their rule, so two rules of a list cannot share a name. */
-function checkRuleNames({ orgs }: OrgsFile): PolicyIssue[] {
+function checkRuleNames({ orgs }: OrgsFile): Mistake[] {
   return Object.entries(orgs).flatMap(([org, { share, accept }]) =>
     Object.entries({ share, accept }).flatMap(([list, rules]) => {
       const names = rules.map(({ name }, index) => name ?? `${list}-${index + 1}`);
@@ -116,13 +112,8 @@ function runPolicyTest(policy: Policy, { share, accept, expect }: PolicyTest): s
   return expect === 'deny' ? undefined : `expects allow, but ${verdict.reason}. ${verdict.fix}`;
 }
 
-interface UnclearExclusion {
-  readonly path: readonly PropertyKey[];
-  readonly text: string;
-}
-
 /** Finds exclusions that would exclude nothing, like `!payroll` without its owner. */
-function findUnclearExclusions(policy: Policy): UnclearExclusion[] {
+function findUnclearExclusions(policy: Policy): Mistake[] {
   return [...policy].flatMap(([org, { share }]) =>
     share.flatMap((rule, index) =>
       checkRuleExclusions(rule).map(({ path, text }) => ({
@@ -139,7 +130,7 @@ function withoutUnclearRules(policy: Policy): Policy {
   return new Map([...policy].map(([org, rules]) => [org, { ...rules, share: rules.share.filter(isClear) }]));
 }
 
-function checkRuleExclusions({ repositories = [], labels = [] }: ShareRule): UnclearExclusion[] {
+function checkRuleExclusions({ repositories = [], labels = [] }: ShareRule): Mistake[] {
   const isUnclear = (pattern: string) => pattern.includes('!') && !isOwnerAndName(pattern.slice(1));
   const repository = 'excludes no repository: write !owner/name, or !owner/* for all of an owner';
   const label = 'has several patterns: write each on its own line';

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { OfferNote } from '../../../operator/events/explain-view.ts';
 import type { EventsFilter } from '../../../operator/events/list.ts';
 import { Queries, type QueriesParts } from '../../../operator/queries.ts';
 import type { EventLine } from '../../../protocols/api/operator.ts';
@@ -8,6 +7,7 @@ import { effectKey } from '../../../protocols/effects/effects.ts';
 import { hasCode } from '../../../protocols/errors.ts';
 import type { PeerId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { OfferNote } from '../../../protocols/work/offer-note.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { settled } from '../../fakes/manual-runtime.ts';
 import { memberOf } from '../../fakes/members.ts';

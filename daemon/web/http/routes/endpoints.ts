@@ -1,18 +1,9 @@
 import { asObject } from '#lib/json.ts';
-import type { Endpoint, Endpoints, Handlers } from '#protocols/api/endpoint.ts';
+import type { Endpoint, Endpoints, Handlers, OperatorAction } from '#protocols/api/endpoint.ts';
 import type { Page } from '#protocols/api/page.ts';
 import type { App } from '../app.ts';
 import { formatActorName, requireCaller } from '../auth/caller.ts';
 import { setNextPageHeaders } from './next-page.ts';
-
-/** A mutating request, with its caller. */
-interface OperatorAction {
-  /** Name of the endpoint. */
-  readonly name: string;
-  readonly by: string;
-  readonly request: unknown;
-  readonly answer: unknown;
-}
 
 export interface EndpointOptions {
   /** Called and awaited before the response of any endpoint that viewers may not use. */

@@ -1,11 +1,6 @@
 import { posix } from 'node:path';
 import { asObject, type JsonObject } from '#lib/json.ts';
-
-/** A manifest or a lock file. */
-export interface PackageFile {
-  readonly path: string;
-  readonly text: string;
-}
+import type { ManifestText } from '../ecosystem.ts';
 
 /** Fields of a manifest that npm needs for an installation. All others are removed. */
 const INSTALL_FIELDS = ['name', 'version', 'bin', 'peerDependenciesMeta'];
@@ -28,7 +23,7 @@ const PUBLIC_REGISTRY = 'https://registry.npmjs.org';
  * Removes the dependencies that npm would fetch from anywhere but the registry or the repository. A URL can leak
  * anything its author knows to the server that it names.
  */
-export function restrictToRegistry(files: readonly PackageFile[], ...own: readonly string[]) {
+export function restrictToRegistry(files: readonly ManifestText[], ...own: readonly string[]) {
   const leftOut = new Set<string>();
   const hosts = new Set<string>();
   // Compared as text that ends with a slash, so that no two URL parsers can disagree about the host.
