@@ -1,6 +1,7 @@
 import { truncateGraphemes } from '#lib/truncate.ts';
 import type { DistributeRequest, SourceEvent, SubmittedEvent } from '#protocols/api/mindos.ts';
 import type { EventData, MeshEvent, Severity } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { buildEventId, computeDigest, type EventId } from '#protocols/ids.ts';
 import { parseSeverity } from '#roles/policy/severity-aliases.ts';
 import type { RepositoryAddresses } from '#roles/ports/forge/platform.ts';
@@ -66,26 +67,21 @@ export function eventFromSource(input: SourceEvent, context: ApiEventContext): M
   const { type: kind, repository, user, metadata, timestamp } = input;
   const number = metadata.pr_number;
   const severity = readSeverity(input);
-  const id = buildEventId('api', computeDigest([JSON.stringify(input), timestamp ?? context.unique], 32));
-  return {
-    specversion: '1.0',
-    id,
+  return createRootEvent({
+    id: buildEventId('api', computeDigest([JSON.stringify(input), timestamp ?? context.unique], 32)),
     source: context.addresses.repositoryUrl(repository),
     type: `com.gitlens.${kind}`,
     subject: number === undefined ? repository : `${repository}#${number}`,
     time: timestamp ?? new Date(context.now).toISOString(),
-    datacontenttype: 'application/json',
     kind,
     org: context.org,
     repository,
     actor: user,
     actortype: 'unknown',
     authorassociation: 'UNKNOWN',
-    hops: 0,
-    correlationid: id,
-    ...(severity && { severity }),
+    severity,
     data: buildEventData(input, context.addresses),
-  };
+  });
 }
 
 /** Reads the severity from the top level or in the metadata. Default for `needs_attention`: high. */

@@ -1,5 +1,6 @@
 import { deriveRunBranch, parseRepositoryUrl } from '#agents/runs/run-branch.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { buildEventId } from '#protocols/ids.ts';
 import type { RunTask } from '#protocols/work/run.ts';
 
@@ -19,25 +20,20 @@ export interface RunEventOptions {
  * Its subject is the branch that the agent will write to.
  */
 export function createRunEvent(task: RunTask, { by, at, org, unique, forges }: RunEventOptions): MeshEvent {
-  const id = buildEventId('run', unique);
   const time = new Date(at).toISOString();
   const repository = parseRepositoryUrl(task.spec.repositoryUrl, forges);
-  return {
-    specversion: '1.0',
-    id,
+  return createRootEvent({
+    id: buildEventId('run', unique),
     source: task.spec.repositoryUrl,
     type: `dev.mindmesh.run.${task.kind}`,
     subject: `${repository}@refs/heads/${deriveRunBranch(task, time)}`,
     time,
-    datacontenttype: 'application/json',
     kind: 'run_requested',
     org,
     repository,
     actor: by,
     actortype: 'user',
     authorassociation: 'OWNER',
-    hops: 0,
-    correlationid: id,
     data: { run: task },
-  };
+  });
 }

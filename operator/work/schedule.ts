@@ -3,6 +3,7 @@ import type { ScheduleRequest, ScheduleResult } from '#protocols/api/schedule.ts
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { TEXT_LIMITS } from '#protocols/events/event-constants.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { DEVELOPER } from '#protocols/generals.ts';
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
@@ -120,14 +121,12 @@ export function createScheduledEvent(request: ScheduleRequest, context: Schedule
   }
   const id = buildEventId('schedule', unique);
   const issue = { number, ...text, url: '', state: 'open', author: by, labels, comments: 0, isPullRequest: false };
-  return {
-    specversion: '1.0',
+  return createRootEvent({
     id,
     source: `${gitUrl}/${repository}`,
     type: 'dev.mindmesh.schedule',
     subject: `${repository}#${number}`,
     time: new Date(now).toISOString(),
-    datacontenttype: 'application/json',
     // Orgs share and accept work for coding agents under this kind.
     kind: 'issue_labeled',
     org,
@@ -135,10 +134,8 @@ export function createScheduledEvent(request: ScheduleRequest, context: Schedule
     actor: by,
     actortype: 'user',
     authorassociation: 'OWNER',
-    hops: 0,
-    correlationid: id,
     data: { issue, facts: SCHEDULED_FACTS, asked: { generals: [borrowedName(DEVELOPER, request.org)] } },
-  };
+  });
 }
 
 function describeAssignment(decision?: DistributionRecord): Pick<ScheduleResult, 'agent' | 'cluster' | 'waitsFor'> {

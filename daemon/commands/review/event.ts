@@ -1,6 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import type { ReviewedChange } from '#protocols/api/review.ts';
 import { AssociationSchema, type MeshEvent } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { buildEventId } from '#protocols/ids.ts';
 import { DEFAULT_FORGE } from '#roles/policy/forges/forges.ts';
 import type { ChangedFile, ForgePullRequest } from '#roles/ports/forge/forge.ts';
@@ -24,29 +25,24 @@ export function createOpenedEvent(
   org: string,
   runtime: Runtime,
 ): MeshEvent {
-  const id = buildEventId('review', runtime.ulid());
-  return {
-    specversion: '1.0',
-    id,
+  return createRootEvent({
+    id: buildEventId('review', runtime.ulid()),
     source: pull.url || 'urn:mindmesh:review',
     type: DEFAULT_FORGE.openedType,
     subject: `${repository}#${pull.number}`,
     time: new Date(runtime.wall()).toISOString(),
-    datacontenttype: 'application/json',
     kind: 'pr_created',
     org,
     repository,
     actor: pull.author,
     actortype: pull.author.endsWith('[bot]') ? 'bot' : 'user',
     authorassociation: AssociationSchema.catch('UNKNOWN').parse(association),
-    hops: 0,
-    correlationid: id,
     data: {
       action: 'opened',
       defaultBranch: pull.base.ref,
       pullRequest: { ...pull, labels: [...labels], changedFiles: files, additions, deletions },
     },
-  };
+  });
 }
 
 /**

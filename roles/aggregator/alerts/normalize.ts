@@ -4,6 +4,7 @@ import { sumBy } from '#lib/sum.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { EventData } from '#protocols/events/event.ts';
 import { LIST_LIMITS, TEXT_LIMITS } from '#protocols/events/event-constants.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import type { AlertLabels } from '../../policy/alerts.ts';
 import { isQuiet, LABEL_FACT_PREFIX } from '../../policy/alerts.ts';
 import { EventTruncator, truncateText } from '../../text/truncate.ts';
@@ -51,26 +52,22 @@ function createNormalizer(sender: string, type: string): AlertNormalizer {
       // An alert that fires again has the same body.
       repeats: true,
       alerts: computeAlertsState(payload),
-      event: {
-        specversion: '1.0',
+      event: createRootEvent({
         id,
         source: clip.text(getString(payload, 'externalURL') || `urn:${sender}`, 'url', 'source'),
         type: `${type}.${isFiring ? 'firing' : 'resolved'}`,
         // Built only from parts that never change within a group, or the order of its events would be lost.
         subject: clip.text(`${sender}/${name === '' ? '' : `${name}/`}${group.fingerprint}`, 'title', 'subject'),
         time: findLastChange(described) ?? new Date(receivedAt).toISOString(),
-        datacontenttype: 'application/json',
         kind: hasNews && !isQuiet(severity) ? 'needs_attention' : 'status_changed',
         org,
         repository: '',
         actor: sender,
         actortype: 'bot',
         authorassociation: 'UNKNOWN',
-        hops: 0,
-        correlationid: id,
         severity,
         data: readData(narrowed, group, changes, clip),
-      },
+      }),
     };
   };
 }

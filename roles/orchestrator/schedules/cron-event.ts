@@ -1,4 +1,5 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { SCHEDULE_TYPE } from '#protocols/node-tools.ts';
 import { buildCronEventId, buildCronSubject, type RouteSchedule } from '#protocols/work/cron.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
@@ -17,15 +18,12 @@ export interface Firing {
 export function buildCronEvent(route: ScheduledRoute, { org, time, missed }: Firing): MeshEvent {
   const { name, generals, strategy, priority, schedule } = route;
   const { cron, timeZone, ask, clusters } = schedule;
-  const id = buildCronEventId(name, time);
-  return {
-    specversion: '1.0',
-    id,
+  return createRootEvent({
+    id: buildCronEventId(name, time),
     source: `urn:mindmesh:route:${name}`,
     type: SCHEDULE_TYPE,
     subject: buildCronSubject(name),
     time: new Date(time).toISOString(),
-    datacontenttype: 'application/json',
     kind: 'question',
     org,
     repository: '',
@@ -33,12 +31,10 @@ export function buildCronEvent(route: ScheduledRoute, { org, time, missed }: Fir
     actortype: 'unknown',
     // The question is part of the org's own configuration.
     authorassociation: 'OWNER',
-    hops: 0,
-    correlationid: id,
     data: {
       question: { text: ask },
       asked: { generals: [...generals], strategy, priority, ...(clusters && { clusters: [...clusters] }) },
       facts: { title: `schedule ${name}`, cron, timeZone, ...(missed > 0 && { missed }) },
     },
-  };
+  });
 }

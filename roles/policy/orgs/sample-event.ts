@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { type EventData, EventDataSchema, type Kind, type MeshEvent } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { buildEventId } from '#protocols/ids.ts';
 import { getItemSchema, getShape, unwrapSchema } from '#protocols/settings/shapes.ts';
 import type { ShareQuestion } from './questions.ts';
@@ -23,26 +24,21 @@ const FIELDS_BY_KIND: readonly (readonly [kinds: RegExp, parts: readonly DataFie
 /** Returns a synthetic event. Each of its strings is the name of its field, to show which fields are shared. */
 export function createSampleEvent(question: Omit<ShareQuestion, 'org' | 'general'>, now: number): MeshEvent {
   const { kind, repository, severity, labels } = question;
-  const id = buildEventId('sample', kind);
-  return {
-    specversion: '1.0',
-    id,
+  return createRootEvent({
+    id: buildEventId('sample', kind),
     source: '(source)',
     type: '(type)',
     subject: repository === '' ? '(subject)' : `${repository}#1`,
     time: new Date(now).toISOString(),
-    datacontenttype: 'application/json',
     kind,
     org: '(org)',
     repository,
     actor: '(actor)',
     actortype: 'user',
     authorassociation: 'NONE',
-    hops: 0,
-    correlationid: id,
-    ...(severity && { severity }),
+    severity,
     data: { ...createSampleData(kind, labels), private: question.private },
-  };
+  });
 }
 
 function createSampleData(kind: Kind, labels: readonly string[]): EventData {
