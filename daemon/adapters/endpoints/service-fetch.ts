@@ -1,4 +1,5 @@
 import { asObject } from '#lib/json.ts';
+import { readBounded } from '#lib/read-bounded.ts';
 import { truncate } from '#lib/truncate.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { Config } from '../../node/config/config.ts';
@@ -78,15 +79,9 @@ function classifyStatus(endpoint: string, { status, headers }: Response, isTask 
 }
 
 async function readBody(endpoint: string, { body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.length;
-    if (bytes > MAX_ANSWER_BYTES)
-      throw failed(endpoint, `its answer exceeds ${MAX_ANSWER_BYTES / 2 ** 20} MiB`, 'Send less.');
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
+  const bytes = await readBounded(body, MAX_ANSWER_BYTES);
+  if (bytes === undefined) throw failed(endpoint, `its answer exceeds ${MAX_ANSWER_BYTES / 2 ** 20} MiB`, 'Send less.');
+  return bytes.toString();
 }
 
 export function failed(endpoint: string, problem: string, fix?: string): MeshError {

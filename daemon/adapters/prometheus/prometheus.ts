@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
+import { readBounded } from '#lib/read-bounded.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PrometheusReader } from '#roles/ports/node-tools.ts';
 import type { Secret } from '../../node/config/secret.ts';
@@ -64,12 +65,7 @@ function buildAuthorization({ username, token }: PrometheusOptions): Record<stri
 
 /** Returns undefined if the body is not JSON. */
 async function readJson({ body }: Response): Promise<unknown> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of body ?? []) {
-    bytes += chunk.length;
-    if (bytes > MAX_RESPONSE_BYTES) throw new Error('the result exceeds 8 MB: select fewer series, or aggregate them');
-    chunks.push(chunk);
-  }
-  return parseJson(Buffer.concat(chunks).toString());
+  const bytes = await readBounded(body, MAX_RESPONSE_BYTES);
+  if (bytes === undefined) throw new Error('the result exceeds 8 MB: select fewer series, or aggregate them');
+  return parseJson(bytes.toString());
 }

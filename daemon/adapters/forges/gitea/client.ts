@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import * as z from 'zod';
 import { ignoreError } from '#lib/ignore-error.ts';
+import { readBounded } from '#lib/read-bounded.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
 import type { Listing } from '#roles/ports/forge/forge.ts';
@@ -171,20 +172,15 @@ function buildRequest(route: string, parameters: RestParameters): RequestInit & 
 }
 
 async function readBody(response: Response, request: string): Promise<unknown> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of response.body ?? []) {
-    bytes += chunk.length;
-    if (bytes > MAX_REPLY_BYTES) {
-      throw new MeshError(
-        'gitea-nonsense',
-        { request, problem: `the response exceeds ${MAX_REPLY_BYTES} bytes` },
-        { fix: 'mindmesh cannot read a response this large. Split the change, or handle it manually.' },
-      );
-    }
-    chunks.push(chunk);
+  const bytes = await readBounded(response.body, MAX_REPLY_BYTES);
+  if (bytes === undefined) {
+    throw new MeshError(
+      'gitea-nonsense',
+      { request, problem: `the response exceeds ${MAX_REPLY_BYTES} bytes` },
+      { fix: 'mindmesh cannot read a response this large. Split the change, or handle it manually.' },
+    );
   }
-  const text = Buffer.concat(chunks).toString();
+  const text = bytes.toString();
   try {
     return text !== '' && response.headers.get('content-type')?.includes('json') ? JSON.parse(text) : text;
   } catch (error) {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { isObject } from '#lib/json.ts';
+import { readBounded } from '#lib/read-bounded.ts';
 import { asMeshError, errorMessage, MeshError } from '#protocols/errors.ts';
 import {
   type RunModels,
@@ -160,17 +161,12 @@ function pickForwardedHeaders({ headers }: IncomingMessage): Record<string, stri
 
 /** @throws MeshError `body-too-large`, `body-not-json` */
 async function readJson(request: IncomingMessage): Promise<Pick<WireRequest, 'body' | 'bytes'>> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
   // Keep the socket open, so that the sender still gets the `body-too-large` response.
-  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
-    bytes += chunk.length;
-    if (bytes > MAX_BODY_BYTES) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
-    chunks.push(chunk);
-  }
+  const bytes = await readBounded(request.iterator({ destroyOnReturn: false }), MAX_BODY_BYTES);
+  if (bytes === undefined) throw new MeshError('body-too-large', { limit: MAX_BODY_BYTES });
   try {
-    const body: unknown = JSON.parse(Buffer.concat(chunks).toString());
-    if (isObject(body)) return { body: { ...body }, bytes };
+    const body: unknown = JSON.parse(bytes.toString());
+    if (isObject(body)) return { body: { ...body }, bytes: bytes.length };
   } catch (error) {
     throw new MeshError('body-not-json', { problem: errorMessage(error) });
   }
