@@ -17,8 +17,6 @@ interface Report extends Pick<TextResult, 'fields'> {
   readonly lines: readonly string[];
   /** Trusted text. */
   readonly notes?: readonly string[];
-  /** Shows the most important line last. */
-  readonly isReversed?: boolean;
 }
 
 type NodeToolContext = ToolContext & NodeAccess;
@@ -61,7 +59,7 @@ export function maskText(text: string, redact: Redact): string {
   return redact(cleanPlain(text).value);
 }
 
-function formatReport(label: string, { lines, notes = [], isReversed = false }: Report, redact: Redact): TextResult {
+function formatReport(label: string, { lines, notes = [] }: Report, redact: Redact): TextResult {
   const shown: string[] = [];
   let room = MAX_NODE_RESULT_CHARS;
   for (const line of lines) {
@@ -70,11 +68,9 @@ function formatReport(label: string, { lines, notes = [], isReversed = false }: 
     if (room < 0) break;
     shown.push(text);
   }
-  const which = isReversed ? 'last' : 'first';
-  const cut = shown.length < lines.length ? [`Only the ${which} ${shown.length} of ${lines.length} lines fit.`] : [];
+  const cut = shown.length < lines.length ? [`Only the first ${shown.length} of ${lines.length} lines fit.`] : [];
   if (shown.length === 0) return { text: ['Nothing was found.', ...notes].join('\n') };
-  const text = (isReversed ? shown.toReversed() : shown).join('\n');
-  return { text: formatTextResult(label, text, redact, [...cut, ...notes]) };
+  return { text: formatTextResult(label, shown.join('\n'), redact, [...cut, ...notes]) };
 }
 
 /** `2026-01-31T10:00:00Z` */
