@@ -1,3 +1,4 @@
+import { ignoreError } from '#lib/ignore-error.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 
 /**
@@ -5,10 +6,5 @@ import { isUnavailable } from '#roles/policy/failure.ts';
  * @throws MeshError while the forge is unavailable: the task waits for it
  */
 export async function unlessRefused<T>(request: Promise<T> | undefined, signal: AbortSignal): Promise<T | undefined> {
-  try {
-    return await request;
-  } catch (error) {
-    if (signal.aborted || isUnavailable(error)) throw error;
-    return undefined;
-  }
+  return request && ignoreError(request, (error) => !signal.aborted && !isUnavailable(error));
 }

@@ -106,7 +106,7 @@ export function listCallResults(messages: readonly Message[]): CallResult[] {
   });
 }
 
-export function countUsedTokens({ usage, childTokens = 0 }: Transcript): number {
+export function countUsedTokens({ usage, childTokens = 0 }: Pick<Transcript, 'usage' | 'childTokens'>): number {
   return usage.promptTokens + usage.completionTokens + childTokens;
 }
 

@@ -100,10 +100,6 @@ export function shiftSeverity(severity: Severity, steps: number): Severity {
   return SEVERITIES[index] ?? severity;
 }
 
-export function isWorse(a: Severity, b: Severity): boolean {
-  return SEVERITIES.indexOf(a) > SEVERITIES.indexOf(b);
-}
-
 export function bySeverityDesc(a: Finding, b: Finding): number {
   return SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
 }

@@ -1,7 +1,8 @@
 import { plural } from '#lib/plural.ts';
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { countTopFolders, type TouchedPath } from './paths.ts';
-import { formatList, isWorse, type Signal, signal } from './signal.ts';
+import { formatList, type Signal, signal } from './signal.ts';
 
 /** Measurements of a change, as far as the event has them. */
 export interface ChangeSize {
@@ -92,5 +93,5 @@ function detectTotalSize(size: ChangeSize): Signal[] {
     ...(size.commits === undefined ? [] : [plural(size.commits, 'commit')]),
   ];
   const title = name === undefined ? `The change touches ${plural(files ?? 0, 'file')}` : `The change is ${name}`;
-  return [signal('size', isWorse(byFiles, byLines) ? byFiles : byLines, title, measures.join(', '))];
+  return [signal('size', isAtLeast(byFiles, byLines) ? byFiles : byLines, title, measures.join(', '))];
 }

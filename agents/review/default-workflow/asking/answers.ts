@@ -1,9 +1,10 @@
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
-import type { Answer, Result } from '#protocols/work/result.ts';
+import type { Answer } from '#protocols/work/result.ts';
 import { formatAddressee } from '#roles/policy/asking/directory.ts';
 import { findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { countUsedTokens } from '../../../runtime/loop/transcript.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import type { Child } from './round.ts';
 
@@ -49,9 +50,5 @@ function describeMissingAnswer(task: Task | undefined): string {
 /** Returns the tokens charged to the parent. An unanswered question counts with its whole allowance. */
 export function countChargedTokens({ child, task }: Reply): number {
   const result = task?.done?.result;
-  return result === undefined || result.incomplete !== undefined ? (child.tokens ?? 0) : countTreeTokens(result);
-}
-
-function countTreeTokens({ usage, childTokens = 0 }: Result): number {
-  return usage.promptTokens + usage.completionTokens + childTokens;
+  return result === undefined || result.incomplete !== undefined ? (child.tokens ?? 0) : countUsedTokens(result);
 }
