@@ -1,7 +1,8 @@
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { listFailureLines } from '../develop/developer/failures.ts';
 import { findEnvironmentFailure } from '../repository/testing/environment-failures.ts';
 import { findErrorLine } from '../repository/testing/error-line.ts';
-import { fileNameOf, folderOf, joinPath, listAncestors, type RepositoryFacts } from '../repository/testing/facts.ts';
+import { fileNameOf, joinPath, type RepositoryFacts } from '../repository/testing/facts.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import { explainEnvironment, explainFailedSetup, FIX_COMMAND, nameImage, toSentence } from './causes.ts';

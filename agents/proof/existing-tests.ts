@@ -1,4 +1,5 @@
-import { fileNameOf, folderOf, isInIgnoredFolder } from '../repository/testing/facts.ts';
+import { folderOf } from '#lib/repository-paths.ts';
+import { fileNameOf, isInIgnoredFolder } from '../repository/testing/facts.ts';
 import type { Checkout } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { detectTestLanguage, isProductFile, isTestFile } from './file-roles.ts';

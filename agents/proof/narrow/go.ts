@@ -1,6 +1,7 @@
+import { folderOf } from '#lib/repository-paths.ts';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { MAX_WHOLE_SUITE_GO_FILES } from '#protocols/work/proof.ts';
-import { folderOf, isWithin } from '../../repository/testing/facts.ts';
+import { isWithin } from '../../repository/testing/facts.ts';
 import { COMPOUND, IDENTIFIER, type Narrower, toRelative, withArguments } from './narrowing.ts';
 
 export const narrowGo: Narrower = (suite, { path, name, subject = path }, facts) => {

@@ -1,13 +1,7 @@
 import { asObject } from '#lib/json.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { compileSearchGlob } from '#roles/text/patterns/search-glob.ts';
-import {
-  fileNameOf,
-  folderOf,
-  isWithin,
-  joinPath,
-  listAncestors,
-  type RepositoryFacts,
-} from '../../repository/testing/facts.ts';
+import { fileNameOf, isWithin, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { parseManifestFields } from '../../repository/testing/manifest-fields.ts';
 import {
   buildScriptCommand,

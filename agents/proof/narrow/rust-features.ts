@@ -1,4 +1,5 @@
-import { fileNameOf, folderOf, joinPath, listAncestors, type RepositoryFacts } from '../../repository/testing/facts.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
+import { fileNameOf, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import type { Checkout } from '../checkout.ts';
 import type { TestTarget } from './narrowing.ts';
 

@@ -1,7 +1,8 @@
 import { asObject, type JsonObject } from '#lib/json.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { resolvePath } from '#lib/resolve-path.ts';
 import { readCargoManifest } from '#protocols/repositories/cargo-workspace.ts';
-import { folderOf, isWithin, joinPath, listAncestors, type RepositoryFacts } from '../../repository/testing/facts.ts';
+import { isWithin, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { toRelative } from './narrowing.ts';
 
 // https://doc.rust-lang.org/cargo/reference/cargo-targets.html

@@ -1,3 +1,4 @@
+import { folderOf } from '#lib/repository-paths.ts';
 import { isRunnerConfig } from './runner-config.ts';
 
 /** What the test rules read: the paths of a repository and the texts of a few files. */
@@ -80,11 +81,6 @@ export function selectFactFiles(paths: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/** Returns the directory of a path; the root is the empty string. */
-export function folderOf(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
 export function fileNameOf(path: string): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
@@ -95,12 +91,6 @@ export function joinPath(folder: string, name: string): string {
 
 export function isWithin(path: string, folder: string): boolean {
   return folder === '' || path.startsWith(`${folder}/`);
-}
-
-/** Returns the directory and its parents, up to the root. */
-export function listAncestors(folder: string): string[] {
-  const parts = folder === '' ? [] : folder.split('/');
-  return [...parts.map((_, at) => parts.slice(0, parts.length - at).join('/')), ''];
 }
 
 /** Maps each directory to the matching file names in it. */

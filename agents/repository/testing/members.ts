@@ -1,8 +1,9 @@
 import { asObject } from '#lib/json.ts';
+import { listAncestors } from '#lib/repository-paths.ts';
 import { resolvePath } from '#lib/resolve-path.ts';
 import { parseXml, selectElements, selectTexts } from '#lib/xml.ts';
 import { findCargoRoot } from '#protocols/repositories/cargo-workspace.ts';
-import { findFoldersWith, joinPath, listAncestors, type RepositoryFacts } from './facts.ts';
+import { findFoldersWith, joinPath, type RepositoryFacts } from './facts.ts';
 
 // Which projects the test command of a workspace covers. In doubt a project is not covered, and gets its own command.
 

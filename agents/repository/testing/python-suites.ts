@@ -1,15 +1,7 @@
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { readToxEnvironment } from '#protocols/repositories/tox.ts';
-import {
-  findFoldersWith,
-  folderOf,
-  isPythonTest,
-  isRequirements,
-  isWithin,
-  joinPath,
-  listAncestors,
-  type RepositoryFacts,
-} from './facts.ts';
+import { findFoldersWith, isPythonTest, isRequirements, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { JUNIT_OPTION, type TestSuite } from './suite.ts';
 import { buildToxCommand, type ShellCommand, withToxVariables } from './tox-commands.ts';
 

@@ -1,16 +1,9 @@
 import { asObject, type JsonObject } from '#lib/json.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { resolvePath } from '#lib/resolve-path.ts';
 import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import { listRequiredPackages } from './dependants.ts';
-import {
-  findFoldersWith,
-  folderOf,
-  isScriptTest,
-  isWithin,
-  joinPath,
-  listAncestors,
-  type RepositoryFacts,
-} from './facts.ts';
+import { findFoldersWith, isScriptTest, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import { isRunnerConfig } from './runner-config.ts';
 

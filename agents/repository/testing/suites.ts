@@ -1,17 +1,10 @@
 import { asObject } from '#lib/json.ts';
+import { folderOf, isAtOrBelow, listAncestors } from '#lib/repository-paths.ts';
 import { readCargoWorkspace } from '#protocols/repositories/cargo-workspace.ts';
 import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
 import { addDependencies } from './dependants.ts';
-import {
-  findFoldersWith,
-  folderOf,
-  isInIgnoredFolder,
-  isWithin,
-  joinPath,
-  listAncestors,
-  type RepositoryFacts,
-} from './facts.ts';
+import { findFoldersWith, isInIgnoredFolder, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { parseManifestFields } from './manifest-fields.ts';
 import { isCargoMember, isRecursiveScript, listMavenRoots } from './members.ts';
 import { detectPythonSuites } from './python-suites.ts';
@@ -98,10 +91,6 @@ function toConfiguredSuite({ folder, command }: RepositorySettings['tests'][numb
     shown: command.replaceAll(/\s+/g, ' ').trim(),
     because: SETTINGS_FILE,
   };
-}
-
-function isAtOrBelow(folder: string, other: string): boolean {
-  return folder === other || isWithin(folder, other);
 }
 
 /** A test script takes precedence over the test runners of Node and Bun. */

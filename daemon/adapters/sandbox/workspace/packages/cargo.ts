@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '#lib/json.ts';
+import { folderOf, isAtOrBelow } from '#lib/repository-paths.ts';
 import { findCargoRoot, readCargoManifest } from '#protocols/repositories/cargo-workspace.ts';
 import { MAX_WHOLE_SUITE_CRATES } from '#protocols/work/proof.ts';
 import { readCargoAccess } from '../registries/access/cargo.ts';
@@ -10,9 +11,7 @@ import {
   describeFailure,
   type Ecosystem,
   findFolders,
-  folderOf,
   type InstallOutcome,
-  isAtOrBelow,
   limitFolders,
   type Project,
 } from './ecosystem.ts';

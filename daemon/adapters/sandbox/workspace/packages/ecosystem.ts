@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { folderOf, isAtOrBelow } from '#lib/repository-paths.ts';
 import { truncate } from '#lib/truncate.ts';
 import type { SandboxCommand } from '#roles/ports/code/workspace.ts';
 import type { Environment } from '../../../network/settings.ts';
@@ -136,15 +137,6 @@ export function limitFolders(folders: readonly string[]): {
     kept: sorted.slice(0, MAX_FOLDERS),
     problems: left === '' ? [] : [`Packages are installed in at most ${MAX_FOLDERS} directories. Skipped: ${left}`],
   };
-}
-
-/** The root is the empty string. */
-export function folderOf(path: string): string {
-  return path.slice(0, Math.max(0, path.lastIndexOf('/')));
-}
-
-export function isAtOrBelow(path: string, folder: string): boolean {
-  return folder === '' || `${path}/`.startsWith(`${folder}/`);
 }
 
 /** Returns the directories that contain a file of this name, except fixtures, examples and third-party code. */

@@ -1,6 +1,7 @@
+import { isAtOrBelow } from '#lib/repository-paths.ts';
 import type { Toolchain } from '../../shared/bubblewrap-args.ts';
 import { STANDARD_BIN_DIRS } from '../../shared/toolchains.ts';
-import { type Ecosystem, isAtOrBelow } from './ecosystem.ts';
+import type { Ecosystem } from './ecosystem.ts';
 import type { Installation } from './package-cache.ts';
 
 export interface Installed {

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import { folderOf } from '#lib/repository-paths.ts';
 import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import type { InstallSession } from '../registries/session.ts';
 import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
-import { describeFailure, folderOf, type InstallOutcome, type ManifestText, type Project } from './ecosystem.ts';
+import { describeFailure, type InstallOutcome, type ManifestText, type Project } from './ecosystem.ts';
 import { describeMismatch, findNearest, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
 // https://go.dev/doc/toolchain

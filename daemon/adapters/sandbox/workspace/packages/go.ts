@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { folderOf, isAtOrBelow } from '#lib/repository-paths.ts';
 import { MAX_WHOLE_SUITE_GO_FILES } from '#protocols/work/proof.ts';
 import { readGoAccess } from '../registries/access/go.ts';
 import type { InstallSession, StepOptions, StepResult } from '../registries/session.ts';
@@ -7,9 +8,7 @@ import {
   type Dependency,
   describeFailure,
   type Ecosystem,
-  folderOf,
   type InstallOutcome,
-  isAtOrBelow,
   type ManifestText,
   type Project,
 } from './ecosystem.ts';

@@ -1,5 +1,6 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join, posix } from 'node:path';
+import { folderOf } from '#lib/repository-paths.ts';
 import { truncate } from '#lib/truncate.ts';
 import type { AddedPackages, SandboxCommand, SandboxResult, WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import type { Submodules } from '../../../git/origin/submodules.ts';
@@ -7,14 +8,7 @@ import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
 import type { InstallSession } from '../registries/session.ts';
 import type { Sandbox, SandboxContent } from '../sandbox.ts';
 import { createInstallation, toArchives } from './archive.ts';
-import {
-  type Dependency,
-  describeFailure,
-  type Ecosystem,
-  folderOf,
-  type ManifestText,
-  type Project,
-} from './ecosystem.ts';
+import { type Dependency, describeFailure, type Ecosystem, type ManifestText, type Project } from './ecosystem.ts';
 import { ECOSYSTEMS } from './ecosystems.ts';
 import { buildEnv, type Installed, mergeEnvs, toToolchainEnv } from './environment.ts';
 import {

@@ -1,7 +1,8 @@
 import { posix } from 'node:path';
 import { asObject } from '#lib/json.ts';
+import { listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
-import { folderOf, type Project } from './ecosystem.ts';
+import type { Project } from './ecosystem.ts';
 
 /** A version that a repository requires, and the file that says so. */
 export interface Pin {
@@ -22,11 +23,6 @@ export function parseVersion(text: unknown): string | undefined {
 /** Whether a version starts with the numbers of a pin: `22.1.0` matches `22`, but not `2`. */
 export function matchesPin(version: string, pin: string): boolean {
   return `${version}.0.0.`.startsWith(`${pin}.`);
-}
-
-/** Returns a directory and its ancestors, the nearest first. */
-export function listAncestors(folder: string): string[] {
-  return folder === '' ? [''] : [folder, ...listAncestors(folderOf(folder))];
 }
 
 /** Returns the manifest or pin file of this name in the directory, or else in its nearest ancestor. */

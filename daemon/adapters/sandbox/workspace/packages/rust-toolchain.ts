@@ -1,10 +1,11 @@
 import { asObject } from '#lib/json.ts';
+import { listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
 import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
 import type { Project } from './ecosystem.ts';
-import { findNearest, listAncestors, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
+import { findNearest, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
 // https://rust-lang.github.io/rustup/overrides.html#the-toolchain-file
 

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import { isAtOrBelow } from '#lib/repository-paths.ts';
 import { findJavaModule, type JavaBuild } from '#protocols/repositories/java-modules.ts';
 import { readJavaAccess } from '../../registries/access/java.ts';
 import { AUTHORITY_FILE } from '../../registries/run-session.ts';
 import { PROXY_PORT } from '../../sandbox.ts';
-import { type Ecosystem, findFolders, isAtOrBelow, limitFolders, type Project } from '../ecosystem.ts';
+import { type Ecosystem, findFolders, limitFolders, type Project } from '../ecosystem.ts';
 import type { BuildOutcome, BuildTarget } from './build.ts';
 import { GRADLE_ENV, installWithGradle, parseGradle } from './gradle.ts';
 import { explainJdk, JDK_PIN_FILE, selectJdk } from './jdk.ts';

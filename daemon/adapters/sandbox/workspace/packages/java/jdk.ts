@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
+import { listAncestors } from '#lib/repository-paths.ts';
 import { parseXml, selectTexts } from '#lib/xml.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import type { Project } from '../ecosystem.ts';
-import { describeMismatch, findNearest, listAncestors, type Pin, parseVersion, readToolPin } from '../pins.ts';
+import { describeMismatch, findNearest, type Pin, parseVersion, readToolPin } from '../pins.ts';
 
 export const JDK_PIN_FILE = /(?:^|\/)\.(?:java-version|sdkmanrc)$/;
 

@@ -1,8 +1,8 @@
 import { asObject, type JsonObject } from '#lib/json.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { findScriptManager } from '#protocols/repositories/package-managers.ts';
 import type { InstallSession } from '../../registries/session.ts';
-import { folderOf, type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
-import { listAncestors } from '../pins.ts';
+import { type InstallOutcome, limitFolders, type Project } from '../ecosystem.ts';
 import { installFolder } from './managers.ts';
 import { toPathEnv } from './npm.ts';
 import { findRuntimePin } from './runtime-pins.ts';

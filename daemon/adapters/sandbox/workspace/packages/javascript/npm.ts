@@ -1,14 +1,8 @@
 import { posix } from 'node:path';
+import { folderOf, isAtOrBelow } from '#lib/repository-paths.ts';
 import { readNpmAccess } from '../../registries/access/npm.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
-import {
-  describeFailure,
-  folderOf,
-  type InstallOutcome,
-  isAtOrBelow,
-  type ManifestText,
-  type Project,
-} from '../ecosystem.ts';
+import { describeFailure, type InstallOutcome, type ManifestText, type Project } from '../ecosystem.ts';
 import { convertToNpm } from './pnpm-manifests.ts';
 import { restrictToRegistry } from './registry-only.ts';
 import { filterMembers, NPM_LOCKS, readSelection } from './selection.ts';

@@ -1,9 +1,10 @@
 import { posix } from 'node:path';
 import { intersects, subset, validRange } from 'semver';
 import { asObject } from '#lib/json.ts';
+import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { isUsedByCi } from '../ci-versions.ts';
-import { folderOf, type Project } from '../ecosystem.ts';
-import { listAncestors, readToolPin } from '../pins.ts';
+import type { Project } from '../ecosystem.ts';
+import { readToolPin } from '../pins.ts';
 import { parseFields } from './registry-only.ts';
 
 export type RuntimeName = 'node' | 'bun';

@@ -1,9 +1,9 @@
 import { posix } from 'node:path';
 import { asList, asObject, type JsonObject } from '#lib/json.ts';
+import { folderOf, isAtOrBelow, listAncestors } from '#lib/repository-paths.ts';
 import { parseYaml } from '#lib/yaml.ts';
 import { findScriptManager } from '#protocols/repositories/package-managers.ts';
-import { findFolders, folderOf, isAtOrBelow, type Project } from '../ecosystem.ts';
-import { listAncestors } from '../pins.ts';
+import { findFolders, type Project } from '../ecosystem.ts';
 import { DEPENDENCY_KINDS, parseFields } from './registry-only.ts';
 import { findRuntimePin } from './runtime-pins.ts';
 

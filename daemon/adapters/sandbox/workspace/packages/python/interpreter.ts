@@ -1,11 +1,12 @@
 import { posix } from 'node:path';
 import { asObject } from '#lib/json.ts';
+import { listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
 import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import { findFolders, limitFolders, type Project } from '../ecosystem.ts';
-import { findNearest, listAncestors, matchesPin, parseVersion, readToolPin } from '../pins.ts';
+import { findNearest, matchesPin, parseVersion, readToolPin } from '../pins.ts';
 import { PROJECT_FILE } from './needs.ts';
 
 interface InterpreterChoice {

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
 import { asList, asObject } from '#lib/json.ts';
+import { isAtOrBelow } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
 import { compareVersions } from '#lib/versions.ts';
 import type { InstallSession } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
-import { describeFailure, isAtOrBelow, type Project } from '../ecosystem.ts';
+import { describeFailure, type Project } from '../ecosystem.ts';
 import { buildVersionEnv } from './git-version.ts';
 import { type LocalProject, type Needs, OTHER_WORK } from './needs.ts';
 import { parsePackageName } from './requirements.ts';

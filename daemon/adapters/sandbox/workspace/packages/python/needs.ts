@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
+import { folderOf, isAtOrBelow, listAncestors } from '#lib/repository-paths.ts';
 import { resolvePath } from '#lib/resolve-path.ts';
 import { readToxEnvironment, TOX_ROOT } from '#protocols/repositories/tox.ts';
-import { findFolders, folderOf, isAtOrBelow, type Project } from '../ecosystem.ts';
-import { listAncestors } from '../pins.ts';
+import { findFolders, type Project } from '../ecosystem.ts';
 import {
   classifyRequirements,
   type Pyproject,

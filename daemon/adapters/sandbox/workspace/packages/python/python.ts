@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { asObject } from '#lib/json.ts';
+import { isAtOrBelow, listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
 import { readToxEnvironment } from '#protocols/repositories/tox.ts';
 import { readPythonAccess } from '../../registries/access/python.ts';
@@ -11,13 +12,11 @@ import {
   type Ecosystem,
   findFolders,
   type InstallOutcome,
-  isAtOrBelow,
   limitFolders,
   listLinkedFiles,
   type ManifestText,
   type Project,
 } from '../ecosystem.ts';
-import { listAncestors } from '../pins.ts';
 import { chooseInterpreter, readPin } from './interpreter.ts';
 import { installLocked, isLocked } from './locked.ts';
 import {
