@@ -8,7 +8,6 @@ import { renderBlocks, renderCode, renderIndented, renderInline } from './outgoi
 
 export interface Signature {
   readonly general: string;
-  readonly cluster: string;
   /** Display name. Default: the title of the shipped general with this name. */
   readonly title?: string;
   readonly redact: Redact;

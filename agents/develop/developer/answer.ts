@@ -141,7 +141,7 @@ export async function postReply(
   const { effects, manifests, redact } = parts;
   if (!effects.serves('comment')) return undefined;
   const { title } = resolveManifest(general, manifests);
-  const signature: Signature = { general: general.name, cluster: parts.self.cluster, title, redact };
+  const signature: Signature = { general: general.name, title, redact };
   const blocks = renderBlocks(text, redact);
   const body = joinBlocks([
     formatHeading(signature),

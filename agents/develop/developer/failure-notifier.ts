@@ -27,7 +27,6 @@ import { STOPS } from './texts.ts';
 
 export interface FailureNotifierOptions {
   readonly self: PeerId;
-  readonly cluster: string;
 }
 
 export interface FailureNotifierParts {
@@ -62,12 +61,10 @@ const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
  * on. The live generals take turns, because some of them cannot write.
  */
 export class DevelopmentFailureNotifier {
-  readonly #options: FailureNotifierOptions;
   readonly #parts: FailureNotifierParts;
   readonly #turns: StandbyRunner;
 
   constructor(options: FailureNotifierOptions, parts: FailureNotifierParts) {
-    this.#options = options;
     this.#parts = parts;
     this.#turns = new StandbyRunner(
       { self: options.self, turnMs: TURN_MS, failure: 'cannot comment that the developer agent failed' },
@@ -134,7 +131,7 @@ export class DevelopmentFailureNotifier {
     const name = isRepairEvent(event) ? 'unrepaired' : parseProofEvent(event) && 'unproved';
     const once = name !== undefined && { key: sharedKey(event.subject, name) };
     const target = { repository, number, ...(!once && { since }) };
-    const heading = formatHeading({ general: DEVELOPER, cluster: this.#options.cluster, redact: this.#parts.redact });
+    const heading = formatHeading({ general: DEVELOPER, redact: this.#parts.redact });
     const body = joinBlocks([heading, isFinal ? formatFailure(event, findLastFailure(task)?.code) : STOPS.cancelled]);
     const progress = isIssue && asProgress({ eventId, slot }, body);
     await this.#parts.service.perform({ ...effect, ...once, ...progress, target, body }, signal);

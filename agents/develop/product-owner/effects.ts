@@ -63,7 +63,7 @@ function buildComment(outcome: IssueOutcome, parts: ProductOwnerParts): string |
   const { context, reading, known, verdict, asked, code } = outcome;
   const { general, event } = context;
   const { title } = resolveManifest(general, parts.manifests);
-  const signature: Signature = { general: general.name, cluster: parts.self.cluster, title, redact: parts.redact };
+  const signature: Signature = { general: general.name, title, redact: parts.redact };
   const by = { ...asked.by, unread: formatUnreadContent(reading, event.repository) };
   if (verdict.status === 'needs_clarification') {
     return verdict.ask.length === 0 ? undefined : formatQuestionsComment(verdict.ask, by, signature);

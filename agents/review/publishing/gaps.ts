@@ -20,8 +20,6 @@ export interface ReviewGap {
   /** Public text, in Markdown. */
   readonly text: string;
   readonly isPartial: boolean;
-  /** False if the review failed permanently. */
-  readonly isPending: boolean;
   /** False if it does not justify a comment: the review is in progress, or nobody expects one. */
   readonly needsNotice: boolean;
 }
@@ -58,11 +56,7 @@ export function findReviewGaps(
     // `/mindmesh review` triggers only reviewers, so nobody could close another general's gap.
     const isBystander = findGeneralKind(general) !== undefined && !hasTrait(general, 'reviews-commits');
     if (isBystander && joined === undefined && retryAt === undefined && hasComplete) return [];
-    const facts = {
-      isPartial: state === 'partial',
-      isPending: retryAt !== undefined,
-      needsNotice: cause !== 'no-model',
-    };
+    const facts = { isPartial: state === 'partial', needsNotice: cause !== 'no-model' };
     const format = isStandalone && incomplete.cause !== 'size' ? formatIncompleteReason : formatIncompleteNotice;
     const text = cancelledBy ? formatCancelledNotice(cancelledBy, redact) : format(incomplete, redact);
     return [{ title: note.title, text, ...facts }];
@@ -75,7 +69,7 @@ export function findReviewGaps(
       unavailableService === undefined
         ? 'Not reviewed yet.'
         : `Not reviewed yet: waiting for ${serviceName(unavailableService)}.`;
-    return [{ title: titleOf(general), text, isPartial: false, isPending: true, needsNotice: false }];
+    return [{ title: titleOf(general), text, isPartial: false, needsNotice: false }];
   });
   const unmet = reviews.flatMap((each) => (each.note.head === head ? listUnmetRequests(each, reviews) : []));
   const requested = [...new Set(unmet.map(({ general }) => general))].flatMap((general): ReviewGap[] => {
@@ -87,9 +81,8 @@ export function findReviewGaps(
         : own.incomplete !== undefined || !hasSkippedFiles(own, own.note)
     )
       return [];
-    const isPending = own !== undefined;
-    const text = isPending ? 'Not reviewed yet.' : 'Requested by the code reviewer, but not available.';
-    return [{ title: titleOf(general), text, isPartial: false, isPending, needsNotice: false }];
+    const text = own === undefined ? 'Requested by the code reviewer, but not available.' : 'Not reviewed yet.';
+    return [{ title: titleOf(general), text, isPartial: false, needsNotice: false }];
   });
   return [...ended, ...awaited, ...requested];
 }

@@ -1,11 +1,5 @@
 import { hasCode, MeshError } from '#protocols/errors.ts';
-import {
-  CREDENTIAL_TIMES,
-  type Credential,
-  computeKeyId,
-  type IssuerClaims,
-  type NodeClaims,
-} from '#protocols/orgs/credential.ts';
+import { CREDENTIAL_TIMES, type Credential, computeKeyId, type NodeClaims } from '#protocols/orgs/credential.ts';
 import type { Welcome } from '#protocols/orgs/enrolment.ts';
 import type { Identity } from '#roles/ports/runtime.ts';
 import { enrol } from './enrol.ts';
@@ -18,7 +12,6 @@ export interface JoinResult {
   readonly url: string;
   readonly member: MemberFile;
   readonly node: NodeClaims;
-  readonly issuer: IssuerClaims;
   readonly welcome: Welcome;
 }
 
@@ -54,7 +47,7 @@ export async function joinOrg(invite: InviteLink, identity: Identity, credential
   if (typeof node === 'string') throw refuse(node);
   if (node.sub !== peer || node.iss !== membership.org) throw refuse('it is for another node');
   const member = { org: membership.org, keys, credential: membership.credential, url, invite: deriveInviteId(token) };
-  return { url, member, node, issuer: certified.claims, welcome: await openWelcome(welcome, token) };
+  return { url, member, node, welcome: await openWelcome(welcome, token) };
 }
 
 /**

@@ -36,7 +36,7 @@ export async function composeEffects(
     { ...parts, adapters: masked, stalls: core.stalls },
   );
   const failureNotifier = new DevelopmentFailureNotifier(
-    { self: card.peer, cluster: card.cluster },
+    { self: card.peer },
     { ...parts, roster, service, redact, isPermitted: (general) => isGeneralPermitted(core, general) },
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });

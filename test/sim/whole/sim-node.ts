@@ -336,9 +336,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     new Permissions(people, { ...reading, roster, mayVouch, readOverrideFacts: createOverrideReader(reading) });
   const replies = publishing && new CommandReplies(people, publishing);
   const isPermitted = (name: string) => isGeneralPermitted({ replica, card }, name);
-  const notifier =
-    publishing &&
-    new DevelopmentFailureNotifier({ self: card.peer, cluster: card.cluster }, { ...publishing, isPermitted });
+  const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer }, { ...publishing, isPermitted });
   const ciComments = publishing && new CiCommentUpdater({ self: card.peer }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
   const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');

@@ -51,7 +51,7 @@ export const ALERT = meshEvent({
 });
 
 export function signedBy(title: string) {
-  return { general: 'any', cluster: 'prod', title, redact };
+  return { general: 'any', title, redact };
 }
 
 /** What a model answered. */

@@ -62,7 +62,7 @@ test('posts / reviews', () => {
     'Summary: overridden': summary({ open: [SERIOUS], override: { by: 'ada', reason: 'hotfix' } }),
     'Summary: a bot resolved the thread': summary({ open: [{ ...SERIOUS, isResolvedByNobody: true }] }),
     'Summary: partly reviewed': summary({
-      gaps: [{ title: 'Code review', text, isPartial: true, isPending: false, needsNotice: true }],
+      gaps: [{ title: 'Code review', text, isPartial: true, needsNotice: true }],
     }),
     'Summary: the newest commit is not reviewed': summary({ open: [MINOR], isUnreviewed: true }),
     'Why a review is missing': [

@@ -6,7 +6,7 @@ import type { Analysis } from '../../../../../roles/general/workflow/analysis.ts
 import { createRedactor, maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { ANSWER } from '../../../../fakes/scripted-model.ts';
 
-const BY = { general: 'security-general', cluster: 'prod-us', redact: maskSecrets };
+const BY = { general: 'security-general', redact: maskSecrets };
 const NO_USAGE = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
 const ANALYSIS: Analysis = { answer: ANSWER, engine: 'model', model: 'gpt', usage: NO_USAGE };
 

@@ -23,10 +23,7 @@ async function failedDevelopment(code = 'developer-unequipped', kind = 'issue_la
   const members = [{ ...other, peer }, other];
   const effects = new EffectRecorder();
   const parts = { journal, tables, roster: { members: () => members, onChange: () => {} }, service: effects, runtime };
-  const unbuilt = new DevelopmentFailureNotifier(
-    { self: peer, cluster: 'prod' },
-    { ...parts, redact: maskSecrets, isPermitted },
-  );
+  const unbuilt = new DevelopmentFailureNotifier({ self: peer }, { ...parts, redact: maskSecrets, isPermitted });
   const event = issueEvent({ number: 7 }, { id: EVENT_ID, kind } as never);
   const message = code === 'developer-unequipped' ? 'this node is not configured: it needs a model' : 'at /srv/secret';
   await journal.append({ ...records.eventRecord(1), event });

@@ -23,7 +23,7 @@ function comment(at: number, body: string, fields: Partial<ForgeComment> = {}): 
 
 const approval = (fields: Partial<ForgeComment> = {}) => comment(30, '/mindmesh ok', { id: APPROVAL, ...fields });
 const say = { isOwn: (login: string) => login === 'my-mesh[bot]' };
-const signature = { general: 'product-owner-general', cluster: 'prod', redact: maskSecrets };
+const signature = { general: 'product-owner-general', redact: maskSecrets };
 const by = { engine: 'model', model: 'm' } as const;
 
 function agent(at: number, text: string): ForgeComment {

@@ -25,7 +25,7 @@ const RELEASED_COMMENTS = [
 const post = (text: string) => withMarker(text, { hops: 1, key: KEY as never });
 
 function postReady(description: string, isApprovalWanted = true): string {
-  const signature = { general: 'product-owner-general', cluster: 'prod', redact: maskSecrets };
+  const signature = { general: 'product-owner-general', redact: maskSecrets };
   const ready = { description, textHash: HASH, isApprovalWanted };
   return post(formatReadyComment(ready, { engine: 'model', model: 'm' }, signature));
 }

@@ -13,7 +13,7 @@ const cases = [
   {
     id: 'a reviewer that gave up, beside a complete review',
     reviews: [COMPLETE, reviewOf('security', [], { incomplete: GIVEN_UP })],
-    gaps: [{ title: 'security', isPending: false }],
+    gaps: [{ title: 'security' }],
   },
   {
     id: 'a reviewer that gave up at an earlier head',
@@ -28,12 +28,12 @@ const cases = [
   {
     id: 'another general that will retry, beside a complete review',
     reviews: [COMPLETE, reviewOf('metrics', [], { incomplete: PENDING })],
-    gaps: [{ title: 'metrics', isPending: true }],
+    gaps: [{ title: 'metrics' }],
   },
   {
     id: 'another general that gave up, with no complete review',
     reviews: [reviewOf('metrics', [], { incomplete: GIVEN_UP })],
-    gaps: [{ title: 'metrics', isPending: false }],
+    gaps: [{ title: 'metrics' }],
   },
 ];
 
@@ -41,7 +41,7 @@ for (const { id, reviews, gaps } of cases) {
   test(`review / gaps / ${id} leaves ${gaps.length > 0 ? 'a gap' : 'none'}`, () => {
     const found = findReviewGaps(HEADS[0], { reviews, open: [] }, (text) => text);
     assert.deepEqual(
-      found.map(({ title, isPending }) => ({ title, isPending })),
+      found.map(({ title }) => ({ title })),
       gaps,
     );
   });

@@ -7,7 +7,7 @@ import { FAULT, reviewOf } from '../../../../fakes/reviews.ts';
 const OWN = 'The total, e.g. of `a. B`, is wrong.';
 const BLOCKED = 'Changes are needed before merging.';
 const NIT = { ...FAULT, severity: 'low', title: 'Odd name', detail: 'Rename.', line: 9 } as const;
-const GAP = { title: 'Security', text: '', isPartial: false, isPending: true, needsNotice: false };
+const GAP = { title: 'Security', text: '', isPartial: false, needsNotice: false };
 
 function saying(summary: string, review: Review): Review {
   return { ...review, answer: { ...review.answer, summary } };

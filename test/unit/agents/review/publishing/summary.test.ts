@@ -40,7 +40,7 @@ test('review / summary / starts with the number of remarks, and a verdict, then 
     ...FACTS,
     open: [knownRemark({ posted: 'on its line', by: ['security-general', 'code-review-general'] }), about],
     settled: [knownRemark({ isSettled: true })],
-    gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, isPending: true, needsNotice: false }],
+    gaps: [{ title: 'Code review', text: 'Not reviewed yet.', isPartial: false, needsNotice: false }],
   });
   assert.equal(
     text.replace(/\n\n<!-- remarks=.*$/, ''),
