@@ -8,7 +8,7 @@ import type { Page, PageQuery } from '#protocols/api/page.ts';
 import type { RunLine } from '#protocols/api/run.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
 import { EventIdSchema, resolveShortId } from '#protocols/ids.ts';
 import { findAwaitedEndpoint } from '#protocols/presence.ts';
 import { parseForge } from '#protocols/work/capabilities.ts';
@@ -60,7 +60,7 @@ export interface QueriesParts {
   /** Absent if no coding agents run here. */
   readonly inspect?: RunInspector;
   /** Returns the partner org whose approval this task awaits. */
-  readonly awaitedPartner?: (task: { readonly eventId: EventId; readonly slot: SlotId }) => string | undefined;
+  readonly awaitedPartner?: (task: TaskId) => string | undefined;
 }
 
 /** Up to this number, open events are counted exactly, which takes a few milliseconds. */

@@ -34,6 +34,12 @@ export const SlotIdSchema = z
   .brand<'SlotId'>();
 export type SlotId = z.infer<typeof SlotIdSchema>;
 
+/** Identifies a task: one event in one slot. */
+export interface TaskId {
+  readonly eventId: EventId;
+  readonly slot: SlotId;
+}
+
 export function parsePeerId(text: string): PeerId {
   // Hot path (every frame and presence), so the schema is only used to produce the error.
   return PEER_ID.test(text) ? (text as PeerId) : PeerIdSchema.parse(text);

@@ -2,7 +2,7 @@ import { COMMENT_KINDS } from '#protocols/definitions/command.ts';
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
-import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '#protocols/ids.ts';
+import { buildSlotId, type EventId, generalOfSlot, type PeerId, type TaskId } from '#protocols/ids.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { OVERRIDE_WAIT_MS } from '#protocols/work/override.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
@@ -109,7 +109,7 @@ export class CommandReplies {
     return this.#runner.stop();
   }
 
-  #mayEndCommand({ eventId, slot }: { readonly eventId: EventId; readonly slot: SlotId }): boolean {
+  #mayEndCommand({ eventId, slot }: TaskId): boolean {
     if (findGeneralKind(generalOfSlot(slot)) !== undefined) return false;
     return COMMENT_KINDS.includes(getEventRow(eventId, this.#parts.tables)?.kind ?? '');
   }

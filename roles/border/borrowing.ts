@@ -7,7 +7,7 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { EventId, SlotId, TaskId } from '#protocols/ids.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import {
   type BorderReply,
@@ -70,7 +70,7 @@ export interface BorrowingParts extends SharedDiffParts {
 export interface BorrowingContext {
   readonly event: MeshEvent;
   /** Absent if a client waits on a connection. */
-  readonly assignment?: { readonly eventId: EventId; readonly slot: SlotId };
+  readonly assignment?: TaskId;
   readonly signal: AbortSignal;
 }
 

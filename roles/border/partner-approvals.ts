@@ -1,5 +1,5 @@
 import { hasCode } from '#protocols/errors.ts';
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { TaskId } from '#protocols/ids.ts';
 import type { Border } from '../ports/orgs/border.ts';
 
 interface PartnerTask {
@@ -11,11 +11,6 @@ interface PartnerTask {
 interface PendingApproval extends PartnerTask {
   isPolling: boolean;
   isDecided: boolean;
-}
-
-interface TaskId {
-  readonly eventId: EventId;
-  readonly slot: SlotId;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { generalOfSlot, type PeerId } from '#protocols/ids.ts';
+import { generalOfSlot, type PeerId, type TaskId } from '#protocols/ids.ts';
 import {
   type CircuitStatus,
   type GeneralLoad,
@@ -22,7 +22,7 @@ import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
 import { Executions } from './tasks/executions.ts';
-import { Inbox, type InboxTask, type TaskId, taskKey } from './tasks/inbox.ts';
+import { Inbox, type InboxTask, taskKey } from './tasks/inbox.ts';
 import { InboxJob } from './tasks/inbox-job.ts';
 import { type CapacityReservation, OfferIntake } from './tasks/offer-intake.ts';
 import { onceReady } from './tasks/once-ready.ts';

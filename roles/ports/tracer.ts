@@ -1,4 +1,4 @@
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { TaskId } from '#protocols/ids.ts';
 import type { Message, ToolCall } from './models/model.ts';
 import type { TokenCounts } from './models/model-provider.ts';
 
@@ -29,7 +29,7 @@ export interface OperationResult {
 export type EndSpan = (result?: OperationResult) => void;
 
 export interface Tracer {
-  begin(task: { readonly eventId: EventId; readonly slot: SlotId }, operation: Operation): EndSpan;
+  begin(task: TaskId, operation: Operation): EndSpan;
 }
 
 export type SpanAttributes = Readonly<Record<string, string | number | undefined>>;

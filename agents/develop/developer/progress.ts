@@ -1,7 +1,7 @@
 import { effectKey } from '#protocols/effects/effects.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { computeDigest } from '#protocols/ids.ts';
+import { computeDigest, type TaskId } from '#protocols/ids.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { Effect } from '#roles/ports/effects.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
@@ -14,8 +14,6 @@ import { locateEvent } from '../../context/task/tool-context.ts';
 import { requiresApproval } from '../../review/default-workflow/approval.ts';
 import { filterServedOutputs } from '../../review/default-workflow/publish.ts';
 import { createSignature } from '../../runtime/outputs/output.ts';
-
-type TaskId = Pick<Effect, 'eventId' | 'slot'>;
 
 // compat: 0.2.0 posts the failure of a task under this name, and must find the same comment.
 export const PROGRESS_EFFECT = 'unbuilt';

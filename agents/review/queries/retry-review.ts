@@ -1,4 +1,4 @@
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { EventId, TaskId } from '#protocols/ids.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
@@ -13,7 +13,7 @@ export interface RequestedRetry {
   readonly eventId: EventId;
   readonly general: string;
   /** The task that it repeats. */
-  readonly of: { readonly eventId: EventId; readonly slot: SlotId };
+  readonly of: TaskId;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { hasCode, MeshError } from '#protocols/errors.ts';
-import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { PeerId, TaskId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { RecordType } from '#protocols/records/record.ts';
 import { deriveRunId } from '#protocols/work/run.ts';
@@ -40,8 +40,6 @@ export interface ReadOptions {
   readonly signal: AbortSignal;
 }
 
-type RunRef = { readonly eventId: EventId; readonly slot: SlotId };
-
 /** Streams the output of runs' jobs, line by line and without secrets. */
 export class RunLogs {
   readonly #options: RunLogsOptions;
@@ -65,7 +63,7 @@ export class RunLogs {
    * Returns where a run's job is if its output cannot be read here. The saved output of an ended run can always be
    * read.
    */
-  findRemoteLocation(run: RunRef): RunLocation | undefined {
+  findRemoteLocation(run: TaskId): RunLocation | undefined {
     const { requested, begun, ended } = this.#requireRow(run);
     const { self, isShared } = this.#options;
     if (ended !== undefined) return undefined;
@@ -74,7 +72,7 @@ export class RunLogs {
   }
 
   /** For an ended run, returns the saved output. @throws MeshError `not-found` */
-  async *read(run: RunRef, { follow, signal }: ReadOptions): AsyncGenerator<string> {
+  async *read(run: TaskId, { follow, signal }: ReadOptions): AsyncGenerator<string> {
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     yield* this.#explainMissingJob(this.#requireRow(run));
     for (let streamed: JobName | undefined; !signal.aborted; ) {
@@ -134,7 +132,7 @@ export class RunLogs {
     yield* text.replace(/\n$/, '').split('\n');
   }
 
-  #requireRow({ eventId, slot }: RunRef): Row<'runs'> {
+  #requireRow({ eventId, slot }: TaskId): Row<'runs'> {
     const row = getRow(this.#parts.tables, 'runs', tableKey(eventId, slot));
     if (row === undefined)
       throw new MeshError(

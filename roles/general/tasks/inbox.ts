@@ -2,7 +2,7 @@ import { omitUndefined } from '#lib/omit-undefined.ts';
 import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
+import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import type { AcceptedRecord, Failure } from '#protocols/records/record.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
@@ -62,8 +62,6 @@ export interface InboxParts {
   readonly tables: Tables;
   readonly runtime: Runtime;
 }
-
-export type TaskId = Pick<InboxTask, 'eventId' | 'slot'>;
 
 /** Names a task in memory: one event in one slot. */
 export function taskKey({ eventId, slot }: TaskId): string {

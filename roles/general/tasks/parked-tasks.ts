@@ -1,6 +1,7 @@
+import type { TaskId } from '#protocols/ids.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { WAITS, type WaitKind, type WaitParts, type WaitRule } from '../workflow/waits.ts';
-import { type TaskId, taskKey } from './inbox.ts';
+import { taskKey } from './inbox.ts';
 import type { InboxJob } from './inbox-job.ts';
 
 export interface ParkedTasksParts extends WaitParts {

@@ -1,8 +1,8 @@
 import { errorMessage } from '#protocols/errors.ts';
-import type { PeerId } from '#protocols/ids.ts';
+import type { PeerId, TaskId } from '#protocols/ids.ts';
 import type { Logger } from '../../ports/runtime.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
-import type { Inbox, InboxTask, TaskId } from './inbox.ts';
+import type { Inbox, InboxTask } from './inbox.ts';
 
 export interface ReturningTasksParts {
   readonly inbox: Inbox;

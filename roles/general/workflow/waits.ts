@@ -1,15 +1,10 @@
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { EventId, TaskId } from '#protocols/ids.ts';
 import type { MeshRecord, RecordType } from '#protocols/records/record.ts';
 import { isQuestionSubject } from '#protocols/work/question.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { countEventRecords, listRecordPositions } from '../../replica/tables/record-positions.ts';
 import { getRow } from '../../replica/tables/rows.ts';
-
-interface TaskRef {
-  readonly eventId: EventId;
-  readonly slot: SlotId;
-}
 
 /** The children of a task that had not ended when it was parked. */
 export interface AwaitedChildren {
@@ -23,15 +18,15 @@ export interface WaitParts {
   readonly runtime: Pick<Runtime, 'wall'>;
   readonly tables: Pick<Tables, 'get'>;
   /** Whether the partner org has decided about the task. Default: yes. */
-  readonly isDecided?: (task: TaskRef) => boolean;
+  readonly isDecided?: (task: TaskId) => boolean;
 }
 
 /** When a parked task resumes. Resuming too early is harmless: the step runs again, and waits again. */
 export interface WaitRule {
   /** Returns the task, or the subject of the tasks, that a committed record wakes. */
-  readonly wakes?: (record: MeshRecord) => TaskRef | { readonly subject: string } | undefined;
+  readonly wakes?: (record: MeshRecord) => TaskId | { readonly subject: string } | undefined;
   /** Polled with each heartbeat, and when the task is parked. */
-  readonly isOver?: (task: TaskRef, parts: WaitParts, awaited?: AwaitedChildren) => boolean;
+  readonly isOver?: (task: TaskId, parts: WaitParts, awaited?: AwaitedChildren) => boolean;
   /** Whether a committed record is a reason to poll at once. */
   readonly isNews?: (record: MeshRecord) => boolean;
 }

@@ -1,4 +1,4 @@
-import type { EventId, SlotId } from '#protocols/ids.ts';
+import type { TaskId } from '#protocols/ids.ts';
 import type { AskedRecord } from '#protocols/records/asked-record.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import type { DirectoryFacts } from '../../policy/asking/directory.ts';
@@ -10,10 +10,7 @@ import { getRow, rangeRows } from '../tables/rows.ts';
 import { type EventHistoryParts, loadFacts } from './event-histories.ts';
 
 /** Returns what a task has asked in all its executions, each question once, the oldest first. */
-export async function loadAskedRecords(
-  { eventId, slot }: { readonly eventId: EventId; readonly slot: SlotId },
-  parts: EventHistoryParts,
-): Promise<AskedRecord[]> {
+export async function loadAskedRecords({ eventId, slot }: TaskId, parts: EventHistoryParts): Promise<AskedRecord[]> {
   const facts = filterByType(await loadFacts(eventId, parts, { types: ['asked'], slot }), 'asked');
   const records = facts.map(({ record }) => record).sort((a, b) => a.at - b.at);
   return [...new Map(records.map((record) => [record.child, record])).values()];

@@ -1,4 +1,4 @@
-import { buildSlotId, type EventId, type SlotId } from '#protocols/ids.ts';
+import { buildSlotId, type EventId, type SlotId, type TaskId } from '#protocols/ids.ts';
 import type { OrderedTask, SessionOrder } from '../../policy/session-order.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
 import { type EventHistory, isEnded } from '../tables/event-history.ts';
@@ -63,10 +63,7 @@ export function selectTasksForOrder(
   ];
 }
 
-export function getSessionOrders(
-  { eventId, slot }: { readonly eventId: EventId; readonly slot: SlotId },
-  tables: Pick<Tables, 'get'>,
-): SessionOrders {
+export function getSessionOrders({ eventId, slot }: TaskId, tables: Pick<Tables, 'get'>): SessionOrders {
   const row = getRow(tables, 'session_orders', tableKey(eventId, slot));
   if (row === undefined) return NO_ORDERS;
   const { newest, said } = row;

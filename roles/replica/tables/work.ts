@@ -1,4 +1,4 @@
-import { comparePositions, type EventId, type Position, type SlotId } from '#protocols/ids.ts';
+import { comparePositions, type Position, type TaskId } from '#protocols/ids.ts';
 import { newestFirst, type TableOp, tableKey } from '../../ports/store/tables.ts';
 import { getRecordEventId } from './event-history.ts';
 import { byType, type EntryOf, type Projection, positionKey, put, type RowReader, remove } from './projection.ts';
@@ -91,7 +91,7 @@ function addToInbox({ record, position, mine }: EntryOf<'accepted'>, rows: RowRe
 
 /** Any record about one slot of one event. */
 interface SlotEntry {
-  readonly record: { readonly eventId: EventId; readonly slot: SlotId };
+  readonly record: TaskId;
 }
 
 function removeFromInbox(

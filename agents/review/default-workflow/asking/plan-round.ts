@@ -1,4 +1,4 @@
-import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
+import { computeDigest, type TaskId } from '#protocols/ids.ts';
 import { buildQuestionId } from '#protocols/work/question.ts';
 import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
 import { describeAbsence, resolveAddress } from '#roles/policy/asking/addressing.ts';
@@ -20,7 +20,7 @@ const MIN_CHILD_TOKENS = 8_000;
 const MIN_CHILD_MS = 10_000;
 
 export interface Asking {
-  readonly task: { readonly eventId: EventId; readonly slot: SlotId };
+  readonly task: TaskId;
   readonly roster: Pick<Roster, 'members'>;
   /** The distinct questions of the turn, by the position of their call. */
   readonly calls: ReadonlyMap<number, AskArguments>;
