@@ -15,10 +15,7 @@ import {
 } from '../ports/models/model.ts';
 import type { ModelCache } from '../ports/models/model-cache.ts';
 import { isKeyRefused, isPolicyRefusal, type ModelProvider } from '../ports/models/model-provider.ts';
-import type { Meter, Runtime } from '../ports/runtime.ts';
-import type { Journal } from '../ports/store/journal.ts';
-import type { Tables } from '../ports/store/tables.ts';
-import { type Accounts, openAccounts } from './accounts.ts';
+import { type Accounts, type AccountsParts, openAccounts } from './accounts.ts';
 import { AnswerCache } from './answer-cache.ts';
 import type { Budgets } from './budget.ts';
 import { ContextWindows } from './context-windows.ts';
@@ -28,7 +25,6 @@ import { PaidCalls } from './paid-calls.ts';
 import { CacheWarmup } from './provider-cache/cache-warmup.ts';
 import { ReportedContexts } from './reported-contexts.ts';
 import { Retirements } from './retirements.ts';
-import type { SpendingParts } from './spending.ts';
 import { Tally } from './tally.ts';
 import { TimeoutProber } from './timeouts.ts';
 import type { UsageLedger } from './usage-ledger.ts';
@@ -38,18 +34,13 @@ export interface GovernedModelOptions {
   readonly budgets: Budgets;
 }
 
-export interface GovernedModelParts {
+export interface GovernedModelParts extends AccountsParts {
   /** By name, each with its requests per minute. */
   readonly providers: ReadonlyMap<string, { readonly provider: ModelProvider; readonly requestsPerMinute?: number }>;
   /** Absent: answers are not cached. */
   readonly cache?: ModelCache;
   /** Shared with other users of models on this node. Default: separate ones. */
   readonly accounts?: Accounts;
-  readonly sharersOf?: SpendingParts['sharersOf'];
-  readonly journal: Pick<Journal, 'append'>;
-  readonly tables: Pick<Tables, 'get'>;
-  readonly runtime: Runtime;
-  readonly meter: Meter;
 }
 
 /** Tasks that wait for the model try it at least this often, so an older failure holds up nothing. */

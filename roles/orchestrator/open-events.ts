@@ -1,9 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, PeerId, Position, SlotId } from '#protocols/ids.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
-import type { Journal } from '../ports/store/journal.ts';
-import type { Tables } from '../ports/store/tables.ts';
-import { loadFacts } from '../replica/queries/event-histories.ts';
+import { type EventHistoryParts, loadFacts } from '../replica/queries/event-histories.ts';
 import { foldEventHistory } from '../replica/queries/fold-history.ts';
 import type { EventHistory, Fact } from '../replica/tables/event-history.ts';
 import { positionKey } from '../replica/tables/projection.ts';
@@ -37,11 +35,6 @@ export interface OpenEvent {
   isRunning: boolean;
 }
 
-export interface OpenEventsParts {
-  readonly journal: Journal;
-  readonly tables: Tables;
-}
-
 /**
  * Size of the LRU cache of events' records, about 10 kB each. A larger value saves reads while many events are in
  * progress.
@@ -50,12 +43,12 @@ const MAX_CACHED_EVENTS = 2_000;
 
 /** All unsettled events, with the records of recently used ones in memory. */
 export class OpenEvents {
-  readonly #parts: OpenEventsParts;
+  readonly #parts: EventHistoryParts;
   readonly #events = new Map<EventId, OpenEvent>();
   /** Events with records in memory, least recently used first. */
   readonly #cached = new Set<OpenEvent>();
 
-  constructor(parts: OpenEventsParts) {
+  constructor(parts: EventHistoryParts) {
     this.#parts = parts;
   }
 

@@ -2,9 +2,7 @@ import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Answer, Result } from '#protocols/work/result.ts';
-import type { Journal } from '#roles/ports/store/journal.ts';
-import type { Tables } from '#roles/ports/store/tables.ts';
-import { loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow, loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
@@ -17,11 +15,6 @@ export interface MemoryEntry {
   readonly at: number;
   readonly summary: string;
   readonly findings: readonly string[];
-}
-
-export interface MemoryParts {
-  readonly journal: Journal;
-  readonly tables: Tables;
 }
 
 /** The current task: its own answer is not an earlier one. */
@@ -48,7 +41,7 @@ const MAX_SUMMARY_CHARS = 1_000;
  * Returns the newest answers of a general to other events of a subject, oldest first. They are records, so every node
  * has them.
  */
-export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise<readonly MemoryEntry[]> {
+export async function loadMemory(task: CurrentTask, parts: EventHistoryParts): Promise<readonly MemoryEntry[]> {
   const entries: MemoryEntry[] = [];
   for await (const { line, answer, engine } of readEarlierAnswers(task, parts)) {
     if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;
@@ -69,7 +62,7 @@ export async function loadMemory(task: CurrentTask, parts: MemoryParts): Promise
 }
 
 /** The subject of an alert is its group, which unrelated alerts may share. */
-function isAboutOtherAlerts(earlier: EventId, current: EventId, { tables }: MemoryParts): boolean {
+function isAboutOtherAlerts(earlier: EventId, current: EventId, { tables }: EventHistoryParts): boolean {
   const [theirs, ours] = [earlier, current].map(
     (id) => getRow(tables, 'alert_decisions', id)?.keys.filter((key) => key.startsWith('alert:')) ?? [],
   );
@@ -80,7 +73,7 @@ function isAboutOtherAlerts(earlier: EventId, current: EventId, { tables }: Memo
  * Yields earlier answers, newest first. One general has several slots: a broadcast names its cluster, other strategies
  * do not.
  */
-export async function* readEarlierAnswers(task: CurrentTask, parts: MemoryParts): AsyncGenerator<EarlierAnswer> {
+export async function* readEarlierAnswers(task: CurrentTask, parts: EventHistoryParts): AsyncGenerator<EarlierAnswer> {
   const general = generalOfSlot(task.slot);
   // Callers stop after a few, so rows are read one by one.
   for (const id of await loadDecidedEventIds(task.subject, parts.tables)) {

@@ -1,8 +1,9 @@
 import { effectKey } from '#protocols/effects/effects.ts';
 import type { Answer, Finding } from '#protocols/work/result.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
+import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
-import { type CurrentTask, type MemoryParts, readEarlierAnswers } from '../../context/prompts/memory.ts';
+import { type CurrentTask, readEarlierAnswers } from '../../context/prompts/memory.ts';
 import { withCurrentTitle } from '../rules/legacy.ts';
 
 /** Name of a finished task's answer among its effects. */
@@ -12,7 +13,7 @@ export const RESULT_EFFECT = 'result';
  * Returns a general's earlier answers about the same subject that were published. Findings of an unpublished one may
  * still be published.
  */
-export async function loadPublishedAnswers(task: CurrentTask, parts: MemoryParts): Promise<readonly Answer[]> {
+export async function loadPublishedAnswers(task: CurrentTask, parts: EventHistoryParts): Promise<readonly Answer[]> {
   const published: Answer[] = [];
   for await (const { line, slot, answer } of readEarlierAnswers(task, parts)) {
     const key = tableKey(line.eventId, slot, effectKey(line.eventId, slot, RESULT_EFFECT));

@@ -55,6 +55,7 @@ export interface AppParts {
   readonly authenticate: Authenticate;
   readonly log: Logger;
   readonly meter: Meter;
+  /** Masks secrets in responses. */
   readonly redact: Redact;
   readonly createServer: (handler: (req: IncomingMessage, res: ServerResponse) => void) => Server;
 }

@@ -1,9 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { EDITOR_UPGRADE } from '#protocols/api/run.ts';
-import type { Logger, Meter } from '#roles/ports/runtime.ts';
-import type { Redact } from '#roles/text/secrets/redact.ts';
-import { type App, createApp, type Routes } from './app.ts';
-import type { Authenticate } from './auth/auth.ts';
+import { type App, type AppParts, createApp } from './app.ts';
 import { type Address, closeServer, listen } from './listen.ts';
 import { createNodeServer, type FrontHandler, HTTP_LIMITS, type HttpLimits } from './node-server.ts';
 
@@ -16,13 +13,7 @@ export interface HttpServerOptions {
   readonly limits?: Partial<HttpLimits>;
 }
 
-export interface HttpServerParts {
-  readonly routes: readonly Routes[];
-  readonly authenticate: Authenticate;
-  readonly log: Logger;
-  readonly meter: Meter;
-  /** Masks secrets in responses. */
-  readonly redact: Redact;
+export interface HttpServerParts extends Omit<AppParts, 'createServer'> {
   /** Sees every request first. */
   readonly front?: FrontHandler;
 }
