@@ -175,7 +175,7 @@ test('contract / init / a clone checks the file, adds a repository, and replaces
   assert.deepEqual(values().settings.shared.ingest.poll.repositories, ['acme/app', 'acme/app2']);
   assert.match(await init(1, `${FILE} --webhook-url https://hooks.example.org`), /No webhook was added/);
 
-  await init(0, `${line} ${FILE}`, TOKEN);
+  assert.match(await init(0, `${line} ${FILE}`, TOKEN), /Saved the key github-token.*No changes to/s);
   assert.deepEqual(listSecrets(values('keys/kustomization.yaml')), [
     'mindmesh github-token',
     'mindmesh-agents github-token',

@@ -187,7 +187,8 @@ function checkCredential(core: Core): string {
   const gap = findOwnRevocation(core) ?? rejection ?? findOwnCredentialGap(core) ?? findPartnerCredentialGap(core);
   if (gap !== undefined) throw new CheckFailure(gap.message, gap.fix);
   const facts = core.membership.facts();
-  const fix = 'Run `mindmesh org nodes` to see how this node gets a credential.';
+  const fix =
+    'Right after an install, try again in a minute. `mindmesh org nodes` shows how this node gets a credential.';
   if (facts?.problem !== undefined) throw new CheckFailure(facts.problem, fix);
   if (facts?.endsAt === undefined) {
     return core.orgPolicy.orgs().length === 0

@@ -27,10 +27,9 @@ test('chart / shared settings / they override the defaults, a part overrides the
     assert.deepEqual([agents.ingest, agents.tools], [undefined, shared.tools]);
     assert.deepEqual([ops.effects, agents.effects], [shared.effects, { comments: true, checks: false }]);
   }
-  const typo = render({ ...HOME, settings: { shared: { efects: {} } } });
-  assert.match(
-    readWarnings(typo) ?? '',
-    /^settings\.shared\.efects is an unknown value[^.]*\. Did you mean settings\.shared\.effects\?$/,
+  assert.throws(
+    () => render({ ...HOME, settings: { shared: { efects: {} } } }),
+    /settings\.shared\.efects is an unknown value[^.]*\. Did you mean settings\.shared\.effects\?/,
   );
 });
 

@@ -89,6 +89,8 @@ async function setUp(context: InitContext): Promise<void> {
       `${name} overrides ${key} in the file`,
       'If the values differ, start the node without this variable.',
     );
+  for (const key of files.newKeys)
+    checklist.tick(`Saved the key ${key}, which the Pods get within two minutes after you store it`);
   const isChanged = files.hasChanged || checklist.hasChanges;
   const { settings } = await files.load();
   const writes = listEnabledWrites(settings.effects).join(', ') || 'none';

@@ -42,6 +42,8 @@ export class NodeFiles {
   readonly file: string;
   readonly service: Service | undefined;
   readonly cluster: ClusterTarget | undefined;
+  /** Keys of a one-file install that this run has saved. They reach the cluster without Helm. */
+  readonly newKeys: string[] = [];
   readonly #environment: ConfigTarget['environment'];
   readonly #chosenKeys = new Set<string>();
   #hasChanged = false;
@@ -143,7 +145,9 @@ export class NodeFiles {
     const old = await REAL_FILE_SYSTEM.read(path);
     // Written even if unchanged, which repairs its owner and mode.
     await writeFileAtomic(path, content, { owner });
-    if (old === undefined || !content.equals(old)) this.#hasChanged = true;
+    if (old !== undefined && content.equals(old)) return this.secretRef(name);
+    if (this.cluster?.isOneFile) this.newKeys.push(name);
+    else this.#hasChanged = true;
     return this.secretRef(name);
   }
 

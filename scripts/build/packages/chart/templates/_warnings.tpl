@@ -83,7 +83,10 @@
         {{- with include "mindmesh.suggest" (list $name $known) }}{{ $fix = printf "Did you mean %s%s?" $prefix . }}{{ end }}
       {{- end }}
       {{- $effect := regexMatch "^settings[.].+" $prefix | ternary ", so nodes will not start" "" }}
-      {{- include "mindmesh.warn" (list $root (printf "%s%s is an unknown value%s. %s" $prefix $name $effect $fix)) }}
+      {{- $problem := printf "%s%s is an unknown value%s. %s" $prefix $name $effect $fix }}
+      {{- /* Helm would replace the running Pods, and show no notes after its timeout. */}}
+      {{- if and $effect $root.Values.resolved.hasShared }}{{ fail $problem }}{{ end }}
+      {{- include "mindmesh.warn" (list $root $problem) }}
     {{- end }}
   {{- end }}
 {{- end }}
