@@ -20,6 +20,7 @@ export function listRotatableSecrets(config: Config): readonly Secret[] {
     ...model.providers.map(({ apiKey }) => apiKey),
     embeddings.apiKey,
     config.slack.token,
+    config.slack.appToken,
     discord.token,
     ...listToolSecrets(config.tools),
     ...config.endpoints.map(({ token }) => token),

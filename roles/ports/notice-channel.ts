@@ -25,6 +25,8 @@ export interface NoticeChannel {
   readonly schedules: readonly string[];
   /** Whether it gets approvals, questions, dead letters and lasting problems. */
   readonly waiting: boolean;
+  /** Ids of the people and groups who may ask questions there. Absent: nobody. */
+  readonly askers?: readonly string[];
 }
 
 /** Why notices are not delivered. */

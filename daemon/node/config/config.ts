@@ -139,7 +139,10 @@ export interface Config
     })[];
   };
   readonly embeddings: Omit<Settings['embeddings'], 'apiKey'> & { readonly apiKey?: Secret };
-  readonly slack: Omit<Settings['slack'], 'token'> & { readonly token?: Secret };
+  readonly slack: Omit<Settings['slack'], 'token' | 'appToken'> & {
+    readonly token?: Secret;
+    readonly appToken?: Secret;
+  };
   readonly tools: ToolsConfig;
   readonly endpoints: readonly (Omit<Settings['endpoints'][number], 'token'> & { readonly token?: Secret })[];
   readonly discord: Omit<Settings['discord'], 'token'> & { readonly token?: Secret };

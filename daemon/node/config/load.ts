@@ -99,7 +99,7 @@ export async function loadClientConfig(options: LoadOptions): Promise<LoadedConf
 function withoutNodeSecrets(settings: Settings): Settings {
   const { secret: _secret, ...mesh } = settings.mesh;
   const { apiKey: _apiKey, ...overlay } = settings.overlay;
-  const { token: _slackToken, ...slack } = settings.slack;
+  const { token: _slackToken, appToken: _appToken, ...slack } = settings.slack;
   const { token: _token, ...discord } = settings.discord;
   const senders = Object.fromEntries(SOURCES.map((source) => [source, { ...settings.ingest[source], secrets: [] }]));
   return { ...settings, mesh, overlay, slack, discord, tools: NO_TOOLS, ingest: { ...settings.ingest, ...senders } };
@@ -207,7 +207,7 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
   const { apiKey: overlayKey, ...overlayRest } = overlay;
   const { apiKey, ...embeddingsRest } = embeddings;
   const { token, ...discordRest } = discord;
-  const { token: slackToken, ...slackRest } = settings.slack;
+  const { token: slackToken, appToken, ...slackRest } = settings.slack;
   const { token: giteaToken, ...giteaRest } = settings.gitea;
   return {
     ...settings,
@@ -216,7 +216,11 @@ async function readSecrets(settings: Settings, options: LoadOptions): Promise<Co
     model: await readModel(model, read),
     overlay: { ...overlayRest, ...(overlayKey && { apiKey: await read('overlay.apiKey', overlayKey, 'token') }) },
     embeddings: { ...embeddingsRest, ...(apiKey && { apiKey: await read('embeddings.apiKey', apiKey, 'token') }) },
-    slack: { ...slackRest, ...(slackToken && { token: await read('slack.token', slackToken, 'token') }) },
+    slack: {
+      ...slackRest,
+      ...(slackToken && { token: await read('slack.token', slackToken, 'token') }),
+      ...(appToken && { appToken: await read('slack.appToken', appToken, 'token') }),
+    },
     discord: { ...discordRest, ...(token && { token: await read('discord.token', token, 'token') }) },
     tools: await readToolSecrets(settings.tools, read),
     endpoints: await readEndpoints(settings.endpoints, read),

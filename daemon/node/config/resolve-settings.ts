@@ -89,7 +89,11 @@ export function resolveSettings(
       ...(validated.definitions.dir && { dir: resolveFrom(base, validated.definitions.dir) }),
     },
     embeddings: withAbsoluteKey(validated.embeddings, absolute),
-    slack: { ...validated.slack, ...(validated.slack.token && { token: absolute(validated.slack.token) }) },
+    slack: {
+      ...validated.slack,
+      ...(validated.slack.token && { token: absolute(validated.slack.token) }),
+      ...(validated.slack.appToken && { appToken: absolute(validated.slack.appToken) }),
+    },
     discord: { ...validated.discord, ...(validated.discord.token && { token: absolute(validated.discord.token) }) },
     tools: resolveToolPaths(validated.tools, absolute),
     endpoints: validated.endpoints.map((each) => ({ ...each, ...(each.token && { token: absolute(each.token) }) })),

@@ -8,6 +8,7 @@ import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';
 
 const MAX_CHANNELS = 20;
+const MAX_ASKERS = 100;
 
 const ChannelSchema = z
   .strictObject({
@@ -42,10 +43,27 @@ const ChannelSchema = z
       .describe(
         'Post items that need a person: approvals, questions, dead letters, and lasting problems of `mindmesh status`.',
       ),
+    askers: listOf(
+      z
+        .string()
+        .regex(
+          /^[UWS][A-Z0-9]{6,20}$/,
+          'is neither a member id like U0123ABCDEF nor the id of a user group like S0123ABCDEF',
+        ),
+    )
+      .refine((askers) => askers.length <= MAX_ASKERS, `has more than ${MAX_ASKERS} entries: use a user group`)
+      .default([])
+      .describe(
+        'Ids of the Slack members and user groups who may ask questions in this channel, by mentioning the app. They can read whatever your generals can. Requires `slack.appToken`.',
+      ),
   })
   .refine(
     ({ slack, discord }) => (slack === undefined) !== (discord === undefined),
     'must have either slack or discord',
+  )
+  .refine(
+    ({ discord, askers }) => discord === undefined || askers.length === 0,
+    'has askers, which only a Slack channel can have',
   );
 
 const notices = z
@@ -78,16 +96,21 @@ const slack = z
       .default('https://slack.com/api')
       .describe('URL of Slack’s Web API. Change it only for a proxy or a test server.'),
     token: SecretRefSchema.optional().describe('Bot token, which starts with xoxb-.'),
+    appToken: SecretRefSchema.optional().describe(
+      'App-level token with the scope `connections:write`, which starts with xapp-. With it, the app receives the questions of `askers`.',
+    ),
   })
   .prefault({});
 
 export const slackSection = {
   name: 'slack',
-  about: 'The Slack app that posts notices. Used by aggregators: docs/notices.md.',
+  about: 'The Slack app that posts notices and takes questions. Used by aggregators: docs/notices.md.',
   schema: slack,
   variables: [
     { name: 'MINDMESH_SLACK_TOKEN', key: 'slack.token', parse: secretFromEnv('MINDMESH_SLACK_TOKEN') },
     { name: 'MINDMESH_SLACK_TOKEN_FILE', key: 'slack.token', parse: secretFile },
+    { name: 'MINDMESH_SLACK_APP_TOKEN', key: 'slack.appToken', parse: secretFromEnv('MINDMESH_SLACK_APP_TOKEN') },
+    { name: 'MINDMESH_SLACK_APP_TOKEN_FILE', key: 'slack.appToken', parse: secretFile },
   ],
   flags: [],
 } as const satisfies Section;
