@@ -2,11 +2,14 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
-import { createEmulator } from 'emulate';
 import * as z from 'zod';
+import { createCallLimiter, DEFAULT_SCOPES, findScope } from './slack-access.ts';
+import { createPeople, type SlackPeople } from './slack-people.ts';
+import { type RetryOptions, type SlackSocket, SocketModeServer } from './slack-socket.ts';
+import { type Args, type Message, type Person, type Reply, startWorkspace } from './slack-workspace.ts';
 
 export const SLACK_TOKEN = 'a-token-of-a-slack-bot';
-const PERSON_TOKEN = 'a-token-of-a-person';
+const APP_TOKEN = 'xapp-a-token-of-a-slack-app';
 
 /** A message as a person reads it. */
 export interface SlackMessage {
@@ -36,9 +39,38 @@ export interface SlackFault {
   readonly isLost?: true;
 }
 
-export interface SlackLab {
+/** A message that only `user` sees. */
+interface SlackEphemeral {
+  readonly channel: string;
+  readonly user: string;
+  readonly text: string;
+  readonly threadTs?: string;
+}
+
+interface SlackLabOptions extends Partial<RetryOptions> {
+  /** A channel takes one post in this time, and answers 429 to others. */
+  readonly postIntervalMs?: number;
+  /** The address on which the Web API and the socket listen. */
+  readonly host?: string;
+  /** The bot's scopes. */
+  readonly scopes?: readonly string[];
+  /** Whether methods answer 429 beyond their documented calls per minute. */
+  readonly limitsCalls?: boolean;
+}
+
+export interface SlackLab extends SlackPeople {
   readonly baseUrl: string;
   readonly token: string;
+  /** The app-level token, which only opens connections. */
+  readonly appToken: string;
+  readonly botUserId: string;
+  /** Member ids. */
+  readonly people: Readonly<Record<Person, string>>;
+  /** The member ids of each user group, by its id. */
+  readonly groups: Map<string, string[]>;
+  readonly socket: SlackSocket;
+  /** Those that were shown. Slack accepts one for the thread of a message without replies, but does not show it. */
+  readonly ephemerals: SlackEphemeral[];
   /** Id of `#ops`. */
   readonly channelId: string;
   /** Each is used up by the next request for its method. */
@@ -50,19 +82,15 @@ export interface SlackLab {
   onEdit: (message: SlackMessage) => void;
   /** The bot's messages in all channels, oldest first. */
   messages(): SlackMessage[];
+  /** The names of the bot's reactions to a message. */
+  reactions(ts: string): string[];
+  /** Sends a retry of the latest event about a message, even if it was acknowledged. */
+  redeliver(ts: string): void;
   /** Calls a method as a member of the workspace. */
   actAsPerson(method: string, args: Args): Promise<Reply>;
   stop(): Promise<void>;
 }
 
-type Args = Readonly<Record<string, string>>;
-const ReplySchema = z.looseObject({
-  ok: z.boolean(),
-  ts: z.string().optional(),
-  messages: z.array(z.looseObject({ ts: z.string() })).optional(),
-  channels: z.array(z.looseObject({ id: z.string(), name: z.string() })).optional(),
-});
-type Reply = z.infer<typeof ReplySchema>;
 type SlackResponse = Omit<SlackFault, 'method'>;
 
 /** "Fewer than the requested number of items may be returned." Apps outside the Marketplace may get 15. */
@@ -71,14 +99,19 @@ const MAX_PAGE_SIZE = 15;
 /**
  * Starts the Slack of `emulate` with the channels `general`, `random`, `ops` and `prs`, behind a front that adds the
  * documented limits and habits that it lacks. The real one needs an account.
- * @param postIntervalMs a channel takes one post in this time, and answers 429 to others
  */
-export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<SlackLab> {
-  const emulator = await createEmulator({ service: 'slack', port: 0, seed: SEED });
-  const forward = async (method: string, args: Args, token = SLACK_TOKEN) => {
-    const request = { method: 'POST', headers: { authorization: `Bearer ${token}` }, body: new URLSearchParams(args) };
-    return ReplySchema.parse(await (await fetch(`${emulator.url}/api/${method}`, request)).json());
-  };
+export async function startSlackLab({
+  postIntervalMs = 1_000,
+  host = '127.0.0.1',
+  retryDelaysMs = [0, 60_000, 300_000],
+  ackTimeoutMs = 3_000,
+  scopes = DEFAULT_SCOPES,
+  limitsCalls = false,
+}: SlackLabOptions = {}): Promise<SlackLab> {
+  const workspace = await startWorkspace();
+  const forward = workspace.call;
+  const countCall = createCallLimiter();
+  const reactions = new Map<string, string[]>();
   const messages = new Map<string, SlackMessage>();
   const postedAt = new Map<string, number>();
   const exists = async ({ channel = '' }: Args, ts = '') =>
@@ -86,8 +119,7 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
 
   async function post({ thread_ts: thread, ...args }: Args): Promise<SlackResponse> {
     const { channel = '' } = args;
-    if (performance.now() - (postedAt.get(channel) ?? -Infinity) < postIntervalMs)
-      return { status: 429, headers: { 'retry-after': '1' }, body: { ok: false, error: 'ratelimited' } };
+    if (performance.now() - (postedAt.get(channel) ?? -Infinity) < postIntervalMs) return throttle(1);
     const placed = thread !== undefined && (await exists(args, thread)) ? { ...args, thread_ts: thread } : args;
     const reply = await forward('chat.postMessage', placed);
     if (reply.ts === undefined) return { body: reply };
@@ -100,14 +132,40 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
 
   async function readThread(args: Args): Promise<SlackResponse> {
     if (!(await exists(args, args.ts))) return refuse('thread_not_found');
-    const [root, ...replies] = (await forward('conversations.replies', args)).messages ?? [];
+    const [root, ...all] = (await forward('conversations.replies', args)).messages ?? [];
+    const replies = all.filter((reply) => isInRange(reply, args));
+    const first = all.length > 0 ? { ...root, thread_ts: root?.ts } : root;
     const end = Number(args.cursor ?? 0) + MAX_PAGE_SIZE;
     const metadata = end < replies.length ? { response_metadata: { next_cursor: String(end) } } : {};
-    return { body: { ok: true, messages: [root, ...replies.slice(end - MAX_PAGE_SIZE, end)], ...metadata } };
+    const page = [first, ...replies.slice(end - MAX_PAGE_SIZE, end)];
+    return { body: { ok: true, messages: page, has_more: end < replies.length, ...metadata } };
   }
 
-  async function change(method: string, args: Args, token?: string): Promise<Reply> {
-    const reply = await forward(method, args, token);
+  async function postEphemeral(args: Args): Promise<SlackResponse> {
+    const { channel = '', user = '', text = '', thread_ts: threadTs } = args;
+    const reply = await forward('chat.postEphemeral', args);
+    const isShown =
+      threadTs === undefined ||
+      ((await forward('conversations.replies', { channel, ts: threadTs })).messages ?? []).length > 1;
+    if (reply.ok && isShown) lab.ephemerals.push({ channel, user, text, ...(threadTs !== undefined && { threadTs }) });
+    return { body: reply };
+  }
+
+  async function react(method: string, args: Args): Promise<SlackResponse> {
+    const { timestamp = '', name = '' } = args;
+    const reply = await forward(method, args);
+    const others = lab.reactions(timestamp).filter((each) => each !== name);
+    if (reply.ok) reactions.set(timestamp, method === 'reactions.add' ? [...others, name] : others);
+    return { body: reply };
+  }
+
+  function listGroup({ usergroup = '' }: Args): SlackResponse {
+    const users = lab.groups.get(usergroup);
+    return users === undefined ? refuse('no_such_subteam') : { body: { ok: true, users } };
+  }
+
+  async function change(method: string, args: Args, person?: Person): Promise<Reply> {
+    const reply = await forward(method, args, person);
     const known = reply.ok ? messages.get(args.ts ?? '') : undefined;
     if (known === undefined) return reply;
     if (method === 'chat.delete') messages.delete(known.ts);
@@ -123,13 +181,35 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
     if (problem !== undefined) return refuse(problem);
     if (method === 'chat.postMessage') return post(args);
     if (method === 'conversations.replies') return readThread(args);
+    if (method === 'chat.postEphemeral') return postEphemeral(args);
+    if (method === 'reactions.add' || method === 'reactions.remove') return react(method, args);
+    if (method === 'usergroups.users.list') return listGroup(args);
+    if (method === 'apps.connections.open') return { body: { ok: true, url: `ws://${address}${socket.issuePath()}` } };
     const limit = method === 'conversations.list' ? 2 : MAX_PAGE_SIZE;
     return { body: await change(method, 'limit' in args ? { ...args, limit: String(limit) } : args) };
   }
 
-  async function answer(method: string, request: IncomingMessage): Promise<SlackResponse> {
+  /** Returns the scopes of a valid token. */
+  function findScopes(token: string | undefined): readonly string[] | undefined {
+    if (token === APP_TOKEN && !socket.isRevoked) return ['connections:write'];
+    return token === SLACK_TOKEN ? scopes : undefined;
+  }
+
+  function checkAccess(method: string, { channel }: Args, token: string | undefined): SlackResponse | undefined {
+    const granted = findScopes(token);
+    if (granted === undefined) return refuse(token === APP_TOKEN ? 'token_revoked' : 'invalid_auth');
+    if ((token === APP_TOKEN) !== (method === 'apps.connections.open')) return refuse('not_allowed_token_type');
+    const needed = findScope(method, channel);
+    if (needed !== undefined && !granted.includes(needed))
+      return { body: { ok: false, error: 'missing_scope', needed, provided: granted.join(',') } };
+    const waitSeconds = limitsCalls ? countCall(method) : undefined;
+    return waitSeconds === undefined ? undefined : throttle(waitSeconds);
+  }
+
+  async function answer(method: string, token: string | undefined, request: IncomingMessage): Promise<SlackResponse> {
     const args = Object.fromEntries(new URLSearchParams(await readText(request)));
-    if (request.headers.authorization !== `Bearer ${SLACK_TOKEN}`) return refuse('invalid_auth');
+    const refusal = checkAccess(method, args, token);
+    if (refusal !== undefined) return refusal;
     const at = lab.faults.findIndex((fault) => fault.method === method);
     const [fault] = at === -1 ? [] : lab.faults.splice(at, 1);
     if (fault?.isLost) await carryOut(method, args);
@@ -138,48 +218,62 @@ export async function startSlackLab({ postIntervalMs = 1_000 } = {}): Promise<Sl
 
   const server = createServer(async (request, response) => {
     const method = (request.url ?? '').replace('/api/', '');
+    const token = request.headers.authorization?.match(/^Bearer (.+)$/)?.[1];
     // The sender may be killed in the middle of its request.
-    const { status = 200, headers, body } = await answer(method, request).catch(() => refuse('fatal_error'));
+    const { status = 200, headers, body } = await answer(method, token, request).catch(() => refuse('fatal_error'));
     lab.calls.push(`${method} ${status}`);
     const isJson = typeof body !== 'string';
+    const granted = findScopes(token);
+    if (granted !== undefined) response.setHeader('x-oauth-scopes', granted.join(','));
     response.writeHead(status, { 'content-type': isJson ? 'application/json' : 'text/html', ...headers });
     response.end(isJson ? JSON.stringify(body) : body);
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(0, host), 'listening');
+  const address = `${host}:${(server.address() as AddressInfo).port}`;
+  const socket = new SocketModeServer(server, { retryDelaysMs, ackTimeoutMs });
   const { channels = [] } = await forward('conversations.list', {});
+  const channelId = channels.find(({ name }) => name === 'ops')?.id ?? '';
   const lab: SlackLab = {
-    baseUrl: `http://127.0.0.1:${(server.address() as AddressInfo).port}/api`,
+    ...createPeople(workspace, socket, channelId),
+    baseUrl: `http://${address}/api`,
     token: SLACK_TOKEN,
-    channelId: channels.find(({ name }) => name === 'ops')?.id ?? '',
+    appToken: APP_TOKEN,
+    botUserId: workspace.botUserId,
+    people: workspace.people,
+    groups: new Map(),
+    socket,
+    ephemerals: [],
+    channelId,
     faults: [],
     calls: [],
     onMessage: () => {},
     onEdit: () => {},
     messages: () => [...messages.values()],
+    reactions: (ts) => [...(reactions.get(ts) ?? [])],
+    redeliver: (ts) => socket.redeliver(ts),
     // An admin may delete any message, which the emulator allows only its author.
-    actAsPerson: (method, args) => change(method, args, method === 'chat.delete' ? SLACK_TOKEN : PERSON_TOKEN),
+    actAsPerson: (method, args) => change(method, args, method === 'chat.delete' ? undefined : 'ada'),
     stop: async () => {
+      socket.stop();
       server.close().closeAllConnections();
-      await emulator.close();
+      await workspace.close();
     },
   };
   return lab;
 }
 
-const SEED = {
-  slack: {
-    users: [{ name: 'mindmesh' }, { name: 'ada', is_admin: true }],
-    channels: [{ name: 'ops' }, { name: 'prs' }],
-    tokens: [
-      { token: SLACK_TOKEN, user: 'mindmesh' },
-      { token: PERSON_TOKEN, user: 'ada' },
-    ],
-  },
-};
-
 /** A refusal has status 200. */
 function refuse(error: string): SlackResponse {
   return { body: { ok: false, error } };
+}
+
+function throttle(seconds: number): SlackResponse {
+  return { status: 429, headers: { 'retry-after': String(seconds) }, body: { ok: false, error: 'ratelimited' } };
+}
+
+function isInRange({ ts }: Message, { oldest, latest, inclusive }: Args): boolean {
+  const [at, from, to] = [Number(ts), Number(oldest || 0), Number(latest || Infinity)];
+  return inclusive === 'true' || inclusive === '1' ? from <= at && at <= to : from < at && at < to;
 }
 
 const ElementSchema = z.discriminatedUnion('type', [
