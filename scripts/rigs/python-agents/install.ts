@@ -15,7 +15,7 @@ const run = promisify(execFile);
 export async function installPythonAgents(): Promise<string> {
   const { stdout: python } = await run('python3', ['-c', 'import sys; print(sys.executable, sys.version)']);
   return cached('python-agents', [readFileSync(REQUIREMENTS, 'utf8'), python, process.arch], async (part) => {
-    console.error('fetching from PyPI: the A2A SDK, Google ADK, Pydantic AI and Ruff');
+    console.error('fetching from PyPI: the A2A SDK, Google ADK, Pydantic AI, Ruff and the Slack SDK');
     await run('python3', ['-m', 'venv', part]);
     const flags = ['--quiet', '--no-deps', '--only-binary=:all:', '--requirement', REQUIREMENTS];
     await run(join(part, 'bin/python'), ['-m', 'pip', 'install', ...flags]);
