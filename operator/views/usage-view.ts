@@ -1,6 +1,12 @@
 import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import { DAY_MS } from '#protocols/time.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 import { KEY_SEPARATOR, type KeyRange, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { filterByType } from '#roles/replica/tables/event-history.ts';
 import type { RowReader } from '#roles/replica/tables/projection.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
@@ -21,7 +27,7 @@ export interface UsageFilter {
   readonly by: UsageGroup;
   /** A UTC day. Default: the last thirty days, today included. */
   readonly since?: string;
-  /** Any of its names. Ignored for sums by pull request. */
+  /** Any of its names. Ignored for sums by pull request or asker. */
   readonly repository?: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
@@ -31,13 +37,20 @@ export function computeDefaultSince(now: number): string {
   return toUtcDay(Math.max(0, now - (DEFAULT_DAYS - 1) * DAY_MS));
 }
 
-/** Returns the model usage of the org, as far as this node knows. */
-export async function loadUsageView(filter: UsageFilter, tables: Tables): Promise<UsageView> {
+/**
+ * Returns the model usage of the org, as far as this node knows.
+ * @param journal required to attribute the questions of generals to an asker
+ */
+export async function loadUsageView(filter: UsageFilter, tables: Tables, journal?: Journal): Promise<UsageView> {
   const { by, since, repository, now } = filter;
   const first = since ?? computeDefaultSince(now);
   const lines = new Map<string, UsageLine>();
   const sums =
-    by === 'pull-request' ? await sumByPullRequest(first, tables) : await sumByDay(first, repository, tables);
+    by === 'asker'
+      ? await sumByAsker(first, tables, journal)
+      : by === 'pull-request'
+        ? await sumByPullRequest(first, tables)
+        : await sumByDay(first, repository, tables);
   for (const [key, row] of sums) {
     const name = readGroupName(key, by);
     lines.set(name, { name, ...addUsage(row, lines.get(name)) });
@@ -73,6 +86,27 @@ async function sumByPullRequest(since: string, tables: Tables): Promise<UsageSum
   return merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_BY_CHANGE, since)), maxUsage);
 }
 
+/** Adds up the usage of the stored events by the operator who asked. The day is that of the event. */
+async function sumByAsker(since: string, tables: Tables, journal: Journal | undefined): Promise<UsageSums> {
+  const sums: UsageSums = new Map();
+  for (const { task, row } of await loadTaskUsages(tables)) {
+    const event = getEventRow(task.eventId, tables);
+    if (event !== undefined && toUtcDay(event.at) < since) continue;
+    const isNested = event?.type === INTERNAL_QUESTION_TYPE;
+    const first = isNested && journal ? await loadFirstEvent(task.eventId, tables, journal) : event;
+    const asker = first?.type === OPERATOR_QUESTION_TYPE ? first.actor : '';
+    sums.set(asker, addUsage(row, sums.get(asker)));
+  }
+  return sums;
+}
+
+/** Returns the event that led to a general's question, which may also be an alert or a schedule. */
+async function loadFirstEvent(id: EventId, tables: Tables, journal: Journal): Promise<Row<'events'> | undefined> {
+  const [fact] = filterByType(await loadFacts(id, { journal, tables }, { types: ['event'] }), 'event');
+  const firstId = EventIdSchema.safeParse(fact?.record.event.correlationid).data;
+  return firstId && getEventRow(firstId, tables);
+}
+
 function merge(sums: UsageSums, rows: readonly (readonly [string, Row<'usage'>])[], join: typeof addUsage): UsageSums {
   for (const [fullKey, row] of rows) {
     const key = fullKey.slice(fullKey.indexOf(KEY_SEPARATOR) + 1);
@@ -87,6 +121,7 @@ function rangeSince(partition: string, day: string): KeyRange {
 }
 
 function readGroupName(key: string, by: UsageGroup): string {
+  if (by === 'asker') return key;
   const parts = key.split(KEY_SEPARATOR);
   if (by === 'pull-request') return parts[1] ?? '';
   const part = (name: (typeof USAGE_KEY)[number]) => parts[USAGE_KEY.indexOf(name)] ?? '';

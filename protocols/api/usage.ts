@@ -2,7 +2,7 @@ import * as z from 'zod';
 import type { Endpoints } from './endpoint.ts';
 
 /** Dimensions by which model tokens and cost can be grouped. */
-export const USAGE_GROUPS = ['day', 'general', 'model', 'repository', 'pull-request'] as const;
+export const USAGE_GROUPS = ['day', 'general', 'model', 'repository', 'pull-request', 'asker'] as const;
 export type UsageGroup = (typeof USAGE_GROUPS)[number];
 
 export const DaySchema = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'expected a date such as 2026-11-21');
@@ -28,8 +28,8 @@ const UsageViewSchema = z.object({
   lines: z.array(
     z.object({
       /**
-       * Day, general, `provider/model`, repository, or pull request like `acme/app#7`; empty for events without the
-       * last two.
+       * Day, general, `provider/model`, repository, pull request like `acme/app#7`, or who asked a question; empty
+       * for events without the last three.
        */
       name: z.string(),
       ...UsageFiguresSchema.shape,
@@ -44,7 +44,7 @@ export const USAGE_ENDPOINTS = {
   usage: {
     method: 'GET',
     path: '/v1/usage',
-    summary: 'Model usage: calls, tokens and cost by day, general, model, repository or pull request',
+    summary: 'Model usage: calls, tokens and cost by day, general, model, repository, pull request or asker',
     access: 'viewer',
     request: UsageQuerySchema,
     response: UsageViewSchema,

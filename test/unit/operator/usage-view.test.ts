@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { loadUsageView } from '../../../operator/views/usage-view.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
+import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
 import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
 import { Draft } from '../../../roles/replica/tables/draft.ts';
@@ -120,4 +121,28 @@ test('operator / usage / what a change cost is the sum of all that worked on it,
   draft.apply(cutUsage(records.slice(0, 3), draft));
   await node.disk.commit({ batches: [], ops: draft.ops() });
   assert.deepEqual(await told(), lines);
+});
+
+test('operator / usage / an asker pays for the questions that generals asked for them, and for nothing else', async () => {
+  const ada = 'ada (Slack U0123ABCDEF)';
+  const events = [
+    { type: OPERATOR_QUESTION_TYPE, actor: ada },
+    { type: INTERNAL_QUESTION_TYPE, actor: ada, correlationid: eventId(1) },
+    { type: OPERATOR_QUESTION_TYPE, actor: 'bob' },
+    { type: SCHEDULE_TYPE, actor: 'bob' },
+    { type: INTERNAL_QUESTION_TYPE, actor: 'bob', correlationid: eventId(4) },
+    { actor: 'bob' },
+    { type: OPERATOR_QUESTION_TYPE, actor: 'long ago' },
+  ];
+  const node = await startedNode('a');
+  for (const [i, event] of events.entries()) {
+    const at = day(event.actor === 'long ago' ? '2026-09-01' : '2026-11-20');
+    await node.replica.append(eventRecord(i + 1, { at }, event));
+    await node.replica.append(usageRecord(i + 1, { at }));
+  }
+  assert.deepEqual((await loadUsageView({ by: 'asker', now: NOW }, node.disk, node.replica)).lines, [
+    { name: '', ...figures(3, 630_000) },
+    { name: ada, ...figures(2, 420_000) },
+    { name: 'bob', ...figures(1, 210_000) },
+  ]);
 });

@@ -129,7 +129,14 @@ export const AGENTS_COMMANDS: CommandTable = [
     about:
       "Covers the whole organisation, in whole UTC days: --since 2h means all of today. The dashboard's overview shows the cost by hour. Token counts come from the providers; cost is calculated from the configured prices. See docs/models.md.",
     options: [
-      { name: 'by', type: 'text', choices: USAGE_GROUPS, value: 'WHAT', help: 'group by', fallback: 'general' },
+      {
+        name: 'by',
+        type: 'text',
+        choices: USAGE_GROUPS,
+        value: 'WHAT',
+        help: 'group by (asker covers only events that are still stored)',
+        fallback: 'general',
+      },
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
       ...WATCHABLE_QUERY_OPTIONS,
     ],

@@ -17,6 +17,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   general: 'General',
   repository: 'Repository',
   'pull-request': 'Pull request',
+  asker: 'Asker',
   model: 'Model',
   day: 'Day',
 };
