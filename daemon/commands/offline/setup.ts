@@ -8,6 +8,7 @@ import { DEFAULT_ROUTES } from '#roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '#roles/policy/forges/forges.ts';
 import type { ForgeSetup } from '#roles/ports/forge/forge-setup.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
+import type { SlackAppOptions } from '../../adapters/chat/slack/setup.ts';
 import { GiteaClient } from '../../adapters/forges/gitea/client.ts';
 import { createGiteaTokenCheck } from '../../adapters/forges/gitea/setup/scopes.ts';
 import { GITEA_WEBHOOK, REQUIRED_GITEA_EVENTS } from '../../adapters/forges/gitea/setup/webhook.ts';
@@ -21,6 +22,7 @@ import { createTokenSetup } from '../../adapters/forges/shared/token-setup.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
 import { OpenAiProvider } from '../../adapters/model/openai.ts';
 import { deadlineSignal } from '../../adapters/network/timers.ts';
+import { clock } from '../../adapters/runtime/clock.ts';
 import { createLog } from '../../adapters/runtime/log.ts';
 import { createRuntime } from '../../adapters/runtime/runtime.ts';
 import type { Config, Settings } from '../../node/config/config.ts';
@@ -87,6 +89,12 @@ export async function probeModels(
 /** Returns the configured models whose context window neither a catalog nor their server states. */
 export async function findAssumedContexts(config: Config['model']): Promise<AssumedContext[]> {
   return (await Promise.all(listConfiguredProviders(config).map(fetchAssumedContexts))).flat();
+}
+
+/** Loads the Slack client, which most setups do not need. */
+export async function probeSlackApp(options: SlackAppOptions, askers: readonly string[], signal: AbortSignal) {
+  const { checkSlackApp } = await import('../../adapters/chat/slack/setup.ts');
+  return checkSlackApp(options, askers, clock, signal);
 }
 
 export function openAppSetup(options: GitHubOptions, signal: AbortSignal): AppSetup {

@@ -151,6 +151,7 @@ export const LAYER_RULES: LayerRules = {
     command('commands/init/', [
       'roles/ports/',
       'daemon/commands/offline/setup.ts',
+      'daemon/adapters/chat/slack/app-manifest.ts',
       'daemon/adapters/credentials/',
       'daemon/adapters/forges/github/setup/',
       'daemon/adapters/forges/github/addresses.ts',

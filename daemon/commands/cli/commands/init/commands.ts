@@ -62,6 +62,18 @@ export const INIT_COMMANDS: CommandTable = [
       { name: 'chat', type: 'text', value: 'CHANNEL', help: 'where notices go: slack:#NAME or discord:#NAME' },
       { name: 'chat-token-file', type: 'text', value: 'FILE', help: 'file with the token of the chat bot' },
       {
+        name: 'chat-askers',
+        type: 'list',
+        value: 'IDS',
+        help: 'ids of the Slack members and user groups who may ask questions in the channel, in addition to those listed',
+      },
+      {
+        name: 'chat-app-token-file',
+        type: 'text',
+        value: 'FILE',
+        help: 'file with the Slack app’s app-level token, or - for standard input; required for questions',
+      },
+      {
         name: 'helm',
         type: 'text',
         value: 'FILE',

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Document, isAlias, isMap, isNode, isSeq, parseDocument } from 'yaml';
 import { getAtPath } from '#protocols/settings/tree.ts';
 
-/** Values by dotted key. Undefined removes a key. */
+/** Values by dotted key, in which a number selects an item of a list. Undefined removes a key. */
 export type Changes = Readonly<Record<string, unknown>>;
 
 /** As the value of a top-level key: adds and removes items of its list by their `name`, and keeps the others. */
@@ -31,7 +31,7 @@ export function editYaml(text: string, changes: Changes, root: readonly string[]
     .map(([key, value]) => ({ path: [...root, ...key.split('.')], value: toStrings(value) }))
     .filter(({ path, value }) => !isDeepStrictEqual(getAtPath(before, path), value));
   for (const { path, value } of edits) {
-    for (let depth = 0; depth < path.length; depth++) ensureMap(document, path.slice(0, depth));
+    for (let depth = 0; depth < path.length; depth++) ensureParent(document, path.slice(0, depth), path[depth]);
     if (value === undefined) document.deleteIn(path);
     else setValue(document, path, value);
   }
@@ -42,7 +42,7 @@ export function editYaml(text: string, changes: Changes, root: readonly string[]
 
 function editList(document: Document, path: readonly string[], { comment, added, removed }: ListEdit): void {
   const parent = path.slice(0, -1);
-  ensureMap(document, parent);
+  ensureParent(document, parent);
   if (!document.hasIn(path)) {
     const name = Object.assign(document.createNode(path.at(-1)), { commentBefore: ` ${comment}` });
     document.addIn(parent, document.createPair(name, []));
@@ -62,8 +62,9 @@ function editList(document: Document, path: readonly string[], { comment, added,
 }
 
 /** A section may be absent, blank, or an alias whose anchor must not change with it. */
-function ensureMap(document: Document, path: readonly string[]): void {
+function ensureParent(document: Document, path: readonly string[], key = ''): void {
   const node = document.getIn(path, true);
+  if (isSeq(node) && /^\d+$/.test(key)) return;
   if (!isMap(node)) setValue(document, path, isAlias(node) ? node.toJS(document) : {});
 }
 

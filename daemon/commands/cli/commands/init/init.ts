@@ -27,7 +27,7 @@ import { Questions } from './questions.ts';
 import { askToken, connectToken } from './token.ts';
 import { ISSUE_EFFECTS, listDisabledRoutes } from './unused-routes.ts';
 
-const SECRET_OPTIONS = ['token-file', 'model-key-file', 'chat-token-file', 'tailnet-key'];
+const SECRET_OPTIONS = ['token-file', 'model-key-file', 'chat-token-file', 'chat-app-token-file', 'tailnet-key'];
 
 /** Each step saves its result, so that the next run continues where this one stopped. */
 export const run: CommandHandler = async (args, terminal) => {
