@@ -159,6 +159,8 @@ export const NodeCardSchema = z.object({
   notices: z.array(z.string()).optional(),
   /** Globs over the generals whose output `chat` those channels get. compat: 0.2.0 omits this. */
   chat: z.array(z.string()).optional(),
+  /** This aggregator can receive questions from Slack, and post their answers. */
+  takesMentions: z.literal(true).optional(),
   /** The node understands approval codes. compat: 0.1.0 only understands hashes of texts. */
   knowsCodes: z.literal(true).optional(),
   /** The node can decrypt texts from other orgs. compat: 0.1.0 cannot. */

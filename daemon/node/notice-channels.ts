@@ -1,3 +1,4 @@
+import type { AskingChannel } from '#operator/asking/mentions/intake.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
@@ -28,10 +29,21 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
   return [...listed, { ...wanted, chat: 'discord', effect: 'notice', name: 'notice', target: { channel } }];
 }
 
+/** Returns the channels in which somebody may ask, whether or not the tokens for that are set. */
+export function listAskingChannels(config: NoticeConfig): readonly AskingChannel[] {
+  return listChannels(config).flatMap(({ id, target, askers = [] }) =>
+    id === undefined || askers.length === 0 ? [] : { entry: id, channel: String(target.channel), askers },
+  );
+}
+
 /** Returns the fields of the card that name the channels to which this node can post, and what they get. */
-export function describeChannels(config: NoticeConfig & Pick<Config, 'node'>): Pick<NodeCard, 'notices' | 'chat'> {
+export function describeChannels(
+  config: NoticeConfig & Pick<Config, 'node'>,
+): Pick<NodeCard, 'notices' | 'chat' | 'takesMentions'> {
   const usable = listChannels(config).filter(({ chat }) => config[chat].token !== undefined);
   const notices = usable.flatMap(({ id }) => id ?? []);
   const chat = [...new Set(usable.flatMap(({ schedules }) => schedules))];
-  return config.node.roles.includes('aggregator') && notices.length > 0 ? { notices, chat } : {};
+  const takesMentions = config.slack.appToken !== undefined && usable.some(({ askers }) => askers?.length);
+  if (!config.node.roles.includes('aggregator') || notices.length === 0) return {};
+  return { notices, chat, ...(takesMentions && { takesMentions }) };
 }

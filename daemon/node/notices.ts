@@ -25,6 +25,11 @@ const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
   discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the Discord bot.',
 };
 
+const NO_APP_TOKEN: NoticeProblem = {
+  text: 'a Slack channel has askers, but no app-level token is configured, so their mentions do not arrive',
+  fix: 'Set slack.appToken (MINDMESH_SLACK_APP_TOKEN_FILE) to an app-level token with the scope connections:write.',
+};
+
 /** Slack accepts one post a second in a channel. Discord reports its limits in each response. */
 const POST_INTERVALS_MS: Readonly<Record<Chat, number>> = { slack: 1_000, discord: 0 };
 
@@ -36,6 +41,8 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const name = 'notices';
   const channels = configured.filter(({ chat }) => config[chat].token !== undefined);
   const misconfigured = configured.filter((each) => !channels.includes(each)).map(describeMissingToken);
+  if (config.slack.appToken === undefined && configured.some(({ askers }) => askers?.length))
+    misconfigured.push(NO_APP_TOKEN);
   if (channels.length === 0) return { name, problems: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
   const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);

@@ -27,6 +27,7 @@ import { composeReconciler } from './forges/reconciler.ts';
 import { composeSweeper } from './forges/sweeper.ts';
 import type { GeneralDependencies } from './general.ts';
 import type { LifecycleStep } from './lifecycle.ts';
+import { composeMentions, type MentionsStep } from './mentions.ts';
 import { composeAccounts } from './models/accounts.ts';
 import { composeNotices, type NoticesStep } from './notices.ts';
 import { composePartnerServices, type PartnerServices } from './orgs/border.ts';
@@ -45,6 +46,8 @@ export interface Roles {
   readonly reconciler?: Reconciler;
   /** Undefined if notices are disabled. */
   readonly notices?: NoticesStep;
+  /** Undefined if nobody may ask in Slack. */
+  readonly mentions?: MentionsStep;
   readonly orchestrator?: Orchestrator;
   /** Queries about the jobs of runs. */
   readonly runs?: RunHostQueries;
@@ -78,6 +81,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const poller = aggregator && composePoller(config, core, aggregator);
   const reconciler = composeReconciler(config, core, poller);
   const notices = aggregator && (await composeNotices(config, core));
+  const mentions = aggregator && (await composeMentions(config, core, aggregator));
   const approvals = buildApprovalPolicy(config, core);
   const permissions = composePermissions(approvals, core);
   const partnerServices = has('orchestrator') ? composePartnerServices(config, core) : undefined;
@@ -93,6 +97,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
     poller,
     reconciler,
     notices,
+    mentions,
     orchestrator,
     runs: runs?.queries,
     runObstacle: runs?.obstacle,
@@ -112,6 +117,7 @@ export async function composeRoles(config: Config, core: Core): Promise<Roles> {
       ...toSteps('poller', poller),
       ...toSteps('reconciler', reconciler),
       ...(notices ? [notices] : []),
+      ...(mentions ? [mentions] : []),
       ...(await composeOutageChecks(core)),
       ...(orchestrator
         ? [{ name: 'orchestrator', start: () => orchestrator.start(), stop: () => orchestrator.stop() }]

@@ -1,11 +1,12 @@
 import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '#protocols/api/ask.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { createRootEvent } from '#protocols/events/root-event.ts';
 import { WIRE_VERSION } from '#protocols/names.ts';
 import { OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { timestamp } from '#protocols/time.ts';
-import { buildQuestionId } from '#protocols/work/question.ts';
+import { buildQuestionId, type QuestionThread, type Quote } from '#protocols/work/question.ts';
 import { describeAbsence, resolveAddress } from '#roles/policy/asking/addressing.ts';
 import { type Addressee, canRouteQuestions, formatAddressee, listAddressees } from '#roles/policy/asking/directory.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -17,16 +18,22 @@ export interface AskParts extends DirectoryParts {
   readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
 }
 
+export interface QuestionContext {
+  /** Makes the id of the event. */
+  readonly unique: string;
+  readonly earlier?: readonly Quote[];
+  readonly thread?: QuestionThread;
+}
+
 /**
  * Records an operator's question for the generals that can take it now.
- * @param unique makes the id of the event
  * @throws MeshError `nobody-to-ask`
  */
 export async function ask(
   request: AskRequest,
   self: NodeCard,
   parts: AskParts,
-  unique: string = parts.runtime.ulid(),
+  context: QuestionContext = { unique: parts.runtime.ulid() },
 ): Promise<AskResult> {
   const { journal, runtime } = parts;
   if (!takesQuestions(self)) {
@@ -40,12 +47,17 @@ export async function ask(
   }
   const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
   const at = timestamp(runtime);
-  const event = createQuestionEvent(request, asked, { org: self.org, at, unique });
+  const event = createQuestionEvent(request, asked, { org: self.org, at, ...context });
   await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
   return { eventId: event.id, asked: asked.map(formatAddressee), notAsked: absent.map(describeAbsence) };
 }
 
-function resolveRequest({ general, clusters = [], partner }: AskRequest, self: NodeCard, all: readonly Addressee[]) {
+/** @throws MeshError `nobody-to-ask` */
+export function resolveRequest(
+  { general, clusters = [], partner }: AskRequest,
+  self: NodeCard,
+  all: readonly Addressee[],
+) {
   const asker = { general: DEFAULT_ASKED_GENERAL, cluster: self.cluster, isGeneral: false };
   const resolved = (clusters.length === 0 ? [undefined] : clusters).map((cluster) => {
     const resolution = resolveAddress({ general, cluster, partner }, asker, all);
@@ -58,37 +70,33 @@ function resolveRequest({ general, clusters = [], partner }: AskRequest, self: N
   };
 }
 
-function createQuestionEvent(
+export function createQuestionEvent(
   { question, by = 'operator' }: AskRequest,
   asked: readonly Addressee[],
-  { org, at, unique }: { readonly org: string; readonly at: number; readonly unique: string },
+  { org, at, unique, earlier = [], thread }: QuestionContext & { readonly org: string; readonly at: number },
 ): MeshEvent {
   const id = buildQuestionId(unique);
   const generals = [...new Set(asked.map(({ general }) => general))];
   const clusters = asked.flatMap(({ cluster }) => cluster ?? []);
   const strategy = clusters.length > 1 ? 'broadcast' : 'load_balanced';
-  return {
-    specversion: '1.0',
+  return createRootEvent({
     id,
     source: `urn:mindmesh:org:${org}`,
     type: OPERATOR_QUESTION_TYPE,
     subject: id,
     time: new Date(at).toISOString(),
-    datacontenttype: 'application/json',
     kind: 'question',
     org,
     repository: '',
     actor: by,
     actortype: 'user',
     authorassociation: 'OWNER',
-    hops: 0,
-    correlationid: id,
     data: {
-      question: { text: question },
+      question: { text: question, ...(earlier.length > 0 && { earlier: [...earlier] }), ...(thread && { thread }) },
       // High priority: the request is interactive.
       asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: 'high' },
     },
-  };
+  });
 }
 
 /** Where credentials are required, the events of a node that only runs generals do not count (T2). */

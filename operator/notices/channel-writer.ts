@@ -77,7 +77,7 @@ export class ChannelWriter {
     // An earlier attempt can be found only in the thread where it was posted.
     const thread = known === undefined ? rootId : known.target.thread;
     const { effect: kind, target: channel } = this.#channel;
-    const target = { ...channel, ...omitUndefined({ thread }) };
+    const target = message.target ?? { ...channel, ...omitUndefined({ thread }) };
     const effect = {
       eventId,
       slot: NOTICE_SLOT,

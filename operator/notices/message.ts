@@ -27,6 +27,8 @@ export interface Message {
   readonly notice: Notice;
   /** The message that it replies to. */
   readonly root?: Message;
+  /** The thread of a person's message, in place of the channel and `root`. */
+  readonly target?: { readonly channel: string; readonly thread: string };
   /** Recorded when it is posted. */
   readonly says?: string;
   /** Whether it is edited whenever its notice changes. */

@@ -4,6 +4,7 @@ import { CAMPAIGN_TYPE } from '#protocols/display/campaign-rules.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { isFromSlack } from '#protocols/work/question.ts';
 import { rankSeverity } from '#roles/policy/alerts.ts';
 import { backoffMs } from '#roles/policy/backoff.ts';
 import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
@@ -155,8 +156,9 @@ export class Notices {
     const { self, channel } = this.#options;
     const line = getEventRow(eventId, this.#parts.tables);
     if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
-    const { posters, campaignPosters = [], sharesThreads } = this.#staff;
+    const { posters, campaignPosters = [], answerPosters = [], sharesThreads } = this.#staff;
     if (job.type === 'campaign') return rendezvousOwner(eventId, campaignPosters) === self;
+    if (isFromSlack(eventId)) return rendezvousOwner(eventId, answerPosters) === self;
     // One node posts all alerts, because their threads and their order span subjects.
     const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
     if (isOfThread(job) && sharesThreads) return postsAlerts;

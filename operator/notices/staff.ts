@@ -9,6 +9,8 @@ export interface ChannelStaff extends Pick<MessageScope, 'sharesThreads' | 'expe
   readonly posters: readonly PeerId[];
   /** compat: 0.2.0 posts no tables of campaigns. */
   readonly campaignPosters?: readonly PeerId[];
+  /** Those that post the answers to mentions. */
+  readonly answerPosters?: readonly PeerId[];
 }
 
 /** A node that has not caught up is no poster: it does not know yet what has been posted. */
@@ -20,6 +22,7 @@ export function findStaff(channelId: string, members: readonly Member[]): Channe
   return {
     posters: posters.map(({ peer }) => peer).sort(),
     campaignPosters: posters.flatMap((card) => (hasFeature(card, 'automations') ? [card.peer] : [])).sort(),
+    answerPosters: posters.flatMap((card) => (card.takesMentions ? [card.peer] : [])).sort(),
     // compat: 0.2.0 opens a thread for each group of its subjects, and would overwrite the overview of an incident.
     sharesThreads: posters.every((card) => hasFeature(card, 'incidents')),
     expectsDecisions: cards.some((card) => card.roles.includes('orchestrator') && hasFeature(card, 'incidents')),

@@ -22,10 +22,14 @@ const PEOPLE_SLOT = buildSlotId('people');
 const BATCH_SIZE = 100;
 const EventRefSchema = z.object({ eventId: EventIdSchema, subject: z.string().optional() });
 
-/** Adds an operator's action to the audit, beside those of agents, for each event that its response names. */
+/**
+ * Adds an operator's action to the audit, beside those of agents, for each event that its response names.
+ * @param unique actions with the same one are listed once
+ */
 export async function recordOperatorAction(
   { name, by, request, answer }: OperatorAction,
   parts: OperatorActionParts,
+  unique: string = parts.runtime.ulid(),
 ): Promise<void> {
   if (Array.isArray(answer)) {
     for (let from = 0; from < answer.length; from += BATCH_SIZE) {
@@ -44,7 +48,7 @@ export async function recordOperatorAction(
     at: timestamp(runtime),
     eventId,
     slot: PEOPLE_SLOT,
-    actionId: `act-${computeDigest([eventId, runtime.ulid()], 20)}`,
+    actionId: `act-${computeDigest([eventId, unique], 20)}`,
     conversationId: subject,
     agentType: PEOPLE_SLOT,
     actionType: toKebabCase(name),

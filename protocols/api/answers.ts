@@ -39,6 +39,12 @@ export function buildAnswersView(asked: AskResult, view: ExplainView): AnswersVi
   return { ...asked, state, answers };
 }
 
+/** For readers that take only text, such as many A2A clients, and models. */
+export function formatAnswerText({ summary, findings, recommendations }: Answer): string {
+  const items = [...findings.map(({ title, detail }) => `${title}: ${detail}`), ...recommendations];
+  return [summary, ...items.map((item) => `- ${item}`)].join('\n');
+}
+
 function hasEnded({ state }: TaskView): boolean {
   return state === 'done' || state === 'dead' || state === 'superseded';
 }

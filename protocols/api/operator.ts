@@ -159,6 +159,8 @@ export const StatusViewSchema = z.object({
   model: z.string(),
   /** Other orgs that the policy of this node names. Absent if there are none. */
   orgs: z.array(z.object({ name: z.string(), connected: z.boolean() })).optional(),
+  /** State of the connection on which this node receives questions from Slack. Absent if nobody may ask. */
+  slack: z.string().optional(),
   /** The applied set that this node runs. */
   definitions: SetStampSchema.optional(),
   /** Patterns of the repositories that the set pauses. Absent if there are none. */

@@ -9,6 +9,23 @@ export const ALL_CLUSTERS = '*';
 /** Type of a question that is shared with another org. There its kind is `other`, and its text is a comment body. */
 export const SHARED_QUESTION_TYPE = 'mindmesh.shared.question';
 
+/** An earlier message of a conversation. It is untrusted: anybody in a channel may have written it (T15). */
+const QuoteSchema = z.object({ author: z.string(), text: z.string() });
+export type Quote = z.infer<typeof QuoteSchema>;
+
+/** The Slack thread in which a question was asked, and to which its answers go (T15). */
+const QuestionThreadSchema = z.object({
+  /** Id of the entry of `notices.channels` that allowed the question. */
+  entry: z.string(),
+  channel: z.string(),
+  /** Ids of the thread's first message, and of the message with the question. */
+  root: z.string(),
+  message: z.string(),
+  /** Why some of the named clusters were skipped. */
+  notAsked: z.array(z.string()).optional(),
+});
+export type QuestionThread = z.infer<typeof QuestionThreadSchema>;
+
 export const QuestionSchema = z.object({
   text: z.string(),
   /** The asking task, which belongs to the event `causationid`. Absent if no task waits for the answer. */
@@ -17,6 +34,9 @@ export const QuestionSchema = z.object({
   deadline: z.int().nonnegative().optional(),
   /** How many of the parent's tokens the answer may use, including nested questions. */
   tokens: z.int().nonnegative().optional(),
+  /** The conversation so far, oldest first. compat: 0.4.0 answers without it, and posts to no thread. */
+  earlier: z.array(QuoteSchema).optional(),
+  thread: QuestionThreadSchema.optional(),
 });
 
 const SOURCE = 'question';
@@ -29,6 +49,13 @@ export function buildQuestionId(unique: string): EventId {
 /** compat: 0.1.0 cannot read the events of such a subject, so its nodes neither own it nor get its tasks. */
 export function isQuestionSubject(subject: string): boolean {
   return subject.startsWith(`${SOURCE}:`);
+}
+
+/** The ids of a conversation's questions begin alike. Those from Slack begin with this. */
+export const SLACK_CONVERSATION = 'slack-';
+
+export function isFromSlack(id: string): boolean {
+  return id.startsWith(`${SOURCE}:${SLACK_CONVERSATION}`);
 }
 
 interface QuestionCarrier {

@@ -126,7 +126,7 @@ export class Aggregator implements Ingest {
     }
   }
 
-  async admit(delivery: Delivery, source: Source): Promise<IngestOutcome> {
+  async admit(delivery: Delivery, source: Source | 'slack'): Promise<IngestOutcome> {
     const outcome = delivery.status === 'event' ? await this.#admitEvent(delivery) : delivery;
     this.#deliveries[outcome.status] += 1;
     this.#parts.meter.count('mindmesh_ingest_deliveries_total', { source, outcome: outcome.status });

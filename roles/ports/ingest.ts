@@ -125,7 +125,7 @@ export interface Ingest {
    */
   readonly closed: string | undefined;
   /** Resolves to `accepted` only once the record is synced (I1). Never rejects because of a sender or the store. */
-  admit(delivery: Delivery, source: Source): Promise<IngestOutcome>;
+  admit(delivery: Delivery, source: Source | 'slack'): Promise<IngestOutcome>;
   stats(): Promise<IngestStats>;
 }
 

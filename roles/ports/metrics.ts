@@ -31,7 +31,11 @@ export const METRICS = {
   mindos_llm_generals_busy: gauge('Generals whose live nodes are all at capacity.'),
   mindos_distributions_total: counter('Events routed to generals by this node, by routing strategy.', 'strategy'),
   // ingest
-  mindmesh_ingest_deliveries_total: counter('Webhooks received, by outcome.', 'source', 'outcome'),
+  mindmesh_ingest_deliveries_total: counter(
+    'Webhooks and questions from Slack received, by outcome.',
+    'source',
+    'outcome',
+  ),
   mindmesh_ingest_refused_total: counter('Webhooks rejected, by error code.', 'code'),
   mindmesh_ingest_buffered_bytes: gauge('Bytes of request bodies currently being received.'),
   mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by the step they are waiting for.', 'for'),

@@ -273,7 +273,7 @@ const TABLE = {
       '.github/workflows/release.yml',
     ],
     tests: ['cluster/clusters/'],
-    tools: [...CLUSTER, 'skopeo'],
+    tools: [...CLUSTER, 'skopeo', 'prometheus', 'prometheus-alertmanager'],
   },
   outages: {
     about: 'a cluster that loses its API server or its power',

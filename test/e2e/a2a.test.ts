@@ -5,6 +5,7 @@ import { type Client, ClientFactory, DefaultAgentCardResolver, JsonRpcTransportF
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { AgentCardSchema } from '../../protocols/api/mindos.ts';
 import { ADVICE, CONFUSING, ENDLESS, SUMMARY, startAskedMesh } from '../support/asked-mesh.ts';
+import type { ModelServer } from '../support/model-servers/model-server.ts';
 import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { testMesh } from './mesh.ts';
@@ -20,10 +21,11 @@ describe('the official A2A client, and a mesh with separate roles', () => {
   let mesh: DevMesh;
   let stop: (() => Promise<void>) | undefined;
   let client: Client;
+  let model: ModelServer;
   const tokens = { operator: '', viewer: '' };
 
   before(async () => {
-    ({ mesh, stop } = await startAskedMesh((options) => testMesh({ ...options, nodes: NODES })));
+    ({ mesh, stop, model } = await startAskedMesh((options) => testMesh({ ...options, nodes: NODES })));
     for (const role of ['operator', 'viewer'] as const)
       tokens[role] = (await mesh.client('orchestrator').createToken({ name: `a2a-${role}`, role })).token;
     client = await connect(tokens.operator);
@@ -64,11 +66,18 @@ describe('the official A2A client, and a mesh with separate roles', () => {
     assert.notEqual((await send('And search?', message)).id, task.id);
   });
 
-  it('e2e / a2a / a message in the context of an earlier one is answered as a new question', async () => {
+  it('e2e / a2a / a message knows the earlier questions and answers of its context, and no others', async () => {
     const { id, contextId } = await send('Which pods restarted?');
     const next = await send('Since when?', { contextId });
     assert.notEqual(next.id, id);
     assert.deepEqual([next.contextId, listTexts(next)], [contextId, [ANSWER]]);
+    const readPrompt = () => JSON.stringify(model.requests.at(-1)?.body);
+    assert.match(readPrompt(), new RegExp(`Which pods restarted.*${SUMMARY}.*Since when`));
+
+    await send('Is the disk full?', { contextId: 'chosen-by-the-client' });
+    assert.doesNotMatch(readPrompt(), /Which pods restarted/);
+    await send('Which disk?', { contextId: 'chosen-by-the-client' });
+    assert.match(readPrompt(), /Is the disk full/);
   });
 
   it('e2e / a2a / the thoughts and tool calls of the asking agent are not part of its question', async () => {

@@ -28,5 +28,5 @@ export async function startAskedMesh(prepare: (options: TestMeshOptions) => Retu
     await stop();
     throw error;
   });
-  return { mesh, stop };
+  return { mesh, stop, model };
 }

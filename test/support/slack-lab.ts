@@ -60,6 +60,8 @@ interface SlackLabOptions extends Partial<RetryOptions> {
 
 export interface SlackLab extends SlackPeople {
   readonly baseUrl: string;
+  /** Where clients are told to connect. A test may put TLS in front. */
+  socketOrigin: string;
   readonly token: string;
   /** The app-level token, which only opens connections. */
   readonly appToken: string;
@@ -184,7 +186,7 @@ export async function startSlackLab({
     if (method === 'chat.postEphemeral') return postEphemeral(args);
     if (method === 'reactions.add' || method === 'reactions.remove') return react(method, args);
     if (method === 'usergroups.users.list') return listGroup(args);
-    if (method === 'apps.connections.open') return { body: { ok: true, url: `ws://${address}${socket.issuePath()}` } };
+    if (method === 'apps.connections.open') return { body: { ok: true, url: lab.socketOrigin + socket.issuePath() } };
     const limit = method === 'conversations.list' ? 2 : MAX_PAGE_SIZE;
     return { body: await change(method, 'limit' in args ? { ...args, limit: String(limit) } : args) };
   }
@@ -236,6 +238,7 @@ export async function startSlackLab({
   const lab: SlackLab = {
     ...createPeople(workspace, socket, channelId),
     baseUrl: `http://${address}/api`,
+    socketOrigin: `ws://${address}`,
     token: SLACK_TOKEN,
     appToken: APP_TOKEN,
     botUserId: workspace.botUserId,

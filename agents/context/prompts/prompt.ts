@@ -179,6 +179,7 @@ export function buildPromptContext(
     shared,
     oneReviewer: team !== undefined,
     specialists: hasTrait(general.name, 'reads-first') ? (team?.specialists ?? []).join(', ') : '',
+    followUp: event.data.question?.earlier !== undefined,
     lent: event.data.lentTo !== undefined,
     labels: manifest !== undefined && isLabelling(manifest, options) ? manifest.labels.join(', ') : '',
     lines: manifest !== undefined && showsLines(manifest, event, hasDiff),
@@ -227,7 +228,7 @@ export function selectFacts(event: MeshEvent): { readonly data?: object; readonl
   const question = getQuestionText(event);
   return question === undefined
     ? { type, subject, repository, actor, time, source, data }
-    : { question, repository, time };
+    : { ...omitUndefined({ earlier: data.question?.earlier }), question, repository, time };
 }
 
 /** Omits the ids, URLs, times and routing data that say nothing about a change, because every turn repeats them. */

@@ -1,5 +1,6 @@
 import { buildMeshCard } from '#operator/agent-card.ts';
 import { ask } from '#operator/asking/ask.ts';
+import { digestHalf, fitQuotes, HALF_ID_CHARS, loadConversation, quoteEvent } from '#operator/asking/conversation.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import { buildQuestionId, isQuestionSubject } from '#protocols/work/question.ts';
@@ -10,8 +11,8 @@ import type { A2aApi } from '../../web/http/routes/a2a.ts';
 import type { OperatorApi } from '../../web/http/routes/operator.ts';
 import type { Core } from '../core.ts';
 
-/** As long as the id of any other question. */
-const ID_CHARS = 26;
+/** A response names its question as the context, unless the client has chosen one. */
+const OWN_CONTEXT = new RegExp(`^question:([0-9a-f]{${HALF_ID_CHARS}})[0-9a-f]{${HALF_ID_CHARS}}$`);
 
 /** Exposes questions over A2A, with the roles and the audit of the operator API. */
 export function composeA2a(api: OperatorApi, core: Core): A2aApi {
@@ -26,13 +27,20 @@ export function composeA2a(api: OperatorApi, core: Core): A2aApi {
       buildMeshCard(core.card, listAddressees(await loadDirectoryFacts(core.card.org, parts)), url),
     questions: (caller) => ({
       find,
-      ask: async (given, key) => {
+      ask: async (given, key, context) => {
         assertRole(caller, 'operator');
         core.store.damage.assertNone();
         const request = { ...given, by: caller.name };
-        const unique = computeDigest([JSON.stringify([key, request])], ID_CHARS);
+        const digest = computeDigest([JSON.stringify([key, request])], 2 * HALF_ID_CHARS);
+        // Clients choose simple names, so each token has its own.
+        const conversation = context && (OWN_CONTEXT.exec(context)?.[1] ?? digestHalf(caller.name, context));
+        const unique = conversation + digest.slice(conversation.length);
         if ((await find(buildQuestionId(unique))) === undefined) {
-          const answer = await ask(request, core.card, parts, unique);
+          const questions = conversation ? await loadConversation(conversation, parts) : [];
+          const answer = await ask(request, core.card, parts, {
+            unique,
+            earlier: fitQuotes(questions.flatMap(quoteEvent)),
+          });
           await api.onAction?.({ name: 'ask', by: caller.name, request, answer });
         }
         return buildQuestionId(unique);

@@ -58,6 +58,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...forges.map((forge) => ({ name: forge.name, run: () => probeForge(forge) })),
     ...buildWebhookChecks(config, core),
     ...(forges.length > 0 && config.node.roles.includes('general') ? [{ name: 'git', run: checkGits }] : []),
+    ...(roles.mentions ? [roles.mentions.check] : []),
     ...(roles.toolChecks ?? []),
     ...(roles.endpointHealth ? buildEndpointChecks(config, roles.endpointHealth) : []),
   ];

@@ -132,7 +132,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...createWorkApi({ ...logs, queries, routing }),
     ...people,
     ...composeRunsApi(core, roles.runs),
-    usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables),
+    usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables, journal),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
     experiments: async ({ since }) =>
       loadExperimentsView({ since, now: runtime.wall(), configured: await loadVariants(routes, roles) }, logs),
@@ -170,7 +170,10 @@ async function loadStatus(parts: OperatorParts): Promise<StatusView> {
   const unheard = await loadUnheardNodes(parts);
   const view = buildStatusView(facts, parts.queries.members(), health, unheard.length);
   const unposted = findOwnUnposted(parts).filter(({ isWanted }) => !isWanted);
-  return addDefinitionsToStatus({ ...view, ...(unposted.length > 0 && { unposted }) }, parts);
+  return addDefinitionsToStatus(
+    { ...view, slack: parts.roles.mentions?.describe(), ...(unposted.length > 0 && { unposted }) },
+    parts,
+  );
 }
 
 async function collectSelfFacts({ loaded, core, roles, queries, servers }: OperatorParts): Promise<SelfFacts> {

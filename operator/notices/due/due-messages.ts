@@ -21,6 +21,7 @@ import { withDetails } from '../messages/details.ts';
 import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
+import { listAnswers } from './answers.ts';
 import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
 import { listAskedApprovals, listOpenRequests } from './waiting.ts';
@@ -29,9 +30,13 @@ import { listAskedApprovals, listOpenRequests } from './waiting.ts';
 export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<DueMessages> {
   const { event, tasks, distribution } = history;
   if (event === undefined || distribution?.rule === SAME_ACT_RULE) return { messages: [] };
-  // A table does not show the requests that a manifest's `approval` makes.
-  if (await isShownInCampaign(history, scope))
-    return { messages: scope.channel.waiting ? await listAskedApprovals(event, scope) : [] };
+  const { thread } = event.data.question ?? {};
+  // Neither a thread nor a table shows the requests that a manifest's `approval` makes.
+  if (thread !== undefined || (await isShownInCampaign(history, scope))) {
+    const answers = thread === undefined ? { messages: [] } : listAnswers(history, thread, scope);
+    const approvals = scope.channel.waiting ? await listAskedApprovals(event, scope) : [];
+    return { ...answers, messages: [...answers.messages, ...approvals] };
+  }
   const announcements = await listAnnouncements(event, history, scope);
   if (announcements.waitMs !== undefined) return announcements;
   const { root, notificationId } = announcements;

@@ -3,6 +3,7 @@ import { findGeneralKind } from '#protocols/generals.ts';
 import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '#protocols/ids.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { parseCronRoute } from '#protocols/work/cron.ts';
+import { isFromSlack } from '#protocols/work/question.ts';
 import { takesChatOf } from '#roles/policy/definitions/chat.ts';
 import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
@@ -99,7 +100,8 @@ function mayHaveChatOutput({ eventId }: EventName, channel: NoticeChannel, table
 }
 
 /** Whether the channel gets the results of an event. */
-export function hasResults({ eventId, kind }: EventName, { results, schedules }: NoticeChannel): boolean {
+export function hasResults({ eventId, kind }: EventName, { results, schedules, askers = [] }: NoticeChannel): boolean {
+  if (isFromSlack(eventId)) return askers.length > 0;
   const route = parseCronRoute(eventId);
   if (route === undefined) return results.includes(kind);
   // The schedule of a Markdown general is named after its file.

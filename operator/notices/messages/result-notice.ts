@@ -99,7 +99,7 @@ function formatRanking({ answer }: Result): string {
 }
 
 /** A rule-based result is never presented as a model's (W9). */
-function describeShortfall({ incomplete, ...by }: Result): readonly string[] {
+export function describeShortfall({ incomplete, ...by }: Result): readonly string[] {
   if (incomplete === undefined)
     return getAnswerer(by).judges ? [] : ['Only fixed rules were applied; no model was used.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
@@ -129,7 +129,7 @@ function pickFitting(items: readonly Item[], usedCharacters: number): ReadonlySe
   return new Set(fitting);
 }
 
-function formatFinding({ severity, title, detail, where, line }: Finding): string {
+export function formatFinding({ severity, title, detail, where, line }: Finding): string {
   const place = where === undefined ? '' : ` (${where}${line === undefined ? '' : `:${line}`})`;
   return `• ${severity}: ${title}${place}${detail === '' ? '' : `: ${detail}`}`;
 }

@@ -256,7 +256,7 @@ export const LAYER_RULES: LayerRules = {
     ulid: ['daemon/adapters/runtime/runtime.ts'],
     'web-tree-sitter': ['daemon/adapters/git/retrieval/'],
     'wrap-ansi': ['daemon/commands/cli/'],
-    ws: ['daemon/web/http/', 'daemon/adapters/kube/exec.ts'],
+    ws: ['daemon/web/http/', 'daemon/adapters/kube/exec.ts', 'daemon/adapters/chat/slack/socket.ts'],
     yaml: [
       'protocols/settings/',
       'daemon/commands/cli/',

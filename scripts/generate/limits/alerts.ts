@@ -11,6 +11,12 @@ import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus
 import { MAX_RANGE_COMMITS } from '../../../daemon/adapters/git/diffs/git-own-commits.ts';
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../../daemon/adapters/kube/cluster-reader.ts';
 import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/alerts.ts';
+import { CONVERSATION_LIMITS } from '../../../operator/asking/conversation.ts';
+import {
+  MAX_MENTION_AGE_MS,
+  MAX_QUESTIONS_PER_HOUR,
+  THREAD_READ_MS,
+} from '../../../operator/asking/mentions/intake.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
@@ -39,6 +45,20 @@ export const ALERT_LIMITS: Limits = {
   ],
   'Questions to generals': [
     ['Length of a question', characters(MAX_QUESTION_CHARS), 'The question is rejected.'],
+    ['Earlier questions that a follow-up knows', count(CONVERSATION_LIMITS.questions), 'The oldest are omitted.'],
+    [
+      'Quoted conversation',
+      `${count(CONVERSATION_LIMITS.messages, 'messages')}, ${characters(CONVERSATION_LIMITS.chars)}`,
+      'The first message and the latest ones are kept.',
+    ],
+    ['One quoted message', characters(CONVERSATION_LIMITS.messageChars), 'The text is truncated.'],
+    ['Time to read a Slack thread', duration(THREAD_READ_MS), 'The model gets a note that messages are missing.'],
+    [
+      'Questions in a Slack channel, per hour',
+      count(MAX_QUESTIONS_PER_HOUR),
+      'The asker gets a private hint. A restart of the aggregators resets the count.',
+    ],
+    ['Age of a mention in Slack', duration(MAX_MENTION_AGE_MS), 'The mention, or its edit, is ignored.'],
     ['Questions of one task, counted per cluster', count(MAX_CHILDREN), 'Further questions are rejected.'],
     ['Questions in a chain', count(MAX_HOPS), 'The last general cannot ask.'],
     ['Answer to another general', characters(MAX_ANSWER_CHARS), 'The answer is truncated.'],

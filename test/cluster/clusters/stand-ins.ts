@@ -37,7 +37,7 @@ export async function startStandIns() {
   const tracer = stops.adopt(await startRolloutTracer(), close);
   const choose = (body: Json) => (readPrompts(body).includes(ROLLOUT_ALERT) ? tracer : detective);
   const eu = stops.adopt(await startFlagSetter(choose), close);
-  const slack = stops.adopt(await startSlackLab({ postIntervalMs: 0 }), (lab) => lab.stop());
+  const slack = stops.adopt(await startSlackLab({ postIntervalMs: 0, host: NODE_ADDRESS }), (lab) => lab.stop());
   const disabledFlags: string[] = [];
   const flags = await serveFlags({ token: FLAGS_TOKEN, onSet: async (name) => void disabledFlags.push(name) });
   stops.defer(flags.stop);
@@ -56,7 +56,7 @@ export async function startStandIns() {
         model: homeModel,
         jobs: { host: 'off' },
         ingest: { alertmanager: { secrets: [{ file: 'keys/alertmanager' }] } },
-        slack: { baseUrl: await publish(slack.baseUrl), token: { file: 'keys/slack-token' } },
+        slack: { baseUrl: slack.baseUrl, token: { file: 'keys/slack-token' } },
         notices: { channels: [{ slack: '#ops' }] },
       },
       agents: { model: homeModel },

@@ -3,6 +3,7 @@ import { truncate } from '#lib/truncate.ts';
 import type { EffectKey } from '#protocols/effects/effects.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
 import { listLinkSpans, type Span, splitText, toWebUrl } from '#protocols/effects/notice-text.ts';
+import { escapeText } from './text.ts';
 
 const MAX_TITLE_CHARS = 256;
 
@@ -21,7 +22,7 @@ export function buildMessage(notice: Notice, key: EffectKey): Record<string, unk
   ];
   return {
     // Shown in notifications. Here Slack would parse `<!channel>`.
-    text: heading.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
+    text: escapeText(heading),
     parse: 'none',
     link_names: false,
     blocks: [

@@ -2,10 +2,11 @@ import * as z from 'zod';
 import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
 import type { Marker } from '#protocols/effects/marker.ts';
 import { NoticeSchema, NoticeTargetSchema } from '#protocols/effects/notice.ts';
-import { MeshError } from '#protocols/errors.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { ConvergingAdapter } from '#roles/ports/effects.ts';
+import { SlackChannels } from './channels.ts';
 import { buildMessage } from './message.ts';
+import { MAX_PAGE_SIZE, PageSchema, readPages } from './pages.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 
 /** Creates the adapter that posts notices as a bot. */
@@ -13,30 +14,25 @@ export function createSlackNotices(options: SlackOptions, clock: Clock): Converg
   return new NoticeEffect(options, clock);
 }
 
-const PageSchema = z.object({ response_metadata: z.object({ next_cursor: z.string().optional() }).optional() });
 const MessagesSchema = PageSchema.extend({
   messages: z.array(z.object({ ts: z.string(), user: z.string().optional(), blocks: z.array(z.unknown()).optional() })),
 });
 type Message = z.infer<typeof MessagesSchema>['messages'][number];
-const ChannelsSchema = PageSchema.extend({ channels: z.array(z.object({ id: z.string(), name: z.string() })) });
 const FooterSchema = z.object({ type: z.literal('context'), elements: z.tuple([z.object({ text: z.string() })]) });
 
 /** Number of recent messages to search. Slack may return fewer than requested. */
 const MAX_RECENT_MESSAGES = 100;
-/** Stays below Slack's per-minute rate limit for listing channels. */
-const MAX_PAGES = 15;
-const MAX_PAGE_SIZE = 999;
 
 /** Posts messages to a Slack channel (E2). Slack keeps every copy; the key in the footer identifies them. */
 class NoticeEffect implements ConvergingAdapter {
   readonly class = 'converging';
   readonly #slack: Slack;
-  /** Name → id. */
-  readonly #channelIds = new Map<string, string>();
+  readonly #channels: SlackChannels;
   #userId: string | undefined;
 
   constructor(options: SlackOptions, clock: Clock) {
     this.#slack = new Slack(options, clock);
+    this.#channels = new SlackChannels(this.#slack);
   }
 
   async list(target: EffectTarget, key: EffectKey, signal: AbortSignal): Promise<readonly EffectRef[]> {
@@ -88,7 +84,7 @@ class NoticeEffect implements ConvergingAdapter {
   async #readRecent(channel: string, signal: AbortSignal): Promise<readonly Message[]> {
     const args = { channel, limit: MAX_RECENT_MESSAGES };
     const messages: Message[] = [];
-    for await (const page of this.#readPages('conversations.history', args, MessagesSchema, signal)) {
+    for await (const page of readPages(this.#slack, 'conversations.history', args, MessagesSchema, signal)) {
       if (messages.push(...page.messages) >= MAX_RECENT_MESSAGES) break;
     }
     return messages;
@@ -98,7 +94,9 @@ class NoticeEffect implements ConvergingAdapter {
   async #readThread(channel: string, ts: string, signal: AbortSignal): Promise<readonly Message[]> {
     const args = { channel, ts, limit: MAX_PAGE_SIZE };
     try {
-      const pages = await Array.fromAsync(this.#readPages('conversations.replies', args, MessagesSchema, signal));
+      const pages = await Array.fromAsync(
+        readPages(this.#slack, 'conversations.replies', args, MessagesSchema, signal),
+      );
       return pages.flatMap(({ messages }) => messages);
     } catch (error) {
       if (getSlackErrorCode(error) !== 'thread_not_found') throw error;
@@ -107,45 +105,17 @@ class NoticeEffect implements ConvergingAdapter {
     }
   }
 
-  async *#readPages<T extends z.infer<typeof PageSchema>>(
-    method: string,
-    args: object,
-    schema: z.ZodType<T>,
-    signal: AbortSignal,
-  ): AsyncGenerator<T> {
-    let cursor: string | undefined;
-    for (let pages = 0; pages < MAX_PAGES && cursor !== ''; pages++) {
-      const page = await this.#slack.call(method, { ...args, cursor }, schema, signal);
-      yield page;
-      cursor = page.response_metadata?.next_cursor ?? '';
-    }
-  }
-
   /** Resolves a name again if its channel was deleted or archived: another channel may have the name now. */
   async #withChannel<T>(target: EffectTarget, signal: AbortSignal, send: (id: string) => Promise<T>): Promise<T> {
     const { channel } = NoticeTargetSchema.parse(target);
-    const id = await this.#resolveChannel(channel, signal);
+    const id = await this.#channels.resolve(channel, signal);
     try {
       return await send(id);
     } catch (error) {
       const isGone = ['channel_not_found', 'is_archived'].includes(getSlackErrorCode(error) ?? '');
-      if (!isGone || !this.#channelIds.delete(channel)) throw error;
-      return send(await this.#resolveChannel(channel, signal));
+      if (!isGone || !this.#channels.forget(channel)) throw error;
+      return send(await this.#channels.resolve(channel, signal));
     }
-  }
-
-  /** Only `chat.postMessage` would accept a name. */
-  async #resolveChannel(channel: string, signal: AbortSignal): Promise<string> {
-    const known = channel.startsWith('#') ? this.#channelIds.get(channel) : channel;
-    if (known !== undefined) return known;
-    const args = { exclude_archived: true, limit: MAX_PAGE_SIZE };
-    for await (const { channels } of this.#readPages('conversations.list', args, ChannelsSchema, signal)) {
-      const id = channels.find(({ name }) => `#${name}` === channel.toLowerCase())?.id;
-      if (id === undefined) continue;
-      this.#channelIds.set(channel, id);
-      return id;
-    }
-    throw new MeshError('slack-channel-unknown', { channel });
   }
 }
 

@@ -29,18 +29,30 @@ export async function checkSlackApp(
   signal: AbortSignal,
 ): Promise<{ botName: string; missingScopes: string[] }> {
   assertTokenTypes(token, appToken);
-  const call = <T>(secret: Secret, method: string, schema: z.ZodType<T>, fix: string) =>
-    new Slack({ baseUrl, token: secret }, clock).call(method, {}, schema, signal).catch((cause: unknown) => {
-      if (!hasCode(cause, 'slack-unauthorized') && !hasCode(cause, 'slack-refused')) throw cause;
-      throw new MeshError(cause.code, { request: method, problem: getSlackErrorCode(cause) ?? '' }, { cause, fix });
-    });
-  const { user, response_metadata: metadata } = await call(token, 'auth.test', IdentitySchema, BOT_TOKEN_FIX);
-  await call(appToken, 'apps.connections.open', z.object({ url: z.string() }), APP_TOKEN_FIX);
+  const bot = new Slack({ baseUrl, token }, clock);
+  const { user, response_metadata: metadata } = await bot
+    .call('auth.test', {}, IdentitySchema, signal)
+    .catch(withFix('auth.test', BOT_TOKEN_FIX));
+  await requestSocketUrl(new Slack({ baseUrl, token: appToken }, clock), signal);
   const hasGroups = askers.some((id) => id.startsWith('S'));
   const required = listBotScopes(channels, true).filter((scope) => hasGroups || scope !== USER_GROUP_SCOPE);
   // A proxy may remove the header that lists the scopes.
   const granted = metadata?.scopes ?? required;
   return { botName: user, missingScopes: required.filter((scope) => !granted.includes(scope)) };
+}
+
+/** Returns the URL of a new connection. @param app has the app-level token */
+export async function requestSocketUrl(app: Slack, signal: AbortSignal): Promise<string> {
+  const method = 'apps.connections.open';
+  return (await app.call(method, {}, z.object({ url: z.url() }), signal).catch(withFix(method, APP_TOKEN_FIX))).url;
+}
+
+/** The usual fix of a rejection is about the bot's token and its channels. */
+function withFix(request: string, fix: string): (cause: unknown) => never {
+  return (cause) => {
+    if (!hasCode(cause, 'slack-unauthorized') && !hasCode(cause, 'slack-refused')) throw cause;
+    throw new MeshError(cause.code, { request, problem: getSlackErrorCode(cause) ?? '' }, { cause, fix });
+  };
 }
 
 /** Slack's error codes do not name this mistake. */

@@ -61,6 +61,7 @@ function renderOverview(view: StatusView, display: Display): string {
         'definitions',
         view.definitions && [formatSet(view.definitions), ...(view.replacedRoutes ?? [])].join('; '),
       ),
+      ...optionalRow('Slack', view.slack),
       ...optionalRow('paused', view.paused && formatPaused(view.paused, view.unmatchedPauses)),
       ['events', `${events.total} received, ${events.open} open`],
       ['log', `${plural(log.records, 'record')} in ${plural(log.logs, 'log')}, ${log.own} written by this node`],

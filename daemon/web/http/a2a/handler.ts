@@ -21,8 +21,11 @@ import { hasEnded, toTask } from './task.ts';
 
 /** The stored questions, as one caller may use them. */
 export interface Questions {
-  /** Returns the id of the event. A request that is repeated with its key is stored once. */
-  ask(request: AskRequest, key: string): Promise<string>;
+  /**
+   * Returns the id of the event. A request that is repeated with its key is stored once.
+   * @param context the conversation that the question continues; empty for a new one
+   */
+  ask(request: AskRequest, key: string, context: string): Promise<string>;
   find(id: string): Promise<ExplainView | undefined>;
   /** Returns false if the question has no open task. */
   cancel(id: string): Promise<boolean>;
@@ -96,12 +99,14 @@ async function send({ message, configuration, metadata }: SendMessageRequest, ca
     await load(message.taskId, call);
     throw new UnsupportedOperationError('A task cannot be continued. Omit taskId to ask a new question.');
   }
-  const id = await call.questions.ask(parseMessage(message, metadata), message.messageId).catch((thrown: unknown) => {
-    const { code, message: problem, fix } = asMeshError(thrown);
-    throw code === 'nobody-to-ask' ? new RequestMalformedError(`${problem}. ${fix}`) : thrown;
-  });
+  const id = await call.questions
+    .ask(parseMessage(message, metadata), message.messageId, message.contextId)
+    .catch((thrown: unknown) => {
+      const { code, message: problem, fix } = asMeshError(thrown);
+      throw code === 'nobody-to-ask' ? new RequestMalformedError(`${problem}. ${fix}`) : thrown;
+    });
   const view = await waitUntil(hasEnded, id, configuration?.returnImmediately ? 0 : A2A_WAIT_MS, call);
-  // Clients expect their context back. It is not stored, because no question reads an earlier one.
+  // Clients expect their context back, of which only a digest is stored.
   return toTask(view, message.contextId);
 }
 

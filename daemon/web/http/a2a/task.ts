@@ -1,7 +1,6 @@
 import { Task } from '@a2a-js/sdk';
-import { type AnswersView, buildAnswersView } from '#protocols/api/answers.ts';
+import { type AnswersView, buildAnswersView, formatAnswerText } from '#protocols/api/answers.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
-import type { Answer } from '#protocols/work/result.ts';
 
 export function hasEnded(view: ExplainView): boolean {
   return readAnswers(view).state !== 'open';
@@ -21,7 +20,7 @@ export function toTask(view: ExplainView, context = ''): Task {
     artifacts: answers.flatMap(({ from, answer }) =>
       answer === undefined
         ? []
-        : { artifactId: from, name: from, parts: [{ text: formatAnswer(answer) }, { data: answer }] },
+        : { artifactId: from, name: from, parts: [{ text: formatAnswerText(answer) }, { data: answer }] },
     ),
   });
 }
@@ -34,10 +33,4 @@ function toState(state: AnswersView['state'], { tasks }: ExplainView): string {
   if (state === 'complete') return 'TASK_STATE_COMPLETED';
   if (state !== 'open') return tasks.some((task) => task.isCancelled) ? 'TASK_STATE_CANCELED' : 'TASK_STATE_FAILED';
   return tasks.some(({ attempts }) => attempts.length > 0) ? 'TASK_STATE_WORKING' : 'TASK_STATE_SUBMITTED';
-}
-
-/** Many clients read only text. */
-function formatAnswer({ summary, findings, recommendations }: Answer): string {
-  const items = [...findings.map(({ title, detail }) => `${title}: ${detail}`), ...recommendations];
-  return [summary, ...items.map((item) => `- ${item}`)].join('\n');
 }

@@ -1,0 +1,54 @@
+import type { Notice } from '#protocols/effects/notice.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
+import { isFromSlack, type QuestionThread } from '#protocols/work/question.ts';
+import { serviceName } from '#roles/policy/failure.ts';
+import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
+import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
+import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice } from '../messages/answer-notice.ts';
+import { withDetails } from '../messages/details.ts';
+
+/** How long a question waits before the cause is posted in its thread. A short outage or a restart needs no message. */
+const DELAY_NOTICE_MS = { outage: 10_000, other: MINUTE_MS } as const;
+const RECHECK_MS = 5_000;
+
+/** Returns the messages that are due in the thread of a question. No other channel or thread gets them (T15). */
+export function listAnswers(history: EventHistory, thread: QuestionThread, scope: MessageScope): DueMessages {
+  const { eventId, tasks, receivedAt = 0, settled } = history;
+  const { channel, since, now, dashboardUrl, tables } = scope;
+  // Whoever replays a question reads its answer with `mindmesh explain`.
+  if (thread.entry !== channel.id || !isFromSlack(eventId)) return { messages: [] };
+  const target = { channel: thread.channel, thread: thread.root };
+  const toMessage = (name: string, notice: Notice, isLast = true): Message => ({
+    eventId,
+    name: `${channel.name} ${name}`,
+    notice: isLast ? withDetails(notice, eventId, dashboardUrl) : notice,
+    target,
+  });
+  const messages = tasks.flatMap(({ slot, state, done, dead, round }, at) => {
+    if (done !== undefined && done.at >= since) {
+      const parts = buildAnswerNotices(done.result, at === 0 ? thread.notAsked : []);
+      return parts.map((notice, i) => toMessage(`answer ${slot} ${i}`, notice, i === parts.length - 1));
+    }
+    if (state !== 'dead' || dead === undefined || dead.at < since) return [];
+    return toMessage(`dead ${slot} ${round}`, buildNoAnswerNotice(slot.replace('@', ' in '), dead.reason));
+  });
+
+  const isDelayReported = getMessageRow({ eventId, name: `${channel.name} delayed` }, tables)?.done !== undefined;
+  if (settled !== undefined || isDelayReported || receivedAt < since) return { messages };
+  const cause = findDelay(history, now - receivedAt);
+  if (cause === undefined) return { messages, nextDueMs: RECHECK_MS };
+  return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause))] };
+}
+
+/** Returns why an answer is overdue. A general that is at work on the question needs no excuse. */
+function findDelay({ tasks, distribution }: EventHistory, ageMs: number): string | undefined {
+  const open = tasks.filter((task) => !isEnded(task));
+  const [service] = open.flatMap((task) => (task.state === 'failed' && findLastFailure(task)?.away) || []);
+  if (service !== undefined && ageMs >= DELAY_NOTICE_MS.outage) return `${serviceName(service)} is not available`;
+  if (ageMs < DELAY_NOTICE_MS.other) return undefined;
+  if (distribution === undefined) return 'no orchestrator is running';
+  const [stuck] = [...distribution.waiting, ...open.filter(({ state }) => state !== 'running')];
+  return (
+    stuck && `${stuck.general}${stuck.cluster ? ` in ${stuck.cluster}` : ''} is busy, down, or waiting for its model`
+  );
+}
