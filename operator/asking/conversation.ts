@@ -44,7 +44,11 @@ export function fitQuotes(quotes: readonly DatedQuote[]): Quote[] {
   const { messages, messageChars, chars } = CONVERSATION_LIMITS;
   const [first, ...others] = quotes
     .toSorted((a, b) => a.at - b.at)
-    .map(({ author, text }) => ({ author, text: truncateWithCount(text, messageChars) }));
+    .map(({ at, author, text }) => ({
+      time: new Date(at).toISOString(),
+      author,
+      text: truncateWithCount(text, messageChars),
+    }));
   if (first === undefined) return [];
   let used = first.text.length;
   const lastOmitted = others.findLastIndex(({ text }, i) => {

@@ -10,7 +10,7 @@ export const ALL_CLUSTERS = '*';
 export const SHARED_QUESTION_TYPE = 'mindmesh.shared.question';
 
 /** An earlier message of a conversation. It is untrusted: anybody in a channel may have written it (T15). */
-const QuoteSchema = z.object({ author: z.string(), text: z.string() });
+const QuoteSchema = z.object({ time: z.string().optional(), author: z.string(), text: z.string() });
 export type Quote = z.infer<typeof QuoteSchema>;
 
 /** The Slack thread in which a question was asked, and to which its answers go (T15). */

@@ -43,8 +43,13 @@ describe('questions in Slack', () => {
     const thread = await slack.say('[FIRING:1]', { bot: 'Alertmanager', attachments });
     await slack.say('I resized it yesterday.', { by: 'eve', thread });
     await mention('cluster:us general:security what is this?', { by: 'bob', thread });
-    await awaitReplies(thread);
+    const [id = ''] = /question:[\w-]+/.exec((await awaitReplies(thread))[0]?.text ?? '') ?? [];
+    await waitFor('the record of the post', async () => (await mesh.client('one').explain(id)).effects?.[0]?.ref);
     assert.match(model.prompts.at(-1) ?? '', /DiskFull on db-7.*97 percent.*I resized it yesterday.*what is this\?/s);
+    assert.match(
+      model.prompts.at(-1)?.replaceAll('\\', '') ?? '',
+      /"time": "20[^"]+Z",[^{}]+"author": "eve \(Slack \w+\)",[^{}]+"I resized it.*"askedBy": "bob \(Slack/s,
+    );
 
     await mention('since when?', { thread });
     const titles = (await awaitReplies(thread, 2)).map(({ title }) => title);

@@ -226,9 +226,10 @@ export function selectFacts(event: MeshEvent): { readonly data?: object; readonl
   const { lentTo: _lentTo, diff: _diff, alertChanges: _changes, ...data } = event.data;
   if (type === REPOSITORY_TASK_TYPE) return { repository, time, defaultBranch: data.defaultBranch };
   const question = getQuestionText(event);
+  const { earlier } = data.question ?? {};
   return question === undefined
     ? { type, subject, repository, actor, time, source, data }
-    : { ...omitUndefined({ earlier: data.question?.earlier }), question, repository, time };
+    : { ...(earlier && { earlier, askedBy: actor }), question, repository, time };
 }
 
 /** Omits the ids, URLs, times and routing data that say nothing about a change, because every turn repeats them. */

@@ -101,13 +101,16 @@ export class SlackMentions implements ChatMentions {
     const args = { channel, ts: root, latest: id, limit: MAX_PAGE_SIZE };
     let last = '';
     for await (const page of readPages(this.#bot, 'conversations.replies', args, RepliesSchema, signal)) {
-      for (const { ts, user, username, text, bot_id, blocks, attachments } of page.messages) {
+      const users = [...new Set(page.messages.flatMap(({ user }) => user ?? []))];
+      const names = await Promise.all(users.map((user) => this.describeUser(user, signal)));
+      for (const { ts, user = '', username, text, bot_id, blocks, attachments } of page.messages) {
         // Each page starts with the thread's first message. Timestamps have a fixed width.
         if (ts <= last || ts >= id) continue;
         last = ts;
         // The blocks of a person's message repeat its text.
         const parts = [text, bot_id ? blocks : undefined, attachments];
-        yield { id: ts, at: toTime(ts), author: username ?? user ?? 'a bot', text: collectText(parts) };
+        const author = username ?? names[users.indexOf(user)] ?? 'a bot';
+        yield { id: ts, at: toTime(ts), author, text: collectText(parts) };
       }
       if (!page.response_metadata?.next_cursor) return;
     }

@@ -4,7 +4,8 @@ import { formatNanoUsd } from '#protocols/work/cost.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
-const UNPRICED_NOTE = 'no price: the price of the model is unknown, or it is free. Set `prices` in model.catalog.';
+const UNPRICED_NOTE =
+  'no price: the price of the model is unknown, or it is free. Set `prices` in model.catalog for later calls.';
 
 const FIGURE_COLUMNS: readonly Column<UsageLine>[] = [
   { head: 'CALLS', right: true, cell: ({ calls }) => String(calls) },

@@ -46,7 +46,7 @@ export async function setUpChat(context: InitContext, isAsked: boolean): Promise
   });
   checklist.tick(`Notices are configured for ${name}; \`mindmesh status\` warns if the bot cannot post there`);
   if (!takesQuestions) return;
-  if (askers.length > 0) checklist.tick(`Questions in ${name} are accepted from ${askers.join(', ')}`);
+  if (askers.length > 0) checklist.tick(`After you /invite the app to ${name}, ${askers.join(', ')} can ask it there`);
   else checklist.warn(`Nobody may ask in ${name}`, `Pass --${ASKERS_OPTION}.`);
 }
 
