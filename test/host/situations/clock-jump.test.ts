@@ -55,8 +55,9 @@ for (const jumping of [['orchestrator'], ['general'], NODES]) {
     const listEvents = () => client.events({ limit: 50 });
     const listScheduled = async () => (await listEvents()).filter(({ kind }) => kind === 'question');
     const deliveries = [await postIssue(mesh)];
-    const isRunning = async () => (await listEvents()).filter(({ state }) => state === 'running').length === 2;
-    await waitFor('the issue and the schedule to wait for the model', isRunning, 90_000);
+    // A task's time budget is wall time, so a jump ahead ends a task that has not called the model yet.
+    const listCalls = () => model.asked.filter(({ method }) => method === 'POST');
+    await waitFor('the schedule and two tasks of the issue to call the model', () => listCalls().length === 3, 90_000);
 
     await setClocks(DAY_MS);
     deliveries.push(await postIssue(mesh));
@@ -76,8 +77,7 @@ for (const jumping of [['orchestrator'], ['general'], NODES]) {
     const events = await listEvents();
     assert.equal(events.length, deliveries.length + times);
     const stories = await Promise.all(events.map(({ eventId }) => client.explain(eventId)));
-    const calls = model.asked.filter(({ method }) => method === 'POST').map(({ body }) => JSON.stringify(body));
-    assert.ok(calls.length <= stories.flatMap(({ tasks }) => tasks).length, 'no task asks the model twice');
+    assert.ok(listCalls().length <= stories.flatMap(({ tasks }) => tasks).length, 'no task asks the model twice');
     for (const node of NODES)
       await waitFor(
         `${node} to recover`,
