@@ -33,6 +33,7 @@ export interface LoadedTemplates extends Templates {
   readonly names: readonly string[];
   /** Keyed by directory, e.g. `generals/code-review-general`. */
   readonly manifests: ReadonlyMap<string, Manifest>;
+  has(name: string): boolean;
 }
 
 /** A shipped or custom file. */
@@ -94,6 +95,7 @@ export function loadTemplates({ dir = SHIPPED_DIR, own, runs }: TemplateSources 
   return {
     names: [...names],
     manifests,
+    has: (name) => templates.has(name),
     isCustom: (folder) => customFolders.has(folder),
     hasOwnFiles: (folder) => ownFolders.has(folder),
     render: (name, context) => {
