@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import type { Server } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import * as z from 'zod';
+import { nextUuid } from './seeded-data.ts';
 
 export const SLACK_APP_ID = 'A0MINDMESH';
 
@@ -90,7 +90,7 @@ export class SocketModeServer implements SlackSocket {
 
   /** Returns the path and query of a URL that opens one connection. */
   issuePath(): string {
-    const path = `/link/?ticket=${randomUUID()}&app_id=${SLACK_APP_ID}`;
+    const path = `/link/?ticket=${nextUuid()}&app_id=${SLACK_APP_ID}`;
     this.#unusedPaths.add(path);
     return path;
   }
@@ -184,7 +184,7 @@ export class SocketModeServer implements SlackSocket {
 
   /** An attempt without a connection times out like any other. A late acknowledgement does not cancel the retry. */
   #attempt(delivery: Delivery, [delayMs, ...laterDelaysMs]: readonly number[]): void {
-    const id = randomUUID();
+    const id = nextUuid();
     const envelope = { ts: delivery.ts, isAcked: false };
     this.#envelopes.set(id, envelope);
     const attempt = delivery.attempts++;
