@@ -47,12 +47,12 @@ export const CORRECTIONS: readonly Correction[] = [
   { change: 'records: asked: is new, and older nodes cannot read it', because: QUESTIONS },
   ...['0.1.0', '0.2.0', '0.3.0', '0.4.0'].flatMap((old) =>
     Object.entries({ 'jobs.image': 'mindmesh-agent', 'jobs.editor.image': 'mindmesh-editor' }).map(([key, image]) => ({
-      change: `configuration: ${key}: default "${image}:${old}" is now "${image}:0.5.0"`,
+      change: `configuration: ${key}: default "${image}:${old}" is now "${image}:0.6.0"`,
       because: OWN_IMAGES,
     })),
   ),
   ...['0.3.0', '0.4.0'].map((old) => ({
-    change: `configuration: sandbox.jobs.helperImage: default "mindmesh:${old}" is now "mindmesh:0.5.0"`,
+    change: `configuration: sandbox.jobs.helperImage: default "mindmesh:${old}" is now "mindmesh:0.6.0"`,
     because: OWN_IMAGES,
   })),
   { change: 'parts: docs run.tag: is new, and older nodes refuse it', because: TASK_LISTS },

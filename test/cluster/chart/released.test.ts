@@ -80,7 +80,7 @@ test('chart / released / renders with the defaults of a release, which --reuse-v
   const unpacked = mkdtempSync(join(dir, 'reused-'));
   runProgram('tar', ['--extract', '--file', CHART, '--directory', unpacked]);
   const chart = join(unpacked, 'mindmesh');
-  const values = { ...HOME, image: 'mindmesh:0.5.0' };
+  const values = { ...HOME, image: 'mindmesh:0.6.0' };
   for (const released of RELEASED) {
     writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', released]));
     for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])

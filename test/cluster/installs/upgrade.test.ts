@@ -56,7 +56,7 @@ before(async () => {
   const release = await releasedInstall(NEWEST_RELEASE);
   copyFileSync(join(release, 'chart.tgz'), join(dir, 'released.tgz'));
   giveImage(join(release, 'image.tar'));
-  writeChart(join(dir, 'mindmesh-chart-0.5.0.tgz'), '0.5.0', DAEMON_IMAGE);
+  writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', DAEMON_IMAGE);
   await giveDaemonImage();
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   writeFileSync(join(dir, 'anthropic'), `${MODEL_KEY}\n`);
@@ -118,12 +118,12 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
       mkdir -p -m 700 acme/keys && cp webhook-secret acme/keys/github-webhook-secret
       ${command} ${args.join(' ')} init ${forge.url}/acme/shop --helm acme --token-file forge-token \\
         --provider anthropic --model-url ${model.url} --model-key-file anthropic
-      ${upgrade.replace('mindmesh-chart-0.5.0.tgz', 'released.tgz')} --create-namespace`);
+      ${upgrade.replace('mindmesh-chart-0.6.0.tgz', 'released.tgz')} --create-namespace`);
     await assertUpgrades('team', `${init}\n${upgrade}`);
 
     const readKeys = () => kubectl(['get', 'secrets', '-n', 'team', '-l!owner', '-ojsonpath={.items[*].data}']);
     const keys = await readKeys();
-    await type(`mkdir -p clone/acme && cp acme/*.yaml clone/acme && cp mindmesh-chart-0.5.0.tgz clone && cd clone
+    await type(`mkdir -p clone/acme && cp acme/*.yaml clone/acme && cp mindmesh-chart-0.6.0.tgz clone && cd clone
       sed -i 's/^node:/&\\n  region: north/' acme/mindmesh.yaml
       ${init}
       ${upgrade.replace(' --values acme/keys/values.yaml', '')}`);
@@ -157,6 +157,6 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     });
     const apply = (chart: string) => `set -o pipefail; helm template mindmesh ${chart} ${values} | kubectl apply -f -`;
     await type(apply('released.tgz'));
-    await assertUpgrades('ops', apply('mindmesh-chart-0.5.0.tgz'));
+    await assertUpgrades('ops', apply('mindmesh-chart-0.6.0.tgz'));
   });
 });
