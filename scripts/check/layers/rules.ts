@@ -212,6 +212,7 @@ export const LAYER_RULES: LayerRules = {
   homes: {
     '@a2a-js/sdk': ['daemon/adapters/endpoints/', 'daemon/web/http/'],
     '@discordjs/rest': ['daemon/adapters/chat/discord/'],
+    '@exodus/bytes': ['protocols/settings/text.ts'],
     '@fastify/*': ['daemon/web/http/'],
     '@kubernetes/*': ['daemon/adapters/kube/'],
     '@libp2p/*': ['daemon/adapters/mesh/'],

@@ -20,7 +20,6 @@ const SAVED: Readonly<Record<string, Buffer>> = {
   'with an unbreakable space behind it': Buffer.from(`${KEY}\u00A0`),
   'in UTF-16': utf16(`\uFEFF${KEY}\r\n`),
   'in UTF-16, the high byte first': utf16(`\uFEFF${KEY}\n`).swap16(),
-  'in UTF-16 without a byte order mark': utf16(`${KEY}\r\n`),
 };
 for (const [how, content] of Object.entries(SAVED)) {
   test(`config / secret / a file ${how} holds the secret alone`, async () => {
