@@ -26,3 +26,8 @@ export function areaBreaks(area: string, was: Area, is: Area): string[] {
     .map((name) => `${area}: ${name}: is new, and older nodes cannot read it`);
   return [...shapes, ...facts, ...strange];
 }
+
+/** Lists what `is` can no longer read of the data that `was` stored. The nodes of `was` need not read anything new. */
+export function storedBreaks(area: string, was: Area, is: Area): string[] {
+  return areaBreaks(area, { input: was.wire, facts: was.facts }, { input: is.wire, facts: is.facts });
+}

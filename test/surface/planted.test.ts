@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Area, areaBreaks } from './area.ts';
+import { type Area, areaBreaks, storedBreaks } from './area.ts';
 import { AREAS, type AreaName } from './surface.ts';
 
 interface Removal {
@@ -56,6 +56,14 @@ for (const { id, area, path, said } of REMOVALS) {
     assert.deepEqual(areaBreaks(area, released, without(released, path)), said);
   });
 }
+
+test('surface / planted / stored records may gain a type, but not lose a field', () => {
+  const records = AREAS.records();
+  assert.deepEqual(storedBreaks('records', without(records, ['wire', 'done']), records), []);
+  assert.deepEqual(storedBreaks('records', records, without(records, ['wire', 'done', 'fields', 'attempt'])), [
+    'records: done.attempt: removed',
+  ]);
+});
 
 function without(area: Area, path: readonly string[]): Area {
   const copy = structuredClone(area);

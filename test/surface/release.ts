@@ -3,10 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { checkOut } from '../../scripts/rigs/surface/checkout.ts';
-import { goldenOf, NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
-import { AREA_NAMES, releasedAreas } from './surface.ts';
+import { goldenOf, NEWEST_RELEASE, RELEASES } from '../../scripts/rigs/surface/releases.ts';
+import { AREA_NAMES, getAreaFile, STORED_AREAS } from './surface.ts';
 
 const golden = goldenOf(NEWEST_RELEASE);
 const checkout = mkdtempSync(join(tmpdir(), 'mindmesh-surface-'));
@@ -22,7 +21,7 @@ try {
   rmSync(checkout, { recursive: true });
 }
 
-for (const name of AREA_NAMES) {
-  const [newest, previous] = releasedAreas(name).reverse();
-  if (isDeepStrictEqual(newest, previous)) rmSync(join(golden, `${name}.json`));
+// The interface is compared with the newest release only.
+for (const release of RELEASES.slice(0, -1)) {
+  for (const name of AREA_NAMES) if (!STORED_AREAS.includes(name)) rmSync(getAreaFile(release, name), { force: true });
 }

@@ -1,28 +1,43 @@
 import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { areaBreaks } from './area.ts';
+import { NEWEST_RELEASE, RELEASES } from '../../scripts/rigs/surface/releases.ts';
+import { type Area, areaBreaks, storedBreaks } from './area.ts';
 import { CORRECTIONS } from './corrections.ts';
-import { AREA_NAMES, type AreaName, currentArea, releasedAreas } from './surface.ts';
+import { AREA_NAMES, type AreaName, currentArea, getAreaFile, STORED_AREAS } from './surface.ts';
 
 const current = new Map(await Promise.all(AREA_NAMES.map(async (name) => [name, await currentArea(name)] as const)));
+const readArea = (file: string) => JSON.parse(readFileSync(file, 'utf8')) as Area;
 
-function breaksIn(name: AreaName): string[] {
-  const released = releasedAreas(name);
-  assert.ok(released.length > 0, `no release has recorded ${name}`);
-  return [...new Set(released.flatMap((area) => areaBreaks(name, area, current.get(name) ?? assert.fail(name))))];
+function listNewestBreaks(name: AreaName): string[] {
+  return areaBreaks(name, readArea(getAreaFile(NEWEST_RELEASE, name)), current.get(name) ?? assert.fail(name));
 }
 
-const corrected = new Set(CORRECTIONS.map(({ change }) => change));
+function listStoredBreaks(name: AreaName): string[] {
+  const files = RELEASES.map((release) => getAreaFile(release, name)).filter(existsSync);
+  const breaks = files.flatMap((file) => storedBreaks(name, readArea(file), current.get(name) ?? assert.fail(name)));
+  return [...new Set(breaks)];
+}
+
+function assertCorrected(breaks: readonly string[]): void {
+  const uncorrected = breaks.filter((line) => !CORRECTIONS.some(({ change }) => change === line));
+  assert.deepEqual(uncorrected, [], 'this breaks the promise of docs/compatibility.md');
+}
 
 for (const name of AREA_NAMES) {
-  test(`surface / ${name} / everything released keeps its meaning`, () => {
-    const breaks = breaksIn(name).filter((line) => !corrected.has(line));
-    assert.deepEqual(breaks, [], 'people and older nodes rely on it: docs/compatibility.md says what to do');
+  test(`surface / ${name} / everything in the newest release keeps its meaning`, () => {
+    assertCorrected(listNewestBreaks(name));
+  });
+}
+
+for (const name of STORED_AREAS) {
+  test(`surface / ${name} / the stored data of every release stays readable`, () => {
+    assertCorrected(listStoredBreaks(name));
   });
 }
 
 test('surface / corrections / each one still applies and has a reason', () => {
-  const breaks = AREA_NAMES.flatMap(breaksIn);
+  const breaks = [...AREA_NAMES.flatMap(listNewestBreaks), ...STORED_AREAS.flatMap(listStoredBreaks)];
   for (const { change, because } of CORRECTIONS) {
     assert.ok(breaks.includes(change), `nothing is corrected any more by: ${change}`);
     assert.ok(because.length > 20, change);

@@ -1,6 +1,6 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { goldenOf, RELEASES } from '../../scripts/rigs/surface/releases.ts';
+import { goldenOf, type Release } from '../../scripts/rigs/surface/releases.ts';
 import type { Area } from './area.ts';
 import { commandsArea } from './derive/commands.ts';
 import { configurationArea } from './derive/configuration.ts';
@@ -19,7 +19,7 @@ import { runsArea } from './derive/runs.ts';
 import { packArea, partsArea } from './parts.ts';
 
 /**
- * Everything that people, programs and older nodes rely on, and how it is derived from the source. One file each in
+ * Everything that people, programs, other nodes and stored data rely on, and how it is derived from the source. One file each in
  * test/golden/surface/<release>/.
  */
 export const AREAS = {
@@ -42,6 +42,8 @@ export const AREAS = {
 
 export type AreaName = keyof typeof AREAS;
 export const AREA_NAMES = Object.keys(AREAS) as AreaName[];
+/** The formats of stored data, which outlives its release. All other areas are the interface. */
+export const STORED_AREAS: readonly AreaName[] = ['events', 'logs', 'marks', 'parts', 'records'];
 
 /** Returns the surface of this checkout. */
 export async function currentArea(name: AreaName): Promise<Area> {
@@ -49,10 +51,9 @@ export async function currentArea(name: AreaName): Promise<Area> {
   return packArea(name === 'parts' ? parts : await AREAS[name](), parts);
 }
 
-/** Returns the promises of each release that changed the area; the others have no file for it. */
-export function releasedAreas(name: AreaName): Area[] {
-  const files = RELEASES.map((release) => join(goldenOf(release), `${name}.json`));
-  return files.filter(existsSync).map((file) => JSON.parse(readFileSync(file, 'utf8')) as Area);
+/** Returns the file of an area. Releases before the newest have one only for a stored format that they changed. */
+export function getAreaFile(release: Release, name: AreaName): string {
+  return join(goldenOf(release), `${name}.json`);
 }
 
 export async function writeSurface(dir: string): Promise<void> {

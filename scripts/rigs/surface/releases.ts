@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
 
-export const NEWEST_RELEASE = '93038ec63';
+/** The only release whose nodes work with this build, and whose interface this build keeps. */
+export const NEWEST_RELEASE = 'a50d89703';
 
-/** Oldest first. Later versions must remain compatible with the nodes, data directories and surface of each. */
+/** Oldest first. This build must open the stored data of each. */
 export const RELEASES = [
   '1b75ea3',
   'b05bbc6',
@@ -10,6 +11,7 @@ export const RELEASES = [
   '78c75dc7',
   '59284aba',
   '7207cd8c0',
+  '93038ec63',
   NEWEST_RELEASE,
 ] as const;
 
