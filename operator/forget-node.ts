@@ -1,7 +1,6 @@
 import type { ForgetNodeRequest, ForgottenNode } from '#protocols/api/operator.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { buildEventId, comparePositions, type PeerId, PeerIdSchema, type Position } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -41,8 +40,7 @@ export async function forgetNode(
   });
   const forgotten = targets.length > 0 ? targets.map(({ peer, name }) => ({ peer, name })) : refused;
   if (forgotten.length === 0) throw new MeshError('node-running', { name: node });
-  for (const { through } of targets)
-    await journal.append({ v: WIRE_VERSION, type: 'node-forgotten', at: timestamp(runtime), through });
+  for (const { through } of targets) await journal.append({ type: 'node-forgotten', at: timestamp(runtime), through });
   for (const { peer, name } of forgotten) {
     // The audit lists actions by event, and this one has none, so it gets a synthetic id.
     const answer = { eventId: buildEventId('node', peer), subject: name };

@@ -3,7 +3,7 @@
  * milliseconds.
  */
 
-/** Version of every frame and record. A node supports this one and the one before (L3). */
+/** Version of every frame and gossip message. A node supports this one and the one before. */
 export const WIRE_VERSION = 1;
 export const OLDEST_WIRE_VERSION = 1;
 

@@ -1,7 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { GENERALS, hasTrait } from '#protocols/generals.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -112,7 +111,7 @@ export class AlertFollowUps extends Follower {
     const { journal, runtime } = this.#parts;
     const { eventId, at } = next;
     const slots = next.slots.slice(previous.slots.length).map(({ slot }) => slot);
-    const retry = { v: WIRE_VERSION, type: 'retried', at, eventId, round: 1, attempts: 0 } as const;
+    const retry = { type: 'retried', at, eventId, round: 1, attempts: 0 } as const;
     await Promise.all([next, ...slots.map((slot) => ({ ...retry, slot }))].map((record) => journal.append(record)));
     runtime.log.info({ eventId, slots }, 'reopened an alert, because its cluster can investigate it now');
   }

@@ -1,6 +1,5 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import type { Adviser, RecordBuilder } from '#roles/orchestrator/adviser.ts';
 import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import { type CommandOf, type CommentCommand, isRouted, listEventCommands } from '#roles/policy/commands.ts';
@@ -34,18 +33,17 @@ export class PeopleCommands implements Adviser {
     const { tables } = this.#parts;
     const restated = restateCommands(event, this.#options, tables);
     if (restated !== undefined)
-      return async (at) =>
-        getRow(tables, 'ids', restated.id) ? [] : [{ v: WIRE_VERSION, type: 'event', at, event: restated }];
+      return async (at) => (getRow(tables, 'ids', restated.id) ? [] : [{ type: 'event', at, event: restated }]);
     const commands = listEventCommands(event).filter(({ name }) => canActorUse(name, event, tables, this.#options));
     if (commands.length === 0 && listOverrideCommands(event).length === 0) return undefined;
     return async (at) => {
-      const records: MeshRecord[] = [];
+      const records: NewRecord[] = [];
       for (const command of commands) records.push(...(await this.#execute(event, command, at)));
       return [...records, ...(await buildOverrideRecords(event, { at, approvers: this.#options }, this.#parts))];
     };
   }
 
-  async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly MeshRecord[]> {
+  async #execute(event: MeshEvent, command: CommentCommand, at: number): Promise<readonly NewRecord[]> {
     // Overrides have their own, stricter check of the permission.
     if (isRouted(command) || command.name === 'override') return [];
     switch (command.name) {
@@ -62,7 +60,7 @@ export class PeopleCommands implements Adviser {
     }
   }
 
-  #buildForgetRecords(event: MeshEvent, id: string, at: number): MeshRecord[] {
+  #buildForgetRecords(event: MeshEvent, id: string, at: number): NewRecord[] {
     const row = getLessonRow(event, id, this.#parts.tables);
     return row === undefined || row.forgotten ? [] : [buildForgetRecord(row.lesson, { by: event.actor, at })];
   }
@@ -72,9 +70,9 @@ export class PeopleCommands implements Adviser {
     { id, subject, actor: by }: MeshEvent,
     command: CommandOf<'pause' | 'resume' | 'cancel' | 'steer'>,
     at: number,
-  ): Promise<MeshRecord[]> {
+  ): Promise<NewRecord[]> {
     const order = { order: command.name, by, at, ...(command.name === 'steer' && { text: command.text }) };
-    const records: MeshRecord[] = [];
+    const records: NewRecord[] = [];
     for (const eventId of await loadOpenSubjectEventIds(subject, this.#parts.tables)) {
       if (eventId === id) continue;
       const history = await loadEventHistory(eventId, this.#parts);

@@ -1,8 +1,8 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
 import type { OverrideRecord } from '#protocols/records/override-record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import {
   OVERRIDE_REFUSED,
   type OverrideLookup,
@@ -29,18 +29,25 @@ export function buildRefusalRecord(
   { id: eventId, subject, actor }: MeshEvent,
   refusals: readonly OverrideRefusal[],
   at: number,
-): ActionRecord {
+): NewRecord<ActionRecord> {
   const action = { actionId: deriveRefusalId(eventId), actionType: OVERRIDE_REFUSED.type, payload: { refusals } };
   const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor };
-  return { v: WIRE_VERSION, type: 'action', at, ...source, ...action };
+  return { type: 'action', at, ...source, ...action };
 }
 
 /** Returns the line of the audit for an override, whose own record has another type. */
-export function buildAuditRecord({ subject, eventId, at, target, by, reason }: OverrideRecord): ActionRecord {
+export function buildAuditRecord({
+  subject,
+  eventId,
+  at,
+  target,
+  by,
+  reason,
+}: NewRecord<OverrideRecord>): NewRecord<ActionRecord> {
   const actionType = 'remark' in target ? 'finding_overridden' : 'check_overridden';
   const actionId = `act-${computeDigest([eventId, SLOT, actionType, ...Object.values(target)], 20)}`;
   const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor: by };
-  return { v: WIRE_VERSION, type: 'action', at, ...source, actionId, actionType, payload: { by, reason, ...target } };
+  return { type: 'action', at, ...source, actionId, actionType, payload: { by, reason, ...target } };
 }
 
 function deriveRefusalId(eventId: EventId): string {

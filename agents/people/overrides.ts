@@ -1,9 +1,8 @@
 import { type EffectKey, sharedKey } from '#protocols/effects/effects.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { OverrideRecord } from '#protocols/records/override-record.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import type { OverrideFacts, OverrideLookup, OverrideRefusal } from '#protocols/work/override.ts';
 import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
 import { canUseCommand } from '#roles/policy/commands.ts';
@@ -25,7 +24,7 @@ export async function buildOverrideRecords(
   event: MeshEvent,
   { at, approvers }: { readonly at: number; readonly approvers: ApproverOptions },
   parts: EventHistoryParts,
-): Promise<readonly MeshRecord[]> {
+): Promise<readonly NewRecord[]> {
   const commands = listOverrideCommands(event);
   if (commands.length === 0) return [];
   const facts = authorize(event, getOverrideLookup(event.id, parts.tables), approvers);
@@ -36,7 +35,7 @@ export async function buildOverrideRecords(
   const source = { subject: event.subject, by: event.actor, eventId: event.id, decidedAt: at };
   const overrides = decisions
     .filter((decision) => 'target' in decision)
-    .map((decision): OverrideRecord => ({ v: WIRE_VERSION, type: 'override', at, ...source, ...decision }))
+    .map((decision): NewRecord<OverrideRecord> => ({ type: 'override', at, ...source, ...decision }))
     .flatMap((override) => [override, buildAuditRecord(override)]);
   return refusals.length === 0 ? overrides : [...overrides, buildRefusalRecord(event, refusals, at)];
 }

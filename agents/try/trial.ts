@@ -9,6 +9,7 @@ import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { buildEventId, buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import type { TrialControl, TrialOrder } from '#protocols/wire/trial-frames.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
@@ -73,7 +74,7 @@ export class Trial {
     const { signal, onProgress } = this.#control;
     const context = this.#createContext(event, isForced);
     const audited: Promise<unknown>[] = [];
-    const audit = (record: ActionRecord | undefined) => {
+    const audit = (record: NewRecord<ActionRecord> | undefined) => {
       if (record === undefined || signal.aborted) return;
       audited.push(journal.append({ ...record, conversationId: event.subject, actor: by }));
     };
@@ -84,7 +85,7 @@ export class Trial {
         ? event.repository || 'its schedule'
         : `${event.subject} (${event.kind}, ${event.id})`;
     onProgress(`Running ${file.name} for ${about} on ${self.name} in ${self.cluster}`);
-    const onActions = (actions: readonly ActionRecord[]) => {
+    const onActions = (actions: readonly NewRecord<ActionRecord>[]) => {
       for (const action of actions.filter(({ actionType }) => ['tool', 'tool-refused'].includes(actionType))) {
         audit({ ...action, actionType: `trial-${action.actionType}` });
         this.#noteToolCall(action);
@@ -115,7 +116,7 @@ export class Trial {
     };
   }
 
-  #noteToolCall({ payload }: ActionRecord): void {
+  #noteToolCall({ payload }: NewRecord<ActionRecord>): void {
     const { tool, arguments: args, outcome, said } = asObject(payload);
     this.#toolCalls.push({ tool: String(tool), arguments: String(args), outcome: String(outcome) });
     const problem = said === undefined ? '' : ` ${said}`;

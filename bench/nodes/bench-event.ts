@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 
 export type EventRecord = Extract<MeshRecord, { type: 'event' }>;
 
@@ -60,5 +60,5 @@ function recordOf(name: string, filling: string): EventRecord {
     correlationid: id,
     data: { facts: { filling } },
   };
-  return { v: WIRE_VERSION, type: 'event', at: Date.now(), event };
+  return withVersion({ type: 'event', at: Date.now(), event });
 }

@@ -25,6 +25,6 @@ export async function watchReturn({ node, alert, results }: ReturnJob, { replica
       if (isReady) resolve(monotonicMs());
     }),
   );
-  await replica.append({ v: 1, type: 'event', at: Date.now(), event: alert });
+  await replica.append({ type: 'event', at: Date.now(), event: alert });
   return { readyAt, firstResultAt: await firstResult, alertResultAt: await alertResult, settledAt: await last };
 }

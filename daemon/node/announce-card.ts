@@ -1,4 +1,3 @@
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Core } from './core.ts';
 
@@ -8,5 +7,5 @@ import type { Core } from './core.ts';
  */
 export async function announceCard({ card, announcer, replica, runtime }: Core): Promise<void> {
   announcer.changed();
-  await replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card: structuredClone(card) });
+  await replica.append({ type: 'card', at: timestamp(runtime), card: structuredClone(card) });
 }

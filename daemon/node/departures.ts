@@ -1,4 +1,3 @@
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { SightingRecorder } from '#roles/membership/sighting-recorder.ts';
 import type { Core } from './core.ts';
@@ -11,7 +10,7 @@ import type { LifecycleStep } from './lifecycle.ts';
 export function createGoodbyeStep({ replica, card, runtime, store }: Core): LifecycleStep {
   const stop = async () => {
     if (store.damage.problem !== undefined) return;
-    await replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, isGoodbye: true });
+    await replica.append({ type: 'card', at: timestamp(runtime), card, isGoodbye: true });
   };
   return { name: 'goodbye', stop };
 }

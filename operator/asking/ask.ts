@@ -2,7 +2,6 @@ import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '#protoco
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { createRootEvent } from '#protocols/events/root-event.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -48,7 +47,7 @@ export async function ask(
   const { asked, absent } = resolveRequest(request, self, listAddressees(facts));
   const at = timestamp(runtime);
   const event = createQuestionEvent(request, asked, { org: self.org, at, ...context });
-  await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+  await journal.append({ type: 'event', at, event });
   return { eventId: event.id, asked: asked.map(formatAddressee), notAsked: absent.map(describeAbsence) };
 }
 

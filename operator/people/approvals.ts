@@ -8,8 +8,7 @@ import { findApprovalRound } from '#agents/develop/tables/rounds.ts';
 import type { Page, PageQuery } from '#protocols/api/page.ts';
 import type { ApprovalLine, ApprovalRequest } from '#protocols/api/people.ts';
 import { MeshError } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { describeWaiverObstacle, parseBrief } from '#protocols/work/proposal.ts';
 import { isHashPrefix, issueTextHash, MIN_HASH_PREFIX } from '#roles/policy/text-hash.ts';
@@ -89,7 +88,7 @@ export class Approvals {
       ...(round > 0 && { round }),
       ...(plan && { plan: computePlanHash(plan) }),
     };
-    const records: MeshRecord[] = [{ v: WIRE_VERSION, type: 'approval', at, ...approval }];
+    const records: NewRecord[] = [{ type: 'approval', at, ...approval }];
     if (verdict === 'approved' && ready?.textHash === line.textHash)
       records.push(await this.#buildEvent(ready, by, at));
     // In one commit: after a crash in between, the text would be neither pending nor built.
@@ -141,13 +140,13 @@ export class Approvals {
   }
 
   /** The event notifies the owning orchestrator, and may start development. */
-  async #buildEvent(conversation: ConversationRow, by: string, at: number): Promise<MeshRecord> {
+  async #buildEvent(conversation: ConversationRow, by: string, at: number): Promise<NewRecord> {
     const { runtime, org, addresses } = this.#parts;
     const { textHash } = conversation;
     const { event: last } = await loadEventHistory(conversation.eventId, this.#parts);
     const source = addresses.repositoryUrl(conversation.repo_full_name);
     const event = createApprovalEvent({ conversation, source, textHash, by, at, org, unique: runtime.ulid(), last });
-    return { v: WIRE_VERSION, type: 'event', at, event };
+    return { type: 'event', at, event };
   }
 
   /** Returns each text once: requests of agents, and issues that are ready and wait for a member. */

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { asObject } from '#lib/json.ts';
 import type { OperatorAction } from '#protocols/api/endpoint.ts';
 import { buildSlotId, computeDigest, EventIdSchema } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
@@ -42,8 +42,7 @@ export async function recordOperatorAction(
   if (!target.success) return;
   const { eventId, subject = (await loadEventHistory(eventId, parts)).event?.subject } = target.data;
   const { journal, runtime } = parts;
-  const record: ActionRecord = {
-    v: WIRE_VERSION,
+  const record: NewRecord<ActionRecord> = {
     type: 'action',
     at: timestamp(runtime),
     eventId,

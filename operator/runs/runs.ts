@@ -3,7 +3,6 @@ import type { Page } from '#protocols/api/page.ts';
 import type { RunLine, RunOutputQuery, RunRequestResult, RunsQuery } from '#protocols/api/run.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { abbreviatesId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { deriveRunId, type RunPhase, type RunTask } from '#protocols/work/run.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -43,7 +42,7 @@ export class RunService {
     const { journal, runtime, org, forges } = this.#parts;
     const at = timestamp(runtime);
     const event = createRunEvent(task, { by, at, org, forges, unique: runtime.ulid() });
-    await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+    await journal.append({ type: 'event', at, event });
     return { eventId: event.id, branch: deriveRunBranch(task, event.time) };
   }
 

@@ -9,7 +9,6 @@ import {
   resolveShortId,
   type SlotId,
 } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -155,7 +154,7 @@ export class DeadLetters {
 
   async #write(eventId: EventId, orders: readonly DeadLetterOrder[]): Promise<DeadLetterChange> {
     const { journal, runtime } = this.#parts;
-    const common = { v: WIRE_VERSION, at: timestamp(runtime), eventId } as const;
+    const common = { at: timestamp(runtime), eventId } as const;
     await Promise.all(orders.map((fields) => journal.append({ ...common, ...fields })));
     return { eventId, slots: orders.map((fields) => fields.slot) };
   }

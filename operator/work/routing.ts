@@ -5,7 +5,7 @@ import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { resolveGeneralName } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { type RoleName, WIRE_VERSION } from '#protocols/names.ts';
+import type { RoleName } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
@@ -65,7 +65,7 @@ export class RoutingService {
     const event = createReplayEvent(original, { unique: runtime.ulid(), ...general });
     // A real replay must not depend on another node.
     const route = dryRun || this.#hasRole('orchestrator') ? await this.#testRoute(event) : undefined;
-    if (!dryRun) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    if (!dryRun) await journal.append({ type: 'event', at: timestamp(runtime), event });
     return {
       ...(!dryRun && { eventId: event.id }),
       causationid: original.id,

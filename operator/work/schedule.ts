@@ -6,7 +6,6 @@ import { TEXT_LIMITS } from '#protocols/events/event-constants.ts';
 import { createRootEvent } from '#protocols/events/root-event.ts';
 import { DEVELOPER } from '#protocols/generals.ts';
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -72,7 +71,7 @@ export async function schedule(
   });
   const cancel = runtime.after(DECISION_TIMEOUT_MS, () => decided.resolve());
   try {
-    await journal.append({ v: WIRE_VERSION, type: 'event', at, event });
+    await journal.append({ type: 'event', at, event });
     await decided.promise;
   } finally {
     unsubscribe();

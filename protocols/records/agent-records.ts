@@ -1,12 +1,12 @@
 import * as z from 'zod';
 import { EffectKeySchema } from '../effects/effects.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { WIRE_VERSION } from '../names.ts';
+import { RecordVersionSchema } from './version.ts';
 
 /**
  * Records about the work of agents: their costs, actions, conversations and code, and people's approvals and orders.
  */
-const commonFields = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
+const commonFields = { v: RecordVersionSchema, at: z.int().nonnegative() };
 const taskFields = { ...commonFields, eventId: EventIdSchema, slot: SlotIdSchema };
 const count = z.int().nonnegative();
 

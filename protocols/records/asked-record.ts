@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { WIRE_VERSION } from '../names.ts';
+import { RecordVersionSchema } from './version.ts';
 
 /** A task asks another general. Generals write no events, so an orchestrator turns this into the event `child` (W11). */
 export const AskedRecordSchema = z.object({
-  v: z.literal(WIRE_VERSION),
+  v: RecordVersionSchema,
   at: z.int().nonnegative(),
   type: z.literal('asked'),
   eventId: EventIdSchema,

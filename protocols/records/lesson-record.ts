@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { WIRE_VERSION } from '../names.ts';
+import { RecordVersionSchema } from './version.ts';
 
 export const LESSON_LIMITS = { textChars: 500, paths: 5, pathChars: 200, perRepository: 100 } as const;
 export const LESSON_ID_DIGITS = 8;
@@ -25,7 +25,7 @@ export type Lesson = z.infer<typeof LessonSchema>;
 
 /** A lesson, or its tombstone (`forgotten`, without text), which is final. Rewritten to outlive the retention (L10). */
 export const LessonRecordSchema = LessonSchema.extend({
-  v: z.literal(WIRE_VERSION),
+  v: RecordVersionSchema,
   type: z.literal('lesson'),
   at,
   forgotten: z.object({ by: z.string(), at }).optional(),

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
-import { WIRE_VERSION } from '../names.ts';
 import { ExposureSchema } from './experiment-records.ts';
+import { RecordVersionSchema } from './version.ts';
 
 /**
  * Possible outcomes of a remark. Each occurs at most once, and they are not exclusive. `rejected`: dropped by the
@@ -50,7 +50,7 @@ export function findProofResult({ outcomes }: RemarkOutcomes): ProofResult | und
 
 /** Records about one remark are merged, so any node may repeat what another has recorded. */
 export const OutcomesRecordSchema = z.object({
-  v: z.literal(WIRE_VERSION),
+  v: RecordVersionSchema,
   at,
   type: z.literal('outcomes'),
   remarks: z.array(RemarkOutcomesSchema),

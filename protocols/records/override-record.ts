@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema } from '../ids.ts';
-import { WIRE_VERSION } from '../names.ts';
+import { RecordVersionSchema } from './version.ts';
 
 export const OVERRIDE_LIMITS = { reasonChars: 300, perPullRequest: 200 } as const;
 
@@ -28,7 +28,7 @@ export const OverrideFieldsSchema = z.object({
 
 /** Repeated to outlive the retention (L10). */
 export const OverrideRecordSchema = OverrideFieldsSchema.extend({
-  v: z.literal(WIRE_VERSION),
+  v: RecordVersionSchema,
   type: z.literal('override'),
   at,
   subject: z.string(),

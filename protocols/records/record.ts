@@ -8,7 +8,6 @@ import { EffectKeySchema, EffectRefSchema, EffectTargetSchema } from '../effects
 import { errorMessage } from '../errors.ts';
 import { MeshEventSchema } from '../events/event.ts';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
-import { WIRE_VERSION } from '../names.ts';
 import { NodeCardSchema } from '../presence.ts';
 import { AuthorPermissionSchema, PERMISSIONS } from '../repositories/permission.ts';
 import { ResultSchema } from '../work/result.ts';
@@ -27,13 +26,14 @@ import {
   RunEndedRecordSchema,
   RunRequestedRecordSchema,
 } from './run-records.ts';
+import { RecordVersionSchema } from './version.ts';
 
 /**
  * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,
  * and skip, count and report those that they cannot read (L3). Times are wall-clock milliseconds: informational, never
  * used for decisions.
  */
-const commonFields = { v: z.literal(WIRE_VERSION), at: z.int().nonnegative() };
+const commonFields = { v: RecordVersionSchema, at: z.int().nonnegative() };
 const taskFields = { ...commonFields, eventId: EventIdSchema, slot: SlotIdSchema };
 
 /** Number of records of each log, by peer and epoch. */
@@ -473,6 +473,9 @@ export const RecordSchema = z.discriminatedUnion('type', [
 ]);
 export type MeshRecord = z.infer<typeof RecordSchema>;
 export type RecordType = MeshRecord['type'];
+
+/** A record before it is written. The journal adds the version. */
+export type NewRecord<R extends MeshRecord = MeshRecord> = R extends unknown ? Omit<R, 'v'> : never;
 
 export const parseRecord = createParser(RecordSchema);
 

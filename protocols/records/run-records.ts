@@ -2,15 +2,15 @@ import * as z from 'zod';
 import { BlobNameSchema } from '../blob.ts';
 import { TrustSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { WIRE_VERSION } from '../names.ts';
 import { LastPrSchema, RUN_KINDS, RUN_OUTCOMES, RunTaskSchema } from '../work/run.ts';
+import { RecordVersionSchema } from './version.ts';
 
 /**
  * Fields of every record about a run. Event and slot identify the run (`deriveRunId`); `attempt` numbers its jobs, and
  * the highest wins (E1).
  */
 const runFields = {
-  v: z.literal(WIRE_VERSION),
+  v: RecordVersionSchema,
   at: z.int().nonnegative(),
   eventId: EventIdSchema,
   slot: SlotIdSchema,

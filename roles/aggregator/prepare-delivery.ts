@@ -1,7 +1,8 @@
 import { errorMessage } from '#protocols/errors.ts';
-import { LIMITS, WIRE_VERSION } from '#protocols/names.ts';
+import { LIMITS } from '#protocols/names.ts';
 import { encodeRecord } from '#protocols/records/encode-record.ts';
-import type { EventRecord } from '#protocols/records/record.ts';
+import type { EventRecord, NewRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest } from '../ports/ingest.ts';
 import { readDelivery } from './delivery.ts';
 
@@ -18,8 +19,8 @@ export function prepareDelivery(request: DeliveryRequest, options: DeliveryOptio
 }
 
 /** Returns the record of a delivery. @param at wall-clock milliseconds */
-export function toEventRecord({ event, mac, act, alerts }: EventDelivery, at: number): EventRecord {
-  return { v: WIRE_VERSION, type: 'event', at, event, mac, ...(act && { act }), ...(alerts && { alerts }) };
+export function toEventRecord({ event, mac, act, alerts }: EventDelivery, at: number): NewRecord<EventRecord> {
+  return { type: 'event', at, event, mac, ...(act && { act }), ...(alerts && { alerts }) };
 }
 
 /**
@@ -29,7 +30,7 @@ export function toEventRecord({ event, mac, act, alerts }: EventDelivery, at: nu
  */
 export function encodeDelivery(delivery: Delivery, at: number): Delivery {
   if (delivery.status !== 'event') return delivery;
-  const bytes = encodeRecord(toEventRecord(delivery, at));
+  const bytes = encodeRecord(withVersion(toEventRecord(delivery, at)));
   if (bytes.length > LIMITS.recordBytes) {
     return {
       status: 'refused',

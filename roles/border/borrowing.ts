@@ -8,7 +8,6 @@ import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import type { EventId, SlotId, TaskId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import {
   type BorderReply,
   type BorderRequest,
@@ -336,7 +335,7 @@ async function storePatch(
   const { eventId, slot } = assignment;
   const attempt = (getRow(tables, 'runs', tableKey(eventId, slot))?.attempt ?? 0) + 1;
   const blob = await blobs.keep(bytes, eventId);
-  const common = { v: WIRE_VERSION, at: timestamp(runtime), eventId, slot, attempt } as const;
+  const common = { at: timestamp(runtime), eventId, slot, attempt } as const;
   await journal.append({ ...common, type: 'run-ended', outcome: 'done', patch: blob });
   return deriveRunId(eventId, slot);
 }

@@ -1,6 +1,5 @@
 import type { EffectKey, EffectRef, EffectTarget } from '#protocols/effects/effects.ts';
 import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import type { Journal } from '../ports/store/journal.ts';
@@ -94,7 +93,7 @@ export class LogLedger implements EffectLedger {
   }
 
   #recordHeader() {
-    return { v: WIRE_VERSION, at: timestamp(this.#parts.runtime) } as const;
+    return { at: timestamp(this.#parts.runtime) } as const;
   }
 }
 

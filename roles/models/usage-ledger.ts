@@ -1,6 +1,6 @@
 import { errorMessage } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { ModelClass, UsageRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Spender } from '../ports/models/model.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
@@ -52,8 +52,7 @@ export class UsageLedger {
 
   async #append({ eventId, slot, general, repository }: Spender, spent: CallUsage): Promise<void> {
     const { provider, model, modelClass, tokens, amount } = spent;
-    const record: UsageRecord = {
-      v: WIRE_VERSION,
+    const record: NewRecord<UsageRecord> = {
       type: 'usage',
       at: timestamp(this.#parts.runtime),
       eventId,

@@ -1,6 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, SlotId } from '#protocols/ids.ts';
-import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { DistributionRecord, MeshRecord, NewRecord } from '#protocols/records/record.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
 import type { EventStanding } from '../policy/definitions/rule.ts';
 import type { Task } from '../replica/tables/event-history.ts';
@@ -31,7 +31,7 @@ export interface DecisionDraft {
 export type Advice = Partial<DistributionRecord> & { readonly routing?: RoutingResult };
 
 /** `at` is when the event arrived, so that a repeat builds the same records. */
-export type RecordBuilder = (at: number) => Promise<readonly MeshRecord[]>;
+export type RecordBuilder = (at: number) => Promise<readonly NewRecord[]>;
 
 export type SupersededSlot = readonly [slot: SlotId, by: EventId];
 

@@ -1,6 +1,5 @@
 import { errorMessage } from '#protocols/errors.ts';
 import { compareText, type EventId, EventIdSchema } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { DelayQueue } from '../background/delay-queue.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -105,7 +104,7 @@ export class EventReopener {
     runtime.log.info({ eventId, slot }, 'reopened an event that ended before its task was done');
     const at = timestamp(runtime);
     const attempts = retried?.attempts ?? 0;
-    await journal.append({ v: WIRE_VERSION, type: 'retried', at, eventId, slot, round: round + 1, attempts });
+    await journal.append({ type: 'retried', at, eventId, slot, round: round + 1, attempts });
   }
 }
 

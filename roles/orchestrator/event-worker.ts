@@ -2,9 +2,9 @@ import { omitUndefined } from '#lib/omit-undefined.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, type EventId, type SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { isSlotOfGeneral } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { timestamp } from '#protocols/time.ts';
 import { getPlan } from '../policy/alerts.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
@@ -209,7 +209,7 @@ export class EventWorker {
       const task = history.tasks.find((each) => each.slot === slot);
       if (task === undefined || isEnded(task)) continue;
       const round = ending.type === 'dead' && task.round > 0 && { round: task.round };
-      return { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId: event.id, slot, ...ending, ...round };
+      return withVersion({ at: timestamp(this.#parts.runtime), eventId: event.id, slot, ...ending, ...round });
     }
     return undefined;
   }
@@ -273,7 +273,7 @@ export class EventWorker {
   }
 
   #buildSettled(eventId: EventId, outcome: EventOutcome): Extract<MeshRecord, { type: 'settled' }> {
-    return { v: WIRE_VERSION, type: 'settled', at: timestamp(this.#parts.runtime), eventId, outcome };
+    return withVersion({ type: 'settled', at: timestamp(this.#parts.runtime), eventId, outcome });
   }
 
   /** An operator's retry restarts the deadline. */

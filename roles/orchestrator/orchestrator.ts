@@ -3,7 +3,6 @@ import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { UNROUTED_GENERAL } from '#protocols/generals.ts';
 import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { DistributionRecord, GeneralStatusRecord, KeptRecord } from '#protocols/records/record.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
 import type { Note } from '#protocols/work/dispatch.ts';
@@ -213,7 +212,6 @@ export class Orchestrator {
       throw new MeshError('general-unknown', { general, cluster });
     }
     await this.#parts.journal.append({
-      v: WIRE_VERSION,
       type: 'general-status',
       at: timestamp(this.#parts.runtime),
       cluster,
@@ -231,7 +229,7 @@ export class Orchestrator {
     const decision = this.#waits.begin(event.id, this.ownerOf(event.subject));
     try {
       if (getRow(tables, 'ids', event.id) === undefined) {
-        await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(this.#parts.runtime), event });
+        await journal.append({ type: 'event', at: timestamp(this.#parts.runtime), event });
       }
       const { distribution } = await loadEventHistory(event.id, { journal, tables });
       return distribution ?? (await decision.record);

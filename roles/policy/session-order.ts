@@ -1,7 +1,6 @@
 import type { EventId, SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { SessionOrderRecord } from '#protocols/records/agent-records.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 
 /** An order from a person to a session. */
 export interface SessionOrder extends Pick<SessionOrderRecord, 'order' | 'by'> {
@@ -23,9 +22,9 @@ export interface OrderedTask {
 export function buildOrderRecords(
   { eventId, slot, round }: OrderedTask,
   { order, by, at, text }: SessionOrder,
-): MeshRecord[] {
-  const base = { v: WIRE_VERSION, at, eventId, slot } as const;
-  const orderRecord: MeshRecord = { ...base, type: 'session-order', order, by, text };
+): NewRecord[] {
+  const base = { at, eventId, slot } as const;
+  const orderRecord: NewRecord = { ...base, type: 'session-order', order, by, text };
   if (order !== 'cancel') return [orderRecord];
   return [
     orderRecord,

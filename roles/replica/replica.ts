@@ -2,7 +2,8 @@ import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { Epoch, EventId, LogId, PeerId, Position } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { SignedHead } from '#protocols/records/log-chain.ts';
-import type { DecodedRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { DecodedRecord, NewRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import type { WriterCredentials } from '../ports/orgs/writer-credentials.ts';
 import type { Identity, Meter, Runtime } from '../ports/runtime.ts';
@@ -215,9 +216,10 @@ export class Replica implements Journal {
     if (this.#rows.size > 0) await this.#flush();
   }
 
-  async append(record: MeshRecord, encoded?: Uint8Array): Promise<Position> {
+  async append(written: NewRecord, encoded?: Uint8Array): Promise<Position> {
     this.#assertRunning();
     const { runtime } = this.#parts;
+    const record = withVersion(written);
     const dated = encoded === undefined ? ensureLaterTimestamp(record, this.#rows, runtime.wall()) : record;
     const items = this.#own.add(dated, encoded);
     const last = items[items.length - 1] as (typeof items)[number];
@@ -228,8 +230,8 @@ export class Replica implements Journal {
   }
 
   /** Whether this node's credential allows a record (T2). */
-  mayAppend(record: MeshRecord): boolean {
-    return this.writers.ownProblem(record, this.#own.log) === undefined;
+  mayAppend(record: NewRecord): boolean {
+    return this.writers.ownProblem(withVersion(record), this.#own.log) === undefined;
   }
 
   /**
@@ -289,7 +291,7 @@ export class Replica implements Journal {
     return this.#arriving.has(id);
   }
 
-  beforeCommit(listener: (entries: readonly CommittedRecord[]) => readonly MeshRecord[]): void {
+  beforeCommit(listener: (entries: readonly CommittedRecord[]) => readonly NewRecord[]): void {
     this.#writer.beforeCommit(listener);
   }
 

@@ -1,6 +1,7 @@
 import { effectKey } from '../../protocols/effects/effects.ts';
 import { buildEventId, buildSlotId, type PeerId, type Position } from '../../protocols/ids.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { MeshRecord, NewRecord } from '../../protocols/records/record.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 import type { TableName } from '../../protocols/tables/tables.ts';
 import { type AssembledEffects, assembleEffects } from '../../roles/effects/assemble.ts';
 import type { EffectLedger } from '../../roles/effects/ledger.ts';
@@ -201,7 +202,8 @@ export class EffectNodes {
     });
   }
 
-  #append(node: Node, record: MeshRecord): Position {
+  #append(node: Node, written: NewRecord): Position {
+    const record = withVersion(written);
     const own = node.memory.stored.filter(({ position }) => position.origin === node.peer);
     const stored = { position: { origin: node.peer, epoch: epochNumber(node.boot), seq: own.length }, record };
     node.memory.add(stored);

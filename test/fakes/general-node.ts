@@ -4,7 +4,9 @@ import type { HandlerParts } from '../../agents/handlers.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
+import type { NewRecord } from '../../protocols/records/record.ts';
 import { decodeRecord, type MeshRecord } from '../../protocols/records/record.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 import type { Note, Offer } from '../../protocols/work/dispatch.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import { type BorrowedGenerals, General } from '../../roles/general/general.ts';
@@ -111,7 +113,7 @@ export async function bootGeneral(options: BootOptions = {}) {
   await replica.start();
   const notes: { readonly to: string; readonly note: Note }[] = [];
   const rights = options.rights ?? (options.borrowed || options.applied ? ALL_GENERALS : rightsOf(card));
-  const journal = mortal(replica, options.death, (record) => assertCounts(record, rights));
+  const journal = mortal(replica, options.death, (record) => assertCounts(withVersion(record), rights));
   const adapters = options.adapters ?? (options.world && { comment: options.world.adapter() });
   const effects = adapters && assembleEffects({ self: card.peer }, { adapters, journal, tables: disk, runtime, meter });
   const defaults = defaultParts(card);
@@ -179,7 +181,7 @@ export type GeneralNode = Awaited<ReturnType<typeof bootGeneral>>;
 function mortal(
   replica: Replica,
   death: Death | undefined,
-  check: (record: MeshRecord) => void,
+  check: (record: NewRecord) => void,
 ): Journal & { die(): void; isAlive(): boolean } {
   let isAlive = true;
   let count = 0;

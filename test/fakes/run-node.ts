@@ -2,6 +2,7 @@ import { RunController } from '../../agents/runs/controller/controller.ts';
 import { RunDriver, type RunDriverParts } from '../../agents/runs/controller/driver.ts';
 import { RunLeadership } from '../../agents/runs/controller/run-leadership.ts';
 import { buildNextRequest } from '../../agents/runs/queries/run-request.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 import { findRecordProblem } from '../../roles/policy/record-rights.ts';
 import type { JobSpec } from '../../roles/ports/runs/jobs.ts';
 import type { Journal } from '../../roles/ports/store/journal.ts';
@@ -46,7 +47,7 @@ export async function runNode(options: RunNodeOptions = {}) {
     read: (position) => replica.read(position),
     onCommit: (listener) => replica.onCommit(listener),
     append: (record) => {
-      assertCounts(record, rights);
+      assertCounts(withVersion(record), rights);
       return replica.append(record);
     },
   };

@@ -214,7 +214,7 @@ export class SimMesh {
   async #start(node: SimNode): Promise<void> {
     await node.boot.replica.start();
     // The card comes first, because absent nodes are remembered by it.
-    await node.boot.replica.append({ v: 1, type: 'card', at: Math.round(node.runtime.wall()), card: node.card });
+    await node.boot.replica.append({ type: 'card', at: Math.round(node.runtime.wall()), card: node.card });
     await node.boot.orchestrator?.start();
     node.boot.announcer.start();
     await this.#connect(node);

@@ -28,7 +28,7 @@ async function returnTo(events: readonly MeshEvent[], options: Partial<Orchestra
   const { boot, runtime } = await mesh.add('orc', { roles: ['orchestrator'] });
   await mesh.advance(3_000);
   const at = Math.round(runtime.wall());
-  await Promise.all(events.map((event) => boot.replica.append({ v: 1, type: 'event', at, event })));
+  await Promise.all(events.map((event) => boot.replica.append({ type: 'event', at, event })));
   await mesh.advance(1_000);
   const revised: string[] = [];
   boot.replica.onCommit((entries) => {
@@ -66,7 +66,7 @@ test('backlog / it shrinks while new events keep the queue of the general full',
   const { boot, runtime } = mesh.node('orc');
   const fresh = Array.from({ length: 2 * MAX_QUEUED_TASKS }, (_, i) => eventAbout(`acme/new#${i}`));
   const at = Math.round(runtime.wall());
-  await Promise.all(fresh.map((event) => boot.replica.append({ v: 1, type: 'event', at, event })));
+  await Promise.all(fresh.map((event) => boot.replica.append({ type: 'event', at, event })));
   await mesh.until('the first new event starts', () => started().includes(fresh[0]?.id ?? assert.fail()), MINUTE_MS);
   assert.equal(revised.length, BACKLOG);
 });

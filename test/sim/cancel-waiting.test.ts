@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildSlotId, type EventId } from '../../protocols/ids.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 import { buildOrderRecords } from '../../roles/policy/session-order.ts';
 import { selectTasksForOrder } from '../../roles/replica/queries/session-orders.ts';
 import type { SimMesh } from '../fakes/sim-mesh.ts';
@@ -16,7 +17,7 @@ async function cancelWaiting(slots: readonly string[]): Promise<{ readonly mesh:
   await mesh.until('both wait', async () => (await mesh.story(id)).distribution?.waiting.length === 2);
   for (const task of selectTasksForOrder(await mesh.story(id), 'cancel').filter(({ slot }) => slots.includes(slot))) {
     for (const record of buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 1 }))
-      await mesh.append('desk', record);
+      await mesh.append('desk', withVersion(record));
   }
   return { mesh, id };
 }

@@ -59,14 +59,14 @@ export function createEchoMesh() {
     const liveMembers = () => roster.members().flatMap(({ peer }) => (peer === self ? [] : peer));
     const status = () => ({ ready: true, load: general.load() });
     await replica.start();
-    await replica.append({ v: 1, type: 'card', at: runtime.wall(), card });
+    await replica.append({ type: 'card', at: runtime.wall(), card });
     network.dial(self);
     new LogSync({ self }, { ...base, replica, liveMembers }).start();
     new Announcer({ self: card }, { ...parts, status, epoch: () => replica.epoch }).start();
     await orchestrator?.start();
     await general.start();
     return {
-      emit: () => replica.append({ v: 1, type: 'event', at: runtime.wall(), event: EVENT }),
+      emit: () => replica.append({ type: 'event', at: runtime.wall(), event: EVENT }),
       history: () => loadEventHistory(EVENT.id, parts),
       /** Returns what survives on its disk. */
       kill: () => {

@@ -9,6 +9,7 @@ import { loadUsageView } from '../../operator/views/usage-view.ts';
 import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
+import { withVersion } from '../../protocols/records/version.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
@@ -388,7 +389,7 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual(await idsAt(await join(sim, 'd')), ['one', 'two']);
     const away = await sim.kill('c');
     const at = sim.node('a').runtime.wall();
-    await sim.append('a', buildForgetRecord(lessonRecord({ id: 'two' }), { by: 'ada', at }));
+    await sim.append('a', withVersion(buildForgetRecord(lessonRecord({ id: 'two' }), { by: 'ada', at })));
     for (const first of [20, 30]) {
       await finish(sim, first);
       await sweeps.later();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GENERALS } from '../../protocols/generals.ts';
-import type { MeshRecord } from '../../protocols/records/record.ts';
+import type { NewRecord } from '../../protocols/records/record.ts';
 import { MINUTE_MS } from '../../protocols/time.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
@@ -67,8 +67,8 @@ async function openOffice(options: OfficeOptions = {}) {
 
 /** The route `commit-graph`, which `init` disables, shows each push to two more generals. */
 const isOnPull = (prompt: string) => /"subject": "[^"#]+#\d+"/.test(prompt);
-const isRequest = (record: MeshRecord) => record.type === 'done' && record.result.requested !== undefined;
-const isStart = (record: MeshRecord) => record.type === 'event' && record.event.data.asked?.team !== undefined;
+const isRequest = (record: NewRecord) => record.type === 'done' && record.result.requested !== undefined;
+const isStart = (record: NewRecord) => record.type === 'event' && record.event.data.asked?.team !== undefined;
 
 test('one reviewer / a change without a signal costs one call and shows one check, in any number of clusters', async () => {
   const { mesh, github, calls, open, check, checkNames, command, lastComment } = await openOffice({

@@ -80,7 +80,7 @@ async function oneNode(behave: (call: ModelCall, now: number) => Behaviour, gene
     open: async (title: string): Promise<EventId> => {
       const { kind, data } = issueEvent({ title, number: ++issues });
       const event = general === PRODUCT_OWNER ? world.opened() : eventAbout(`acme/app#${issues}`, { kind, data });
-      await node.replica.append({ v: 1, type: 'event', at: runtime.wall(), event });
+      await node.replica.append({ type: 'event', at: runtime.wall(), event });
       return event.id;
     },
     taskOf: async (id: EventId) => (await loadEventHistory(id, logs)).tasks[0],

@@ -3,7 +3,6 @@ import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
 import { CAMPAIGN_RULE } from '#protocols/display/campaign-rules.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { buildEventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { findNearest } from '#protocols/settings/nearest.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -75,7 +74,7 @@ async function fireSchedule(
     );
   if (getRow(tables, 'ids', event.id) !== undefined)
     throw usageError(`${name} has already started in this minute`, `See \`mindmesh explain ${event.id}\`.`);
-  await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+  await journal.append({ type: 'event', at: timestamp(runtime), event });
   return { eventId: event.id, general: name };
 }
 

@@ -2,7 +2,6 @@ import type { CampaignSkip } from '#protocols/display/campaign-rules.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { compareText, EventIdSchema } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { hasFeature } from '#protocols/presence.ts';
 import { MINUTE_MS, timestamp } from '#protocols/time.ts';
 import type { Campaign } from '#protocols/work/campaign.ts';
@@ -125,7 +124,7 @@ export class CampaignStarter extends Follower {
       const skip = this.#findSkip(name, active, earlier);
       if (skip === undefined && free-- <= 0) continue;
       const event = withKnownName(buildRepositoryEvent(start, campaign, name), tables);
-      if (skip === undefined) await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+      if (skip === undefined) await journal.append({ type: 'event', at: timestamp(runtime), event });
       else await appendSettledEvent(event, skip, this.#parts);
     }
   }

@@ -1,6 +1,5 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { sharedKey } from '#protocols/effects/effects.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { Brief } from '#protocols/work/proposal.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
@@ -54,7 +53,6 @@ export async function recordBrief(
   // The newest record wins, even if this node's clock is behind.
   const at = Math.max(earliest, (known?.updated_at ?? -1) + 1);
   await step.parts.journal.append({
-    v: WIRE_VERSION,
     type: 'conversation',
     at,
     eventId: assignment.eventId,

@@ -1,5 +1,4 @@
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { Follower } from '#roles/background/follower.ts';
 import type { FollowerParts } from '#roles/orchestrator/capability.ts';
@@ -65,11 +64,11 @@ export class PartStarter extends Follower {
     if (cause === undefined) return;
     // Dated like the plan's approval, so that it covers no comment on the sub-issue.
     const { at, by, via } = approval;
-    await journal.append({ v: WIRE_VERSION, type: 'approval', at, subject, textHash, verdict: 'approved', by, via });
+    await journal.append({ type: 'approval', at, subject, textHash, verdict: 'approved', by, via });
     const issue = { ...createBlankIssue(number), title, labels: [READY_LABEL] };
     const now = timestamp(runtime);
     const fields = { id, type: 'dev.mindmesh.approval', subject, actor: by, time: new Date(now).toISOString() };
     const event = createIssueEvent(cause, fields, { action: 'approved', issue, facts: { textHash } });
-    await journal.append({ v: WIRE_VERSION, type: 'event', at: now, event });
+    await journal.append({ type: 'event', at: now, event });
   }
 }

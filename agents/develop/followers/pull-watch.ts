@@ -1,5 +1,4 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { FINDING_REOPENED, FINDING_RESOLVED } from '#protocols/work/dismissal.ts';
@@ -106,7 +105,7 @@ export async function writeDueEvents(
   for (const event of events) {
     if (getRow(tables, 'ids', event.id) !== undefined) continue;
     if (!isOwner(subject)) return STANDBY_POLL_MS;
-    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    await journal.append({ type: 'event', at: timestamp(runtime), event });
   }
   return undefined;
 }

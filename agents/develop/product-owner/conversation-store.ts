@@ -1,10 +1,10 @@
 import * as z from 'zod';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import {
   CONVERSATION_BYTES,
   type ConversationRecord,
   type ConversationState,
 } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type IssuePlan, IssuePlanSchema } from '#protocols/work/issue-plan.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
@@ -76,7 +76,7 @@ function buildConversationRecord(
   update: ConversationUpdate,
   { context, reading, known }: IssueScope,
   { tables, now }: { readonly tables: Pick<Tables, 'get'>; readonly now: number },
-): ConversationRecord | undefined {
+): NewRecord<ConversationRecord> | undefined {
   const { assignment, event } = context;
   if (assignment === undefined) return undefined;
   const row = getRow(tables, 'conversations', event.subject);
@@ -98,7 +98,6 @@ function buildConversationRecord(
   };
   const { eventId, slot } = assignment;
   return {
-    v: WIRE_VERSION,
     at,
     type: 'conversation',
     eventId,

@@ -1,5 +1,4 @@
 import { hasCategory } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { parseBrief } from '#protocols/work/proposal.ts';
 import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
@@ -37,7 +36,6 @@ export async function followProposal(context: TaskContext, parts: ProductOwnerPa
   const code = textHash === brief.textHash ? brief.code : undefined;
   if (status !== known.status || textHash !== known.textHash) {
     await journal.append({
-      v: WIRE_VERSION,
       type: 'conversation',
       // Dated just after the record that it follows, so that a newer brief wins even if it has not arrived here.
       at: known.updated_at + 1,

@@ -1,7 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import type { CommandOf } from '#roles/policy/commands.ts';
 import { isPolled } from '#roles/policy/forges/forges.ts';
@@ -33,7 +32,7 @@ export class Approvals {
     this.#parts = parts;
   }
 
-  async buildRecords(event: MeshEvent, command: CommandOf<'ok' | 'deny'>, at: number): Promise<MeshRecord[]> {
+  async buildRecords(event: MeshEvent, command: CommandOf<'ok' | 'deny'>, at: number): Promise<NewRecord[]> {
     // Read together with the code that is matched: the product owner may announce something else at any moment.
     const announced = this.#conversationOf(event);
     const textHash = await this.#resolveTextHash(event, command);
@@ -64,7 +63,7 @@ export class Approvals {
     const stops = verdict === 'denied' ? await buildStopRecords(event, { at, textHash }, this.#parts) : [];
     const relay = { subject, facts: { decidedAt: at } };
     const relayed = plan === undefined ? [] : await buildRelayRecords(relay, { cause: event, at }, this.#parts);
-    return [{ v: WIRE_VERSION, type: 'approval', at, ...approval }, ...stops, ...relayed];
+    return [{ type: 'approval', at, ...approval }, ...stops, ...relayed];
   }
 
   /** An approval on a closed issue starts no new round, because anyone who reopens the issue would trigger it. */

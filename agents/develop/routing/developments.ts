@@ -1,8 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { DistributionRecord, NewRecord } from '#protocols/records/record.ts';
 import { isWaiverEvent } from '#protocols/work/waiver.ts';
 import type { Advice, Adviser, DecisionDraft, RecordBuilder, Standing } from '#roles/orchestrator/adviser.ts';
 import type { Demand } from '#roles/orchestrator/routing/demand.ts';
@@ -153,10 +152,10 @@ export class Developments implements Adviser {
   }
 }
 
-function buildLapseRecord({ subject, id: eventId }: MeshEvent, textHash: string, at: number): MeshRecord {
+function buildLapseRecord({ subject, id: eventId }: MeshEvent, textHash: string, at: number): NewRecord {
   const reason = 'a user who may not approve added to the issue before it was ready';
   const decision = { verdict: 'denied', lapsed: true, by: 'mindmesh', via: 'comment', eventId, reason } as const;
-  return { v: WIRE_VERSION, type: 'approval', at, subject, textHash, ...decision };
+  return { type: 'approval', at, subject, textHash, ...decision };
 }
 
 /** Whether a built-in general analyses or labels every new issue. */

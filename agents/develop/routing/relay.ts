@@ -1,7 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
@@ -50,7 +49,7 @@ export async function buildRelayRecords(
   { subject, facts }: Relay,
   { cause, at }: { readonly cause: MeshEvent; readonly at: number },
   parts: EventHistoryParts,
-): Promise<MeshRecord[]> {
+): Promise<NewRecord[]> {
   const id = buildEventId(RELAY_SOURCE, computeDigest([cause.id, subject], 24));
   const conversation = getConversation(subject, parts.tables);
   if (conversation === undefined || getRow(parts.tables, 'ids', id) !== undefined) return [];
@@ -58,7 +57,5 @@ export async function buildRelayRecords(
   const known = last?.subject === subject ? last.data.issue : undefined;
   const issue = { ...(known ?? createBlankIssue(conversation.issue_number)), labels: [] };
   const fields = { id, type: 'dev.mindmesh.relay', subject, actor: cause.actor, time: cause.time };
-  return [
-    { v: WIRE_VERSION, type: 'event', at, event: createIssueEvent(cause, fields, { issue, facts: { ...facts } }) },
-  ];
+  return [{ type: 'event', at, event: createIssueEvent(cause, fields, { issue, facts: { ...facts } }) }];
 }

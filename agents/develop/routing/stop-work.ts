@@ -1,7 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import { generalOfSlot } from '#protocols/ids.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { buildOrderRecords } from '#roles/policy/session-order.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
@@ -26,7 +26,7 @@ export async function buildStopRecords(
   event: Stop,
   { at, textHash }: { readonly at: number; readonly textHash?: string },
   parts: EventHistoryParts,
-): Promise<MeshRecord[]> {
+): Promise<NewRecord[]> {
   const conversation = getConversation(event.subject, parts.tables);
   const { plan } = textHash === undefined || textHash === conversation?.textHash ? parseSplit(conversation) : {};
   const records = await buildCancellations(event, { at, textHash }, parts);
@@ -41,8 +41,8 @@ async function buildCancellations(
   { subject, actor: by, time }: Stop,
   { at, textHash }: { readonly at: number; readonly textHash?: string },
   parts: EventHistoryParts,
-): Promise<MeshRecord[]> {
-  const records: MeshRecord[] = [];
+): Promise<NewRecord[]> {
+  const records: NewRecord[] = [];
   for (const eventId of await loadOpenSubjectEventIds(subject, parts.tables)) {
     const history = await loadEventHistory(eventId, parts);
     const development = history.distribution?.development;

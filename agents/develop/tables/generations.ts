@@ -1,4 +1,3 @@
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { CodeGenerationRecord, GenerationState } from '#protocols/records/agent-records.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -24,7 +23,7 @@ export async function recordGeneration(
   // The newest record wins, even if this node's clock is behind.
   const previousAt = getRow(tables, 'agent_rows', tableKey('code_generations', generationId))?.at ?? -1;
   const at = Math.max(timestamp(runtime), previousAt + 1);
-  await journal.append({ v: WIRE_VERSION, type: 'code-generation', at, eventId, slot, ...generation });
+  await journal.append({ type: 'code-generation', at, eventId, slot, ...generation });
 }
 
 /** Returns the same generation in another state; undefined if this node has no record of it. */

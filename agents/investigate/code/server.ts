@@ -1,7 +1,7 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { buildSlotId, computeDigest, type PeerId } from '#protocols/ids.ts';
-import { PROTOCOLS, WIRE_VERSION } from '#protocols/names.ts';
+import { PROTOCOLS } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
 import { type SourceReply, type SourceRequest, SourceRequestSchema } from '#protocols/wire/source-frames.ts';
@@ -105,7 +105,6 @@ export class CodeServer {
     const outcome = 'refusal' in reply ? { said: reply.refusal.slice(0, 500) } : { chars: reply.text.length };
     const query = CodeQuerySchema.safeParse(request.query).data;
     await journal.append({
-      v: WIRE_VERSION,
       type: 'action',
       at: Math.round(runtime.wall()),
       eventId,

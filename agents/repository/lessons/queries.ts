@@ -1,7 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { compareText } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { Lesson, LessonRecord } from '#protocols/records/lesson-record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
@@ -33,6 +33,6 @@ export function getLessonRepository({ repository, data }: MeshEvent): string {
   return data.knownAs ?? repository;
 }
 
-export function buildForgetRecord(lesson: Lesson, forgotten: { by: string; at: number }): LessonRecord {
-  return { v: WIRE_VERSION, type: 'lesson', at: forgotten.at, ...lesson, text: '', paths: [], forgotten };
+export function buildForgetRecord(lesson: Lesson, forgotten: { by: string; at: number }): NewRecord<LessonRecord> {
+  return { type: 'lesson', at: forgotten.at, ...lesson, text: '', paths: [], forgotten };
 }

@@ -1,5 +1,4 @@
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { isResumedReview } from '#roles/policy/review.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
@@ -21,6 +20,6 @@ export async function dropReplacedDeadLetters(id: EventId, parts: ReviewStatePar
     const row = getRow(tables, 'dead', tableKey(eventId, slot));
     if (!done.has(general) || row?.letter === undefined || !isPendingDeadLetter(row)) continue;
     const { round } = row.letter;
-    await journal.append({ v: WIRE_VERSION, type: 'dropped', at: timestamp(runtime), eventId, slot, round });
+    await journal.append({ type: 'dropped', at: timestamp(runtime), eventId, slot, round });
   }
 }

@@ -1,5 +1,4 @@
 import type { EventId, TaskId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { withCurrentName } from '#roles/replica/tables/connections.ts';
@@ -47,6 +46,6 @@ export async function appendRetry(task: RetriedTask, parts: ReviewStateParts): P
   const { event } = await loadEventHistory(task.eventId, parts);
   if (event === undefined) return undefined;
   const retry = createRetryEvent(withCurrentName(event, parts.tables), await withTeam(task, parts));
-  await parts.journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(parts.runtime), event: retry });
+  await parts.journal.append({ type: 'event', at: timestamp(parts.runtime), event: retry });
   return retry.id;
 }

@@ -1,7 +1,6 @@
 import { hasCategory } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { hasFeature } from '#protocols/presence.ts';
 import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
@@ -330,7 +329,7 @@ export class RepositoryReconciler {
       task === undefined
         ? described
         : createRetryEvent({ ...described, id: task.eventId }, await withTeam(task, this.#parts));
-    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    await journal.append({ type: 'event', at: timestamp(runtime), event });
   }
 
   /** Describes a merged head as the late webhook of its push would, so that every node routes it and none reopens it. */

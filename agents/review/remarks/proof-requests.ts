@@ -1,7 +1,6 @@
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { computeDigest, generalOfSlot } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
 import { MAX_AUTOMATIC_PROOFS, PROOF_STARTED, PROOFS_WANTED } from '#roles/policy/proof.ts';
@@ -52,7 +51,6 @@ export async function requestProofs(
     .map(({ id }) => id);
   if (ids.length === 0 || (await isPushedByBot(subject, head, { journal, tables }))) return;
   await journal.append({
-    v: WIRE_VERSION,
     at: timestamp(runtime),
     type: 'action',
     eventId: event.id,

@@ -1,5 +1,4 @@
 import { computeDigest, type EventId, type SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
 import { timestamp } from '#protocols/time.ts';
 import { type Judgement, REMARKS_JUDGED, type Verdict } from '#protocols/work/verdicts.ts';
@@ -51,7 +50,6 @@ export async function recordRemarkAction(
   { journal, runtime }: VerdictParts,
 ): Promise<void> {
   await journal.append({
-    v: WIRE_VERSION,
     at: timestamp(runtime),
     type: 'action',
     eventId,

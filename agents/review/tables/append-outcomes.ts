@@ -1,5 +1,4 @@
 import { hasCode } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { MAX_REMARKS_PER_RECORD, type RemarkOutcomes } from '#protocols/records/outcome-records.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 
@@ -12,7 +11,7 @@ export async function appendOutcomes(
   try {
     for (let from = 0; from < remarks.length; from += MAX_REMARKS_PER_RECORD) {
       const part = remarks.slice(from, from + MAX_REMARKS_PER_RECORD);
-      await journal.append({ v: WIRE_VERSION, type: 'outcomes', at, remarks: part });
+      await journal.append({ type: 'outcomes', at, remarks: part });
     }
   } catch (error) {
     // This node has no valid credential, which is reported as a separate concern.

@@ -1,5 +1,4 @@
 import { errorMessage } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -72,7 +71,7 @@ export class RunController {
     const { journal, runtime } = this.#parts;
     const { eventId, slot, attempt } = run;
     const at = timestamp(runtime);
-    await journal.append({ v: WIRE_VERSION, type: 'run-admitted', at, eventId, slot, attempt });
+    await journal.append({ type: 'run-admitted', at, eventId, slot, attempt });
     this.#admitted.add(attemptKey(run));
     runtime.log.info({ run: run.run, repository: run.repository, branches: run.branches }, 'run admitted');
   }

@@ -1,5 +1,4 @@
 import { asMeshError, errorMessage } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -193,7 +192,7 @@ export class RunDriver {
     const { journal, runtime } = this.#parts;
     const { eventId, slot, attempt } = row;
     const next = await buildNextRequest(row, lost, this.#parts);
-    const admission = { v: WIRE_VERSION, type: 'run-admitted', at: timestamp(runtime), eventId, slot } as const;
+    const admission = { type: 'run-admitted', at: timestamp(runtime), eventId, slot } as const;
     await journal.append(this.#parts.mayAppend(next) ? next : { ...admission, attempt, lost });
     runtime.log.info(
       { run: deriveRunId(eventId, slot), attempt: next.attempt },

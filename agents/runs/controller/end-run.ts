@@ -1,6 +1,5 @@
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import type { LentRunEnd, RunEndedRecord } from '#protocols/records/run-records.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -52,7 +51,6 @@ export async function endRun(row: OpenRunRow, end: RunEnd, parts: EndRunParts, s
   const ownReason = isLent ? LENT_FAILURE_MESSAGE : findFailureReason(printed);
   const message = (isOwnFault ? ownReason : undefined) ?? end.message;
   await parts.journal.append({
-    v: WIRE_VERSION,
     type: 'run-ended',
     at: timestamp(parts.runtime),
     eventId,

@@ -1,4 +1,3 @@
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { RunRequestedRecord } from '#protocols/records/run-records.ts';
 import { timestamp } from '#protocols/time.ts';
 import { deriveRunId } from '#protocols/work/run.ts';
@@ -45,7 +44,7 @@ export async function startJob(row: OpenRunRow, parts: StartJobParts, signal: Ab
   const prepared = await retryTransient(() => parts.prepare(requested, token), { runtime, signal });
   const at = timestamp(runtime);
   const tokenHash = hashRunToken(token);
-  await journal.append({ v: WIRE_VERSION, type: 'run-begun', at, eventId, slot, attempt, job: name, tokenHash });
+  await journal.append({ type: 'run-begun', at, eventId, slot, attempt, job: name, tokenHash });
   // If two nodes lead at once, the older record counts, and its author creates the job with the token in it.
   if (getRow(tables, 'runs', tableKey(eventId, slot))?.begun?.tokenHash !== tokenHash) return;
   await retryTransient(() => jobs.create({ ...prepared, name, run, attempt }, signal), { runtime, signal });

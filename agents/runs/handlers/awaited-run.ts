@@ -1,5 +1,4 @@
 import { MeshError } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { RunEndedRecord, RunRequestedRecord } from '#protocols/records/run-records.ts';
 import { timestamp } from '#protocols/time.ts';
 import { deriveRunId } from '#protocols/work/run.ts';
@@ -55,7 +54,7 @@ async function request(context: RunContext, work: DelegatedWork, parts: Developm
     if (isWait(run)) return run;
     if (typeof run === 'string') return { end: createNoteAnalysis(run) };
     const at = timestamp(parts.runtime);
-    const header = { v: WIRE_VERSION, type: 'run-requested', at, eventId, slot } as const;
+    const header = { type: 'run-requested', at, eventId, slot } as const;
     await parts.journal.append({ ...header, attempt: (row?.attempt ?? 0) + 1, ...run });
   }
   return { to: 'conclude', state: attempt };

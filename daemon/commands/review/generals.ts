@@ -6,8 +6,8 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait, resolveGeneralName } from '#protocols/generals.ts';
 import { buildSlotId } from '#protocols/ids.ts';
 import type { Manifest } from '#protocols/manifest.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { formReviewTeam, hasSkippedFiles, type ReviewTeam } from '#protocols/work/review-team.ts';
@@ -102,7 +102,7 @@ export async function runGenerals(run: GeneralsRun, parts: HandlerParts): Promis
   const { self, journal, runtime } = parts;
   await recordDistribution(event, manifests, parts);
   const handler = createAgentHandler(parts);
-  const actions: ActionRecord[] = [];
+  const actions: NewRecord<ActionRecord>[] = [];
   const runner = new WorkflowRunner({ ...parts, onActions: (each) => actions.push(...each) });
   const runOne = async (manifest: Manifest, requested?: ReviewTeam['requested']): Promise<GeneralOutcome> => {
     const { name, specialisations } = manifest;
@@ -174,7 +174,7 @@ export async function recordDistribution(
   manifests: readonly Manifest[],
   { self, journal, runtime }: HandlerParts,
 ): Promise<void> {
-  const header = { v: WIRE_VERSION, at: timestamp(runtime) } as const;
+  const header = { at: timestamp(runtime) } as const;
   await journal.append({ ...header, type: 'event', event });
   const candidates = [{ peer: self.peer, cluster: self.cluster, score: 1, rank: 0, reason: 'the only node' }];
   const slots = manifests.map(({ name }) => ({ slot: buildSlotId(name), general: name, candidates }));
@@ -188,7 +188,7 @@ export async function recordOutcomes(
   outcomes: readonly GeneralOutcome[],
   { journal, runtime }: HandlerParts,
 ): Promise<void> {
-  const header = () => ({ v: WIRE_VERSION, at: timestamp(runtime), eventId: event.id }) as const;
+  const header = () => ({ at: timestamp(runtime), eventId: event.id }) as const;
   for (const { result } of outcomes)
     await journal.append({ ...header(), type: 'done', slot: buildSlotId(result.general), attempt: 1, result });
   await journal.append({ ...header(), type: 'settled', outcome: 'done' });

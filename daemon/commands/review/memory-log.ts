@@ -2,7 +2,9 @@ import { getOrCreate } from '#lib/get-or-create.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Epoch, PeerId, Position } from '#protocols/ids.ts';
 import { encodeRecord } from '#protocols/records/encode-record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { type DecodedRecord, decodeRecord, type MeshRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
 import { compareKeys, type KeyRange, type Rows, type Tables } from '#roles/ports/store/tables.ts';
@@ -39,8 +41,8 @@ export class MemoryLog implements Journal, Tables {
     return this.#records;
   }
 
-  async append(record: MeshRecord): Promise<Position> {
-    const decoded = decodeRecord(encodeRecord(maskRecord(record, this.#redact)));
+  async append(record: NewRecord): Promise<Position> {
+    const decoded = decodeRecord(encodeRecord(maskRecord(withVersion(record), this.#redact)));
     if (!decoded.ok) throw new MeshError('internal', { problem: `a record of type ${record.type} is invalid` });
     const position = { origin: this.#origin, epoch: this.epoch, seq: this.#records.length };
     this.#records.push(decoded.record);

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { errorMessage } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { HOUR_MS, timestamp } from '#protocols/time.ts';
 import type { Identity, Runtime } from '#roles/ports/runtime.ts';
@@ -40,7 +39,7 @@ export function createIntroductionStep({
 }: IntroductionParts): LifecycleStep {
   // No other node can produce this signature, and this one produces the same at each start.
   const codeKey = createHash('sha256').update(identity.sign(CODE_KEY_CONTEXT)).digest('hex');
-  const introduce = () => replica.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, codeKey });
+  const introduce = () => replica.append({ type: 'card', at: timestamp(runtime), card, codeKey });
   let cancel = () => {};
   let isRunning = false;
   const check = () => {

@@ -2,7 +2,6 @@ import type { RevocationFacts } from '#operator/health/concerns/concern.ts';
 import { NODE_REVOKED, type PeerView } from '#protocols/api/operator.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { compareText, type LogId, type PeerId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { LogLengths } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -179,7 +178,7 @@ async function recordRequirement({ replica, card, runtime }: Core, requirement: 
   const bytes = JSON.stringify(requirement).length;
   if (bytes > MAX_REQUIREMENT_BYTES) throw new MeshError('record-too-large', { bytes, limit: MAX_REQUIREMENT_BYTES });
   const at = timestamp(runtime);
-  await replica.append({ v: WIRE_VERSION, type: 'card', at, card, ...requirement });
+  await replica.append({ type: 'card', at, card, ...requirement });
 }
 
 /** Returns the unmet precondition, if any. */

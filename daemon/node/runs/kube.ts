@@ -3,7 +3,6 @@ import type { RunLeadership } from '#agents/runs/controller/run-leadership.ts';
 import { SessionService } from '#operator/people/sessions.ts';
 import { createRunEvent } from '#operator/runs/run-event.ts';
 import { EventIdSchema } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { JobSpec, Jobs } from '#roles/ports/runs/jobs.ts';
 import type { Leadership } from '#roles/ports/runs/leadership.ts';
@@ -89,7 +88,7 @@ export function composeRunResourceSync(
           forges: self.forges,
           unique,
         });
-        await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+        await journal.append({ type: 'event', at: timestamp(runtime), event });
       },
       cancel: async (id) => {
         await sessions.order({ id, order: 'cancel', by: KUBERNETES_ACTOR });

@@ -3,8 +3,7 @@ import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
-import type { AcceptedRecord, Failure } from '#protocols/records/record.ts';
+import type { AcceptedRecord, Failure, NewRecord } from '#protocols/records/record.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
 import { timestamp } from '#protocols/time.ts';
 import { LEASE_MS, type Offer, type Priority } from '#protocols/work/dispatch.ts';
@@ -115,7 +114,7 @@ export class Inbox {
     const { eventId, slot, general, subject, number, priority, owner, model, team, actorPermission, event } = task;
     const { journal, tables } = this.#parts;
     const hasEventRecord = journal.isArriving?.(eventId) === true || getRow(tables, 'ids', eventId) !== undefined;
-    const record: AcceptedRecord = {
+    const record: NewRecord<AcceptedRecord> = {
       ...this.#recordHeader({ eventId, slot }),
       type: 'accepted',
       general,
@@ -261,7 +260,7 @@ export class Inbox {
 
   #recordHeader({ eventId, slot }: TaskId) {
     const at = timestamp(this.#parts.runtime);
-    return { v: WIRE_VERSION, at, eventId, slot } as const;
+    return { at, eventId, slot } as const;
   }
 }
 

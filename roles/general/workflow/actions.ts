@@ -1,7 +1,7 @@
 import { truncate } from '#lib/truncate.ts';
 import { computeDigest } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
 import type { AuditedAction, TaskContext } from './workflow.ts';
 
@@ -16,13 +16,12 @@ export function buildActionRecord(
   action: AuditedAction,
   context: TaskContext,
   { at, redact }: ActionOptions,
-): ActionRecord | undefined {
+): NewRecord<ActionRecord> | undefined {
   const { assignment, event, general } = context;
   if (assignment === undefined) return undefined;
   const { eventId, slot } = assignment;
   const { type, name, payload } = action;
   return {
-    v: WIRE_VERSION,
     at: Math.max(0, Math.round(at)),
     type: 'action',
     eventId,

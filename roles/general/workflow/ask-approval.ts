@@ -1,6 +1,5 @@
 import { effectKey } from '#protocols/effects/effects.ts';
 import { MeshError } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
@@ -52,7 +51,7 @@ export async function requireApproval(
   if (pending?.textHash !== textHash) {
     const at = Math.max(timestamp(parts.runtime), (pending?.at ?? -1) + 1);
     const details = { general: general.name, subject: event.subject, what, textHash };
-    await parts.journal.append({ v: WIRE_VERSION, at, type: 'approval-asked', eventId, slot, key, ...details });
+    await parts.journal.append({ at, type: 'approval-asked', eventId, slot, key, ...details });
   }
   return { wait: 'approval' };
 }

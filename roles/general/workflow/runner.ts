@@ -1,5 +1,6 @@
 import { MeshError } from '#protocols/errors.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { shutdownError } from '../../policy/failure.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import { NO_ORDERS } from '../../replica/queries/session-orders.ts';
@@ -21,7 +22,7 @@ export interface WorkflowRunnerParts {
   /** Masks secrets in recorded actions. */
   readonly redact: Redact;
   /** Receives the actions of each step, which only a session records. */
-  readonly onActions?: (actions: readonly ActionRecord[]) => void;
+  readonly onActions?: (actions: readonly NewRecord<ActionRecord>[]) => void;
 }
 
 /** A workflow with its state type hidden. */
@@ -83,7 +84,7 @@ export class WorkflowRunner {
     }
   }
 
-  #toActionRecords(actions: readonly AuditedAction[], context: TaskContext): readonly ActionRecord[] {
+  #toActionRecords(actions: readonly AuditedAction[], context: TaskContext): readonly NewRecord<ActionRecord>[] {
     const { runtime, redact } = this.#parts;
     const options = { at: runtime.wall(), redact };
     return actions

@@ -3,8 +3,8 @@ import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import { comparePositions, computeDigest, type EventId, type PeerId, type SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { SESSION_STATE_BYTES, type SessionRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
@@ -96,14 +96,14 @@ interface SessionOptions {
   readonly task: SessionTask;
   readonly attempt: number;
   /** The newest checkpoint. */
-  readonly last?: SessionRecord;
+  readonly last?: NewRecord<SessionRecord>;
 }
 
 /** Session of one execution. */
 export class Session {
   readonly #options: SessionOptions;
   readonly #parts: SessionsParts;
-  #last: SessionRecord | undefined;
+  #last: NewRecord<SessionRecord> | undefined;
 
   constructor(options: SessionOptions, parts: SessionsParts) {
     this.#options = options;
@@ -151,7 +151,7 @@ export class Session {
   }
 
   /** Saves a checkpoint with the actions of the finished step. Resolves once both are on disk. */
-  async save({ step, turn, state }: Checkpoint, actions: readonly ActionRecord[] = []): Promise<void> {
+  async save({ step, turn, state }: Checkpoint, actions: readonly NewRecord<ActionRecord>[] = []): Promise<void> {
     const stored = await this.#storeState(state, step);
     // Actions first, so that none of a finished step is missing. Usually one commit group.
     await Promise.all([
@@ -181,7 +181,7 @@ export class Session {
   }
 
   /** Records actions for the audit. */
-  async note(actions: readonly ActionRecord[]): Promise<void> {
+  async note(actions: readonly NewRecord<ActionRecord>[]): Promise<void> {
     await Promise.all(actions.map((action) => this.#parts.journal.append(action)));
   }
 
@@ -198,8 +198,8 @@ export class Session {
     const { task, attempt } = this.#options;
     const { eventId, slot, general, subject } = task;
     const sessionId = this.#last?.sessionId ?? `ses-${computeDigest([eventId, slot], 20)}`;
-    const header = { v: WIRE_VERSION, at: timestamp(this.#parts.runtime), eventId, slot, general, subject } as const;
-    const record: SessionRecord = { ...header, type: 'session', sessionId, attempt, ...fields };
+    const header = { at: timestamp(this.#parts.runtime), eventId, slot, general, subject } as const;
+    const record: NewRecord<SessionRecord> = { ...header, type: 'session', sessionId, attempt, ...fields };
     await this.#parts.journal.append(record);
     this.#last = record;
   }

@@ -1,7 +1,6 @@
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { type EventId, EventIdSchema, type SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { isQuestionSubject } from '#protocols/work/question.ts';
@@ -122,7 +121,7 @@ export class ChildKeeper extends Follower {
     if (parent.hops >= MAX_HOPS || isFromOtherOrg(parent)) return;
     if (!this.isRunning || getRow(tables, 'ids', child) !== undefined) return;
     const event = buildChildEvent(asked.record, parent, distribution);
-    await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    await journal.append({ type: 'event', at: timestamp(runtime), event });
   }
 
   async #cancel(child: EventId, by: string): Promise<void> {

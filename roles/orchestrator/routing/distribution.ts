@@ -1,8 +1,8 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, type SlotId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { Candidate, DistributionRecord, SlotPlan } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { type Strategy, StrategySchema } from '#protocols/work/dispatch.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
 import { describeAwaitedNodes } from '../../policy/awaited-nodes.ts';
@@ -105,8 +105,7 @@ export interface FirstDecision {
 }
 
 export function buildFirstDistribution({ event, routing, placement, ...rest }: FirstDecision): DistributionRecord {
-  return {
-    v: WIRE_VERSION,
+  return withVersion({
     type: 'distribution',
     ...rest,
     eventId: event.id,
@@ -122,7 +121,7 @@ export function buildFirstDistribution({ event, routing, placement, ...rest }: F
     ...(routing.keptHome && { keptHome: routing.keptHome }),
     ...(routing.repeated.length > 0 && { repeated: [...routing.repeated] }),
     ...routing.learning,
-  };
+  });
 }
 
 /** Restores the generals of a decision, so that it can be made again unchanged even if the rules have changed since. */

@@ -1,7 +1,6 @@
 import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
 import { CAMPAIGN_TYPE } from '#protocols/display/campaign-rules.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Campaign } from '#protocols/work/campaign.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '#protocols/work/campaign.ts';
@@ -55,8 +54,8 @@ export async function appendSettledEvent(
   const placement = { slots: [], waiting: [] };
   // No record may come between the end and the event: retention drops them together.
   await Promise.all([
-    journal.append({ v: WIRE_VERSION, type: 'settled', at, eventId: event.id, outcome: 'done' }),
-    journal.append({ v: WIRE_VERSION, type: 'event', at, event }),
+    journal.append({ type: 'settled', at, eventId: event.id, outcome: 'done' }),
+    journal.append({ type: 'event', at, event }),
     journal.append(buildFirstDistribution({ event, routing, placement, number: 0, at, deadline: at })),
   ]);
 }

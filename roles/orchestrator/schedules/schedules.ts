@@ -1,7 +1,6 @@
 import { CAMPAIGN_RULE } from '#protocols/display/campaign-rules.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import {
   buildCronEventId,
@@ -189,7 +188,7 @@ export class Schedules {
     for (const earlier of open) if (earlier < id) await this.#giveUp(earlier);
     const event = buildCronEvent(route, { org: this.#org, time, missed });
     if (route.schedule.repositories !== undefined) await this.#startCampaign(route, event);
-    else await journal.append({ v: WIRE_VERSION, type: 'event', at: timestamp(runtime), event });
+    else await journal.append({ type: 'event', at: timestamp(runtime), event });
     if (missed > 0)
       runtime.log.warn({ route: route.name, missed }, 'schedule missed some of its times; only the latest one runs');
   }
@@ -226,7 +225,7 @@ export class Schedules {
     for (const { slot, round } of selectTasksForOrder(history, 'cancel')) {
       if (taken.some((task) => task.slot === slot)) continue;
       const reason = 'no general took the task before its schedule fired again';
-      await journal.append({ v: WIRE_VERSION, type: 'dead', at: timestamp(runtime), eventId, slot, reason, round });
+      await journal.append({ type: 'dead', at: timestamp(runtime), eventId, slot, reason, round });
     }
   }
 }

@@ -1,5 +1,5 @@
 import type { Epoch, EventId, Position } from '#protocols/ids.ts';
-import type { DecodedRecord, MeshRecord } from '#protocols/records/record.ts';
+import type { DecodedRecord, NewRecord } from '#protocols/records/record.ts';
 
 /** A synced record on this disk, own or replicated. */
 export interface CommittedRecord {
@@ -18,12 +18,12 @@ export interface Journal {
    * @param encoded its bytes, if another thread has already validated and encoded it
    * @throws MeshError `record-too-large`. A failed write ends the process (L8).
    */
-  append(record: MeshRecord, encoded?: Uint8Array): Promise<Position>;
+  append(record: NewRecord, encoded?: Uint8Array): Promise<Position>;
   /**
    * Called before a group is written. The returned records are written in the same group. Nothing in `entries` is
    * synced yet, so the listener must not act on it. Not called for every group.
    */
-  beforeCommit?(listener: (entries: readonly CommittedRecord[]) => readonly MeshRecord[]): void;
+  beforeCommit?(listener: (entries: readonly CommittedRecord[]) => readonly NewRecord[]): void;
   /**
    * Called after each commit with its records, in commit order. A listener that throws is a bug and ends the process.
    */

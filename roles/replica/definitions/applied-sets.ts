@@ -15,7 +15,6 @@ import {
 } from '#protocols/definitions/signed-set.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { formatProblem } from '#protocols/settings/problem.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -235,7 +234,7 @@ export class AppliedSets implements AppliedDefinitions {
     const { journal, runtime } = this.#parts;
     // The card is changed in place when the node's generals change.
     const card = structuredClone(this.#card);
-    await journal.append({ v: WIRE_VERSION, type: 'card', at: timestamp(runtime), card, definitions });
+    await journal.append({ type: 'card', at: timestamp(runtime), card, definitions });
   }
 
   #describeSelf(): Pick<SetHeader, 'writer' | 'credential'> {

@@ -1,7 +1,8 @@
 import { sumBy } from '#lib/sum.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import { LIMITS } from '#protocols/names.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import type { Identity, Meter, Runtime } from '../../ports/runtime.ts';
 import type { Disk } from '../../ports/store/disk.ts';
 import type { CommittedRecord } from '../../ports/store/journal.ts';
@@ -32,7 +33,7 @@ export interface GroupWriterParts {
   readonly written: (content: GroupContent) => void;
 }
 
-type JoinListener = (entries: readonly CommittedRecord[]) => readonly MeshRecord[];
+type JoinListener = (entries: readonly CommittedRecord[]) => readonly NewRecord[];
 
 /** Writes commit groups: records of any log in one synced batch, periodically with the buffered table rows. */
 export class GroupWriter {
@@ -86,9 +87,9 @@ export class GroupWriter {
   }
 
   /** Returns nothing for a record that cannot be added. Commit listeners write it afterwards. */
-  #join(record: MeshRecord): readonly CommitItem[] {
+  #join(record: NewRecord): readonly CommitItem[] {
     try {
-      return this.#parts.own.add(record);
+      return this.#parts.own.add(withVersion(record));
     } catch (error) {
       this.#parts.runtime.log.error(
         { type: record.type, problem: errorMessage(error) },

@@ -1,9 +1,10 @@
 import { MeshError } from '#protocols/errors.ts';
 import { compareText, type Epoch, type LogId, logKey, type Position } from '#protocols/ids.ts';
-import { LIMITS, WIRE_VERSION } from '#protocols/names.ts';
+import { LIMITS } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { nextEpoch } from '#protocols/records/next-epoch.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { LoggedCredential, WriterCredentials } from '../../ports/orgs/writer-credentials.ts';
 import type { Identity, Runtime } from '../../ports/runtime.ts';
@@ -100,12 +101,7 @@ export class OwnLog {
     const checked = encoded === undefined ? checkRecord(masked()) : { record, encoded };
     const isFirst = this.#parts.heads.open(this.log).pending.length === 0;
     if (!isFirst && !this.isCredentialDue()) return [this.#appendToChain(checked)];
-    const card = {
-      v: WIRE_VERSION,
-      type: 'card',
-      at: timestamp(this.#parts.runtime),
-      card: this.#card,
-    } as const;
+    const card = withVersion({ type: 'card', at: timestamp(this.#parts.runtime), card: this.#card } as const);
     return [this.#appendToChain(checkRecord(this.#withCredential(card))), this.#appendToChain(checked)];
   }
 

@@ -1,7 +1,7 @@
 import type { MeshEvent, Trust } from '#protocols/events/event.ts';
 import { buildSlotId, computeDigest, type EventId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import type { NewRecord } from '#protocols/records/record.ts';
 import { PERMISSION_ASKED, type PermissionLookup, PermissionLookupSchema } from '#protocols/repositories/permission.ts';
 import { type ApproverOptions, canApprove } from '../../policy/approvers.ts';
 import type { CommandName } from '../../policy/command-table.ts';
@@ -92,7 +92,7 @@ export function buildPermissionRecord(
   purpose: LookupPurpose,
   payload: PermissionLookup,
   at: number,
-): ActionRecord {
+): NewRecord<ActionRecord> {
   const base = {
     eventId,
     slot: PERMISSIONS_SLOT,
@@ -100,7 +100,7 @@ export function buildPermissionRecord(
     conversationId: subject,
     agentType: PERMISSIONS_SLOT,
   };
-  return { v: WIRE_VERSION, type: 'action', at, ...base, actionType: PERMISSION_ASKED, payload, actor };
+  return { type: 'action', at, ...base, actionType: PERMISSION_ASKED, payload, actor };
 }
 
 /** The ids differ by purpose, so that a cached lookup, or one about another user, is never used for an approval. */

@@ -1,7 +1,7 @@
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { LogId, PeerId, Position } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { isKeepable, type KeptRecord, type MeshRecord } from '#protocols/records/record.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
@@ -105,7 +105,7 @@ function buildCopy(
   const at = timestamp(runtime);
   const copy: MeshRecord = isRepeated
     ? repeated
-    : { v: WIRE_VERSION, type: 'kept', at, of, record, ...getSettledEnd(record, parts.tables) };
+    : withVersion({ type: 'kept', at, of, record, ...getSettledEnd(record, parts.tables) });
   const problem = replica.writers.ownProblem(copy, { origin: self, epoch: replica.epoch });
   if (problem !== undefined) return refuseWithProblem(problem);
   try {

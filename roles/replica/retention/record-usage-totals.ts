@@ -1,7 +1,7 @@
 import { hasCode } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { ModelClassSchema, type UsageTotalsRecord } from '#protocols/records/agent-records.ts';
+import { withVersion } from '#protocols/records/version.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { Journal } from '../../ports/store/journal.ts';
@@ -75,7 +75,7 @@ async function* iterateDueSums(cutoff: number, tables: Tables): AsyncGenerator<U
 }
 
 function buildTotalsRecord(sums: readonly UsageSum[], at: number): UsageTotalsRecord {
-  const record: UsageTotalsRecord = { v: WIRE_VERSION, type: 'usage-totals', at, days: [], pulls: [] };
+  const record: UsageTotalsRecord = withVersion({ type: 'usage-totals', at, days: [], pulls: [] });
   for (const [key, row] of sums) {
     const [section, day = '', name = '', repository = '', provider = '', model = '', modelClass] =
       key.split(KEY_SEPARATOR);

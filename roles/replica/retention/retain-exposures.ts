@@ -1,5 +1,4 @@
 import { hasCode } from '#protocols/errors.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { type Exposure, MAX_EXPOSURES_PER_RECORD } from '#protocols/records/experiment-records.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Journal } from '../../ports/store/journal.ts';
@@ -47,7 +46,7 @@ export async function retainExposures(
 
 async function appendExposures(exposures: Exposure[], { replica, runtime }: RetainExposuresParts): Promise<void> {
   try {
-    await replica.append({ v: WIRE_VERSION, type: 'outcomes', at: timestamp(runtime), remarks: [], trials: exposures });
+    await replica.append({ type: 'outcomes', at: timestamp(runtime), remarks: [], trials: exposures });
   } catch (error) {
     // This node has no valid credential, which is reported as a separate concern.
     if (!hasCode(error, 'record-refused')) throw error;

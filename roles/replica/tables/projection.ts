@@ -1,6 +1,6 @@
 import type { EventId, LogId, Position } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import type { DecodedRecord, MeshRecord, RecordType } from '#protocols/records/record.ts';
+import { RECORD_VERSION } from '#protocols/records/version.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { BulkTables, Tables } from '../../ports/store/tables.ts';
@@ -82,9 +82,9 @@ export interface Sweep extends ExpireParts {
  */
 const RECORD_SCHEMA_VERSION = 8;
 
-/** A new wire version also makes more records readable. */
+/** A new version of records also makes more records readable. */
 export function storedVersion(projection: Projection): string {
-  return `${projection.version}.${WIRE_VERSION}.${RECORD_SCHEMA_VERSION}`;
+  return `${projection.version}.${RECORD_VERSION}.${RECORD_SCHEMA_VERSION}`;
 }
 
 export interface EntryOf<T extends RecordType> {

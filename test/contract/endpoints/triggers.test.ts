@@ -54,7 +54,7 @@ test('endpoint / trigger / the service gets the alerts that have joined the inci
   const token = `ghp_${'a1B2c3D4e5F6'.repeat(3)}`;
   const first = alertEvent([{ namespace: 'shop' }], { group: 'shop' });
   const later = alertEvent([{ namespace: 'cart', url: token }], { group: 'cart' });
-  await node.replica.append({ v: 1, type: 'event', at: 1, event: later });
+  await node.replica.append({ type: 'event', at: 1, event: later });
   for (const [{ id: eventId, subject }, plan] of [
     [first, { isInvestigated: true, reason: 'new' }],
     [later, { isInvestigated: false, reason: 'covered', coveredBy: first.id }],

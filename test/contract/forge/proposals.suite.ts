@@ -354,7 +354,6 @@ function declineSuite(lab: ForgeLab): void {
     const { node, proposal } = await run(event(), [propose('Do A.')]);
     const { subject, textHash } = proposal ?? assert.fail();
     await node.replica.append({
-      v: 1,
       type: 'approval',
       at: 1,
       subject,

@@ -149,7 +149,7 @@ export class AlertMesh {
 
 /** A floor can only lie at a credential, which the daemon records whenever it is renewed. */
 async function sweep({ replica, retention, runtime, card }: SimNode): Promise<void> {
-  if (replica.lacksCredential) await replica.append({ v: 1, type: 'card', at: runtime.wall(), card });
+  if (replica.lacksCredential) await replica.append({ type: 'card', at: runtime.wall(), card });
   await retention?.sweep();
 }
 

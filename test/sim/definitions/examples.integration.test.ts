@@ -6,7 +6,6 @@ import { readDefinitions } from '../../../daemon/node/config/definition-files.ts
 import { SCHEDULE_ANSWER_TIMEOUT_MS } from '../../../operator/notices/due/unanswered.ts';
 import { Notices } from '../../../operator/notices/notices.ts';
 import { NoticeSchema } from '../../../protocols/effects/notice.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import { HOUR_MS, MINUTE_MS, timestamp } from '../../../protocols/time.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import { buildRouteTable } from '../../../roles/orchestrator/routing/definitions/route-table.ts';
@@ -313,5 +312,5 @@ async function fireSchedule(mesh: OfficeMesh): Promise<void> {
   assert.ok(route?.schedule !== undefined);
   const at = timestamp(runtime);
   const event = buildCronEvent({ ...route, schedule: route.schedule }, { org: 'acme', time: at, missed: 0 });
-  await mesh.during(replica.append({ v: WIRE_VERSION, type: 'event', at, event }));
+  await mesh.during(replica.append({ type: 'event', at, event }));
 }

@@ -123,7 +123,7 @@ async function fire(clusters: readonly string[], place: number, mesh: OfficeMesh
   const labels = clusters.length === 0 ? [own] : clusters.map((cluster) => ({ ...own, cluster }));
   const id = buildEventId('alertmanager', `alert-${place}`);
   const event: MeshEvent = { ...alertEvent(labels, { group: `group-${place}` }), id, correlationid: id };
-  await mesh.nodeOf(mesh.receiver).replica.append({ v: 1, type: 'event', at: wallAt(mesh.now), event });
+  await mesh.nodeOf(mesh.receiver).replica.append({ type: 'event', at: wallAt(mesh.now), event });
   return event.subject;
 }
 

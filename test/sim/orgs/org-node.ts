@@ -8,7 +8,6 @@ import { sleep } from '../../../lib/sleep.ts';
 import { errorMessage, MeshError } from '../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.ts';
 import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
@@ -200,7 +199,7 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
     start: async () => {
       await replica.start();
       await membership.start();
-      await replica.append({ v: WIRE_VERSION, type: 'card', at: Math.max(0, runtime.wall()), card });
+      await replica.append({ type: 'card', at: Math.max(0, runtime.wall()), card });
       policy.start();
       network.dial(card.peer);
       logSync.start();
@@ -302,7 +301,7 @@ function workOf({ runtime, chance, worked }: OrgNodeParts, journal: Replica, blo
         const about = { general: general.name, repository: orgUsageAccount(from), provider: 'simulated', model: 'one' };
         const usage = { modelClass: 'small', promptTokens: TOKENS, completionTokens: 0, costNanoUsd: 0 } as const;
         const at = Math.max(0, Math.round(runtime.wall()));
-        await journal.append({ v: WIRE_VERSION, type: 'usage', at, eventId, slot, ...about, ...usage });
+        await journal.append({ type: 'usage', at, eventId, slot, ...about, ...usage });
       }
       worked(event.id);
       return {

@@ -1,6 +1,6 @@
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
-import type { MeshRecord } from '../../../protocols/records/record.ts';
+import type { NewRecord } from '../../../protocols/records/record.ts';
+import { withVersion } from '../../../protocols/records/version.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 
 export const NEXT_VERSION = '0.2.0';
@@ -22,7 +22,7 @@ export function nextBuild(journal: Journal, card: NodeCard): Journal {
     append: async (record) => {
       written += 1;
       const isWithAnother = written % UNKNOWN_EVERY === 0;
-      const none = { v: WIRE_VERSION, type: 'card', at: record.at, card } as const;
+      const none = { type: 'card', at: record.at, card } as const;
       const another = encoded({ ...record, type: 'of the next version' });
       // Starts both at once; records are written in the order of the calls.
       const [position] = await Promise.all([
@@ -38,6 +38,6 @@ export function nextBuild(journal: Journal, card: NodeCard): Journal {
   };
 }
 
-function encoded(record: Omit<MeshRecord, 'type'> & { readonly type: string }): Uint8Array {
-  return Buffer.from(JSON.stringify({ ...record, sinceTheNextVersion: { yes: true } }));
+function encoded(record: Omit<NewRecord, 'type'> & { readonly type: string }): Uint8Array {
+  return Buffer.from(JSON.stringify({ ...withVersion(record), sinceTheNextVersion: { yes: true } }));
 }

@@ -19,7 +19,6 @@ import { isGeneralPermitted } from '../../../daemon/node/orgs/org-nodes.ts';
 import { withdrawWhileStalled } from '../../../daemon/node/stalls.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { GeneralLoad, NodeCard } from '../../../protocols/presence.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { Note, Offer } from '../../../protocols/work/dispatch.ts';
@@ -197,7 +196,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
     optIn &&
     new AppliedSets({ card, from: optIn.from }, { journal: replica, tables: replica.tables, identity, runtime });
   const recordCard = () =>
-    replica.append({ v: WIRE_VERSION, type: 'card', at: Math.max(0, runtime.wall()), card: structuredClone(card) });
+    replica.append({ type: 'card', at: Math.max(0, runtime.wall()), card: structuredClone(card) });
   const mesh = network.join(card.peer);
   const late: { load?: () => readonly GeneralLoad[] } & Partial<DispatchHandler> = {};
   const dispatcher = createDispatcher({ self: card.peer }, { mesh, runtime, handler: handlerOf(late) });

@@ -1,6 +1,5 @@
 import type { EventId, PeerId, SlotId } from '../../../protocols/ids.ts';
 import { generalOfSlot } from '../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../protocols/names.ts';
 import type { RunOutcome } from '../../../protocols/work/run.ts';
 import type { EffectService } from '../../../roles/ports/effects.ts';
 import type { Runtime } from '../../../roles/ports/runtime.ts';
@@ -130,7 +129,7 @@ export class SimWriter {
   }
 
   #head({ eventId, slot, attempt }: Pick<Run, 'eventId' | 'slot' | 'attempt'>) {
-    return { v: WIRE_VERSION, at: Math.max(0, this.#parts.runtime.wall()), eventId, slot, attempt } as const;
+    return { at: Math.max(0, this.#parts.runtime.wall()), eventId, slot, attempt } as const;
   }
 
   #wait(ms: number): Promise<void> {

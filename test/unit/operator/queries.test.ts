@@ -142,7 +142,7 @@ test('operator / explain / says which person an open task waits for, until someb
     { v: 1, type: 'approval-asked', at: AT, general: 'approval-general', ...question },
   ]);
   assert.deepEqual((await own.queries.explain(eventId(1))).tasks[0]?.awaits, text);
-  await own.replica.append({ v: 1, type: 'approval', at: AT, ...text, verdict: 'approved', by: 'ada', via: 'cli' });
+  await own.replica.append({ type: 'approval', at: AT, ...text, verdict: 'approved', by: 'ada', via: 'cli' });
   assert.equal((await own.queries.explain(eventId(1))).tasks[0]?.awaits, undefined);
 });
 

@@ -1,5 +1,4 @@
 import { sumBy } from '#lib/sum.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { timestamp } from '#protocols/time.ts';
 import type { Wait } from '#roles/general/workflow/waits.ts';
 import type { ToolCall } from '#roles/ports/models/model.ts';
@@ -71,7 +70,7 @@ export async function consult(
 async function send({ calls, deadline }: Round, task: Asking['task'], { parts }: StepContext): Promise<void> {
   const { eventId, slot } = task;
   const sent = new Set((await loadAskedRecords(task, parts)).map(({ child }) => child));
-  const head = { v: WIRE_VERSION, at: timestamp(parts.runtime), type: 'asked', eventId, slot, deadline } as const;
+  const head = { at: timestamp(parts.runtime), type: 'asked', eventId, slot, deadline } as const;
   const records = calls.flatMap(({ question, children }) =>
     children
       .filter(({ id }) => !sent.has(id))

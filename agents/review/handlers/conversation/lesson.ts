@@ -1,5 +1,4 @@
 import { computeDigest } from '#protocols/ids.ts';
-import { WIRE_VERSION } from '#protocols/names.ts';
 import { LESSON_ID_DIGITS, LESSON_LIMITS, type Lesson } from '#protocols/records/lesson-record.ts';
 import { timestamp } from '#protocols/time.ts';
 import { listOwnParagraphs } from '#roles/text/markdown/own-paragraphs.ts';
@@ -35,7 +34,7 @@ export async function learn(
   const at = timestamp(parts.runtime);
   const source = { by: event.actor, url: conversation.comment.url, taughtAt: at };
   const lesson = { id, repository: getLessonRepository(event), ...taught, ...source };
-  await parts.journal.append({ v: WIRE_VERSION, type: 'lesson', at, ...lesson });
+  await parts.journal.append({ type: 'lesson', at, ...lesson });
   return lesson;
 }
 

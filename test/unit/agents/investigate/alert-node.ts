@@ -87,9 +87,8 @@ export async function offerAlert(node: GeneralNode, event: MeshEvent, at = 0, ge
   const { slot, number, deadline } = offer;
   const candidates = [{ peer: node.card.peer, cluster: node.card.cluster, score: 1, rank: 0, reason: '' }];
   const plan = { slots: [{ slot, general, candidates }], waiting: [], rule: '', strategy: '', priority: 'high' };
-  await node.replica.append({ v: 1, type: 'event', at, event });
+  await node.replica.append({ type: 'event', at, event });
   await node.replica.append({
-    v: 1,
     type: 'distribution',
     at,
     eventId,

@@ -9,7 +9,7 @@ import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../../protocols/names.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
-import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import type { MeshRecord, NewRecord } from '../../../../protocols/records/record.ts';
 import { decodeFrame, encodeFrame } from '../../../../protocols/wire/frames.ts';
 import { SOURCE_TIMEOUT_MS, type SourceRequest } from '../../../../protocols/wire/source-frames.ts';
 import { MAX_RELAYED_BYTES, MAX_RELAYED_CALLS, relayCodeRequests } from '../../../../roles/orchestrator/code-relay.ts';
@@ -39,7 +39,7 @@ async function setUp(event: MeshEvent = alertEvent([{}]), general = TRIAGE) {
   const network = new FakeNetwork();
   const members = [memberOf('eu'), memberOf('us'), memberOf('partner', { org: 'globex' }), memberOf('hub', HUB)];
   const placed: Placed[] = [];
-  const audited: MeshRecord[] = [];
+  const audited: NewRecord[] = [];
   const journal: Journal = {
     epoch: epochNumber(1),
     append: async (record) => ({ origin: HOME.peer, epoch: epochNumber(1), seq: audited.push(record) }),

@@ -15,7 +15,7 @@ async function answerIncident(general: string, namespaces: readonly string[], co
   const node = await bootInvestigator({ templates, manifests, model });
   const first = alertEvent([{ namespace: 'shop' }], { group: 'shop' });
   const later = namespaces.map((namespace) => alertEvent([{ namespace }], { group: namespace }));
-  for (const event of later) await node.replica.append({ v: 1, type: 'event', at: 1, event });
+  for (const event of later) await node.replica.append({ type: 'event', at: 1, event });
   for (const [receivedAt, { id: eventId, subject }] of [first, ...later].entries()) {
     const plan =
       receivedAt === 0

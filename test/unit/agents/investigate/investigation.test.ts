@@ -200,7 +200,7 @@ for (const { id, labels, events, onlyToModel, says = /^[It is so.]+…\s*$/ } of
   test(`investigator / names ${id}`, async () => {
     const wordy = new ScriptedModel({ value: { ...SAID.value, summary: 'It is so. '.repeat(2_000) } });
     const node = await bootInvestigator({ model: wordy, templates, manifests });
-    for (const event of events) await node.replica.append({ v: 1, type: 'event', at: Date.parse(event.time), event });
+    for (const event of events) await node.replica.append({ type: 'event', at: Date.parse(event.time), event });
     const alert = alertEvent([{ repository: 'https://github.com/Acme/API', ...(labels as object) }]);
     const { summary } = (await answerAlert(node, alert, FIRES_AT + 5 * MINUTE_MS)).answer;
     assert.match(summary, says);

@@ -69,7 +69,7 @@ test('people / replies / a member’s command gets a reaction once it is decided
     const { effects, replies, takeIn, decide, runtime, replica } = await world();
     replies();
     const order = { eventId: ID, slot: records.SLOT, order: 'pause', by: 'ada', at: runtime.wall() } as const;
-    await replica.append({ v: 1, type: 'session-order', ...order });
+    await replica.append({ type: 'session-order', ...order });
     if (isDecidedFirst) await decide();
     await takeIn(comment('/mindmesh pause', { subject: 'acme/app#7' }));
     await runtime.advance(1);

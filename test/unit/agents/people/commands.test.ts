@@ -39,7 +39,6 @@ test('orchestrator / people / a member’s ok approves exactly the text that the
   const { people: all } = await people({}, [announced]);
   assert.deepEqual(await all.buildRecords(comment('Fine.\n\n/mindmesh ok'), AT), [
     {
-      v: 1,
       type: 'approval',
       at: AT,
       subject: ISSUE.subject,
@@ -237,7 +236,7 @@ test('orchestrator / people / commands apply to all open work of the subject exc
     comment('/mindmesh steer mind the cache\n/mindmesh cancel', { id: eventId(9) }),
     AT,
   );
-  const about = { v: 1, at: AT, eventId: eventId(1), slot: SLOT };
+  const about = { at: AT, eventId: eventId(1), slot: SLOT };
   assert.deepEqual(said, [
     { ...about, type: 'session-order', order: 'steer', by: 'ada', text: 'mind the cache' },
     { ...about, type: 'session-order', order: 'cancel', by: 'ada', text: undefined },

@@ -33,7 +33,6 @@ test('operator / explain / says what a full context window meant for each task, 
     const { slot, general } = plans[task] ?? assert.fail('no plan');
     const by = { eventId: EVENT_ID, slot, agentType: general, actor: '', conversationId: history.event?.subject };
     await log.append({
-      v: 1,
       at: AT,
       type: 'action',
       actionId: `a${index}`,

@@ -9,6 +9,7 @@ import { buildEventId, buildSlotId, type EventId } from '../../../../protocols/i
 import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
 import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import { withVersion } from '../../../../protocols/records/version.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { buildCronEventId } from '../../../../protocols/work/cron.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
@@ -346,7 +347,7 @@ test('notices / a dead letter is posted for each round, but cancelled work is no
   await scene.receive({ id: records.eventId(1) });
   await scene.write(records.deadRecord(1), records.retriedRecord(1), records.deadRecord(1, { round: 1 }));
   const task = { ...(await scene.receive({ id: records.eventId(2) })), slot: records.SLOT, round: 0 };
-  await scene.write(...buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 0 }));
+  await scene.write(...buildOrderRecords(task, { order: 'cancel', by: 'ada', at: 0 }).map(withVersion));
   assert.deepEqual(scene.titles(), ['- Failed: acme/app#7', '- Failed: acme/app#7']);
   assert.match(
     scene.notices()[0]?.text ?? '',

@@ -4,7 +4,7 @@ import { Approvals } from '../../../../operator/people/approvals.ts';
 import { Conversations } from '../../../../operator/people/conversations.ts';
 import { SessionService } from '../../../../operator/people/sessions.ts';
 import { hasCode } from '../../../../protocols/errors.ts';
-import type { MeshRecord } from '../../../../protocols/records/record.ts';
+import type { NewRecord } from '../../../../protocols/records/record.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../../roles/ports/store/tables.ts';
 import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
@@ -25,7 +25,7 @@ import { type ReplicaNode, startedNode } from '../../../fakes/replica-node.ts';
 const ISSUE = 'acme/app#7';
 const [A, B] = ['a'.repeat(64), 'b'.repeat(64)];
 
-async function nodeWith(...records: readonly MeshRecord[]): Promise<ReplicaNode> {
+async function nodeWith(...records: readonly NewRecord[]): Promise<ReplicaNode> {
   const node = await startedNode('a');
   for (const record of records) await node.replica.append(record);
   return node;
@@ -39,7 +39,7 @@ const atWork = (node: ReplicaNode) => [
   startedRecord(1),
 ];
 
-async function desk(...records: readonly MeshRecord[]) {
+async function desk(...records: readonly NewRecord[]) {
   const node = await nodeWith();
   for (const record of [...atWork(node), ...records]) await node.replica.append(record);
   const { replica: journal, disk: tables, runtime } = node;
@@ -85,7 +85,7 @@ test('operator / sessions / what is not there is not found', async () => {
   }
 });
 
-async function approvals(...records: readonly MeshRecord[]) {
+async function approvals(...records: readonly NewRecord[]) {
   const node = await nodeWith(...records);
   const { replica: journal, disk: tables, runtime } = node;
   const isWanted = (repository: string) => repository === 'acme/app';
@@ -132,7 +132,7 @@ test('operator / approvals / a text that is analysed from this moment on is not 
 test('operator / approvals / an approval begins the development also where a comment comes in the same moment', async () => {
   const node = await nodeWith(conversationRecord(1, { status: 'ready_for_dev', textHash: A }));
   const { replica, disk: tables, runtime } = node;
-  const written: MeshRecord[] = [];
+  const written: NewRecord[] = [];
   const journal: Journal = {
     epoch: replica.epoch,
     onCommit: (listener) => replica.onCommit(listener),

@@ -20,7 +20,7 @@ import { borrowingOffer, eventToShare, recordsOf, twoOrgs } from '../../roles/bo
 async function lent() {
   const world = await twoOrgs();
   const event = eventToShare();
-  await world.acme.replica.append({ v: 1, type: 'event', at: 1, event });
+  await world.acme.replica.append({ type: 'event', at: 1, event });
   await world.acme.general.start();
   await world.acme.general.offer(OWNER, borrowingOffer(event));
   await until('acme has the answer', async () => {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { isObject } from '../../../../lib/json.ts';
 import { MeshEventSchema } from '../../../../protocols/events/event.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
-import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
+import { LIMITS } from '../../../../protocols/names.ts';
 import { encodeRecord } from '../../../../protocols/records/encode-record.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
 import { normalizeGithub } from '../../../../roles/aggregator/github/normalize.ts';
@@ -54,12 +54,12 @@ test('aggregator / normalise / no payload exceeds the record limit, whatever its
       if (made.status !== 'event') continue;
       const { event } = made;
       const about = `${titleOf(webhook)} of ${JSON.stringify(letter)}`;
-      const stored = encodeRecord({ v: WIRE_VERSION, at: RECEIVED_AT, type: 'event', event, mac: 'f'.repeat(64) });
+      const stored = encodeRecord({ v: 1, at: RECEIVED_AT, type: 'event', event, mac: 'f'.repeat(64) });
       assert.ok(stored.length <= LIMITS.recordBytes, `${about} takes ${stored.length}`);
       assert.ok(decodeRecord(stored).ok, about);
       assert.ok((event.data.truncated ?? []).length > 0, `${about} names no cut`);
       const accepted = encodeRecord({
-        v: WIRE_VERSION,
+        v: 1,
         at: RECEIVED_AT,
         type: 'accepted',
         eventId: event.id,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { LIMITS, WIRE_VERSION } from '../../../../protocols/names.ts';
+import { LIMITS } from '../../../../protocols/names.ts';
 import { decodeRecord } from '../../../../protocols/records/record.ts';
 import { readDelivery } from '../../../../roles/aggregator/delivery.ts';
 import { encodeDelivery } from '../../../../roles/aggregator/prepare-delivery.ts';
@@ -14,7 +14,7 @@ test('aggregator / written delivery / the record of every example decodes to the
     if (delivery.status !== 'event') continue;
     const { event, mac, act } = delivery;
     const bytes = delivery.written?.bytes ?? assert.fail(titleOf(webhook));
-    const record = { v: WIRE_VERSION, type: 'event', at: RECEIVED_AT, event, mac, ...(act && { act }) };
+    const record = { v: 1, type: 'event', at: RECEIVED_AT, event, mac, ...(act && { act }) };
     assert.deepEqual(decodeRecord(bytes), { ok: true, record }, titleOf(webhook));
     written += 1;
   }

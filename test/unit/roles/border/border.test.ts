@@ -200,7 +200,7 @@ suite('border / answering', () => {
     assert.ok(asked?.type === 'approval-asked');
     const { subject, textHash } = asked;
     const verdict = { verdict: 'approved', by: 'alice', via: 'cli' } as const;
-    await world.globex.replica.append({ v: 1, type: 'approval', at: 2, subject, textHash, ...verdict });
+    await world.globex.replica.append({ type: 'approval', at: 2, subject, textHash, ...verdict });
     await pass(world, 65_000);
     const done = await ended(world, 'done');
     assert.ok(done?.type === 'done' && done.result.lentBy?.org === 'globex');

@@ -64,7 +64,7 @@ suite('border / code of a task', () => {
   ) {
     const { replica, disk } = await startedNode('acme-1');
     const given = { ...event, data: { ...event.data, private: isPrivate } };
-    await replica.append({ v: 1, type: 'event', at: 1, event: given });
+    await replica.append({ type: 'event', at: 1, event: given });
     const slots = [{ slot, general: BORROWED, candidates: [] }];
     await replica.append(distributionRecord(1, [], { eventId: event.id, subject: event.subject, slots }));
     await replica.append(acceptedRecord(1, { eventId: event.id, slot }));

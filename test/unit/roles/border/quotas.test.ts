@@ -18,15 +18,15 @@ async function counting(quota: OrgQuota) {
   let number = 0;
   const bring = async (org: string) => {
     const event = meshEvent({ id: lentEventId(org, `${++number}`), repository: '' });
-    await journal.append({ v: 1, type: 'event', at: at(), event });
+    await journal.append({ type: 'event', at: at(), event });
     return event.id;
   };
   const spend = async (org: string, promptTokens: number) => {
     const eventId = await bring(org);
     const about = { general: 'security-general', repository: orgUsageAccount(org), provider: 'p', model: 'm' };
     const usage = { modelClass: 'small', promptTokens, completionTokens: 0, costNanoUsd: 2e9 } as const;
-    await journal.append({ v: 1, type: 'usage', at: at(), eventId, slot: SLOT, ...about, ...usage });
-    await journal.append({ v: 1, type: 'settled', at: at(), eventId, outcome: 'done' });
+    await journal.append({ type: 'usage', at: at(), eventId, slot: SLOT, ...about, ...usage });
+    await journal.append({ type: 'settled', at: at(), eventId, outcome: 'done' });
   };
   const quotas = open();
   await quotas.start();

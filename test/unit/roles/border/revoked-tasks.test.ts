@@ -73,7 +73,6 @@ suite('border / revoked tasks', () => {
     const { subject, textHash } =
       (await recordsOn(globex.disk)).find((each) => each.type === 'approval-asked') ?? assert.fail();
     await globex.replica.append({
-      v: 1,
       type: 'approval',
       at: 2,
       subject,

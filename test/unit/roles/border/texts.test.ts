@@ -85,7 +85,7 @@ suite('border / texts of other orgs', () => {
     const { globex, event, end } = await answered();
     await end(10);
     const next = { ...event, id: `${event.id}.approved` as EventId };
-    await globex.replica.append({ v: 1, type: 'event', at: 11, event: next });
+    await globex.replica.append({ type: 'event', at: 11, event: next });
     assert.deepEqual(await findExpiredKeys(globex.keys, 9 * DAY, globex.disk), []);
     await globex.replica.append(settledRecord(1, { eventId: next.id, at: 5 * DAY }));
     assert.deepEqual(await findExpiredKeys(globex.keys, 9 * DAY, globex.disk), []);

@@ -102,7 +102,7 @@ async function lender(borders: FakeBorders, rules: Rules) {
     const [general = ''] = event.data.asked?.generals ?? [];
     const slot = buildSlotId(general);
     const { id: eventId, subject } = event;
-    await node.replica.append({ v: 1, type: 'event', at: Math.round(node.runtime.wall()), event });
+    await node.replica.append({ type: 'event', at: Math.round(node.runtime.wall()), event });
     const slots = [{ slot, general, candidates: [{ peer: card.peer, cluster: 'x', score: 1, rank: 0, reason: '' }] }];
     await node.replica.append(distributionRecord(1, [], { eventId, subject, slots }));
     await node.general.offer(OWNER, offerOf({ event, eventId, subject, general, slot }));

@@ -164,7 +164,7 @@ test('general / crash / the event comes from its own record, or from the inbox i
   const first = await bootGeneral({ model: new ScriptedModel('hang') });
   await first.general.start();
   const [stored, carried] = [numberedOffer(1), numberedOffer(2)];
-  await first.replica.append({ v: 1, at: 0, type: 'event', event: stored.event });
+  await first.replica.append({ at: 0, type: 'event', event: stored.event });
   for (const offer of [stored, carried]) await first.general.offer(OWNER, offer);
   const accepted = (await recordsOn(first.disk)).filter((record) => record.type === 'accepted');
   assert.deepEqual(

@@ -219,7 +219,7 @@ test('general / execution / a task that another node has done is not repeated, a
   const second = numberedOffer(2, { subject: 'acme/app#1' });
   await general.offer(OWNER, second);
   const result = ResultSchema.parse({ ...(await resultOf()), durationMs: 1 });
-  await replica.append({ v: 1, at: 0, type: 'done', eventId: second.eventId, slot: second.slot, attempt: 1, result });
+  await replica.append({ at: 0, type: 'done', eventId: second.eventId, slot: second.slot, attempt: 1, result });
   // The first ends with the time of its general.
   await runtime.advance(3_600_000);
   await until('both have ended', () => general.load()[0]?.running === 0 && general.load()[0]?.queued === 0);

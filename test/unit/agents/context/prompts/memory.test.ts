@@ -20,7 +20,7 @@ async function nodeWith(...told: readonly { event: MeshEvent; general?: string; 
   const node = replicaNode('remembers');
   await node.replica.start();
   for (const [at, { event: about, general = 'security-general', summary, isNote }] of told.entries()) {
-    await node.replica.append({ v: 1, at, type: 'event', event: about });
+    await node.replica.append({ at, type: 'event', event: about });
     await node.replica.append(distributionRecord(at, [], { eventId: about.id, subject: about.subject }));
     const usage = { promptTokens: 0, completionTokens: 0, costUsd: 0 };
     const answer = { ...ANSWER, summary, ...(isNote && { findings: [] }) };

@@ -125,7 +125,7 @@ for (const [code, text] of [
     const { effects, giveUp, replica, runtime } = await failedDevelopment(code);
     const key = effectKey(EVENT_ID, slot, 'unbuilt');
     const progress = { eventId: EVENT_ID, slot, key, kind: 'comment', target: {} };
-    await replica.append({ v: 1, type: 'intended', at: runtime.wall(), ...progress });
+    await replica.append({ type: 'intended', at: runtime.wall(), ...progress });
     if (code === 'session-cancelled') await replica.append(records.droppedRecord(1, { slot }));
     await giveUp();
     const [said, ...more] = effects.done;

@@ -5,7 +5,7 @@ import type { Issue, MeshEvent } from '../../../../../protocols/events/event.ts'
 import { DEVELOPER } from '../../../../../protocols/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import type { ConversationRecord } from '../../../../../protocols/records/agent-records.ts';
-import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import type { NewRecord } from '../../../../../protocols/records/record.ts';
 import type { PeopleOptions } from '../../../../../roles/policy/approvers.ts';
 import { PULL_REQUEST_EFFECT } from '../../../../../roles/replica/tables/developed-pulls.ts';
 import { codeGenerationRecord, conversationRecord } from '../../../../fakes/agent-records.ts';
@@ -77,7 +77,7 @@ export class IssueOwner {
   }
 
   /** Returns the records that were written before the decision. */
-  async hears(given: MeshEvent, id?: MeshEvent['id']): Promise<readonly MeshRecord[]> {
+  async hears(given: MeshEvent, id?: MeshEvent['id']): Promise<readonly NewRecord[]> {
     const { replica, disk: tables } = this.node;
     const number = ++this.#count;
     const event = { ...given, id: id ?? eventId(number) };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findGrant } from '../../../../../agents/develop/tables/grant.ts';
 import { Approvals } from '../../../../../operator/people/approvals.ts';
-import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import type { NewRecord } from '../../../../../protocols/records/record.ts';
 import type { PeopleOptions } from '../../../../../roles/policy/approvers.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { recordsOn } from '../../../../fakes/general-node.ts';
@@ -22,7 +22,7 @@ async function building(options?: PeopleOptions): Promise<IssueOwner> {
   return owner;
 }
 
-const listCancelled = (records: readonly MeshRecord[]) =>
+const listCancelled = (records: readonly NewRecord[]) =>
   records.flatMap((record) => (record.type === 'session-order' && record.order === 'cancel' ? [record.eventId] : []));
 
 test('orchestrator / rounds / closing the issue or denying its text cancels its development, once', async () => {

@@ -280,7 +280,7 @@ test('general / default workflow / the prompt contains what the same general sai
   const first = await worked();
   const event = { ...EVENT, id: 'github:00000000-0000-4000-8000-00000000000b' as MeshEvent['id'] };
   const model = new ScriptedModel(ANSWER);
-  await first.replica.append({ v: 1, at: 0, type: 'event', event: EVENT });
+  await first.replica.append({ at: 0, type: 'event', event: EVENT });
   await first.replica.append(distributionRecord(1, [], { eventId: EVENT.id, subject: EVENT.subject }));
   const second = await bootGeneral({ disk: first.kill(), model, world: first.world });
   await second.general.start();

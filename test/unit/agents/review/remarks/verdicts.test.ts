@@ -5,7 +5,6 @@ import { collectRemarks, listRemarkIds } from '../../../../../agents/review/rema
 import { selectVerdicts, withdrawRemark } from '../../../../../agents/review/remarks/verdicts.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../../../protocols/names.ts';
 import type { Finding } from '../../../../../protocols/work/result.ts';
 import type { Verdict } from '../../../../../protocols/work/verdicts.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
@@ -33,7 +32,7 @@ async function withdrawFirst(findings: readonly Finding[]) {
   await asks(node, 1, ['security']);
   const task = { eventId: eventId(1), slot: buildSlotId(GENERAL) };
   const check = { key: effectKey(task.eventId, task.slot, 'result'), kind: 'check-run', target: {}, ref: { id: '1' } };
-  await node.replica.append({ v: WIRE_VERSION, at: 1, type: 'effect', ...task, ...check, removed: 0 });
+  await node.replica.append({ at: 1, type: 'effect', ...task, ...check, removed: 0 });
   await says(node, 1, 'security', { findings }, true);
   await clock.advance(GATHERED);
   const thread = { isResolved: false, isAnswered: true, path: 'src/login.ts', line: 2, head: HEADS[0], text: '' };

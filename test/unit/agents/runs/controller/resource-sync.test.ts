@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { RunResourceSync } from '../../../../../agents/runs/controller/resource-sync.ts';
 import { effectKey } from '../../../../../protocols/effects/effects.ts';
 import { buildEventId, type EventId } from '../../../../../protocols/ids.ts';
-import { WIRE_VERSION } from '../../../../../protocols/names.ts';
 import { deriveRunId, type RunTask, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { meshEvent } from '../../../../fakes/events.ts';
 import { MemoryBoard } from '../../../../fakes/memory-board.ts';
@@ -33,7 +32,7 @@ async function setting() {
       runtime,
       request: async (note) => {
         wanted.push(note.eventId);
-        await journal.append({ v: WIRE_VERSION, type: 'event', at: 1, event: meshEvent({ id: note.eventId }) });
+        await journal.append({ type: 'event', at: 1, event: meshEvent({ id: note.eventId }) });
       },
       cancel: async (id) => void cancelled.push(id),
     },
@@ -108,7 +107,7 @@ test('runs / board / a deleted object cancels its run, and stays until that is d
   await node.runtime.advance(10);
   assert.ok(cancelled.includes(APPLIED));
   assert.equal(board.list().length, 1);
-  const about = { v: WIRE_VERSION, at: 2, eventId: APPLIED, slot: SLOT, attempt: 1 } as const;
+  const about = { at: 2, eventId: APPLIED, slot: SLOT, attempt: 1 } as const;
   await node.replica.append({ ...about, type: 'run-ended', outcome: 'cancelled' });
   await node.runtime.advance(10);
   assert.deepEqual(board.list(), []);

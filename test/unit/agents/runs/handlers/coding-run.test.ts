@@ -270,7 +270,7 @@ test('general / coding run / each lost job gets the next attempt with the first 
     const isRestarted = attempt % 3 === 0;
     if (isRestarted) node = await bootGeneral({ card: node.card, disk: node.kill() });
     const about = { eventId: EVENT.id, slot: SLOT, attempt, lost: 3 };
-    await node.replica.append({ v: 1, type: 'run-admitted', at: node.runtime.wall(), ...about });
+    await node.replica.append({ type: 'run-admitted', at: node.runtime.wall(), ...about });
     if (isRestarted) await node.general.start();
     await until('the next request', async () => (await requests()).length > attempt);
     assert.deepEqual((await requests()).slice(attempt), [{ ...first, attempt: attempt + 1, lost: 3 }]);

@@ -111,7 +111,7 @@ suite('general / events that become runs', () => {
   async function ended(node: GeneralNode, event: MeshEvent) {
     const left = { branch: '', base: 'main', sha: SHA.head, title: 'A mean', body: 'There is one.' };
     const about = { eventId: event.id, slot: buildSlotId(developer), attempt: 1, outcome: 'done', left } as const;
-    await node.replica.append({ v: 1, type: 'run-ended', at: node.runtime.wall(), ...about });
+    await node.replica.append({ type: 'run-ended', at: node.runtime.wall(), ...about });
     const all = () => recordsOn(node.disk);
     await until('it is done', async () => (await all()).some(({ type }) => type === 'done'));
     return (await all()).flatMap((record) => (record.type === 'code-generation' ? [record] : []));

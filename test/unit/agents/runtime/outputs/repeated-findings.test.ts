@@ -33,7 +33,7 @@ async function work(node: Node, number: number, slot = buildSlotId(SECURITY)): P
   const kind = number === 0 ? 'issue_opened' : 'issue_updated';
   const id = buildEventId('github', `issue-${number}`);
   const event = issueEvent({ body: 'password=hunter2-hunter2' }, { id, kind });
-  await node.replica.append({ v: 1, at: number, type: 'event', event });
+  await node.replica.append({ at: number, type: 'event', event });
   await node.replica.append(distributionRecord(number, [], { eventId: event.id, subject: event.subject }));
   await node.general.offer(OWNER, offerOf({ event, eventId: id, subject: event.subject, slot, number }));
   await until('it is done', async () => (await storyOn(node.disk)).split('done').length === number + 2);

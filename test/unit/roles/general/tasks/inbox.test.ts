@@ -36,7 +36,7 @@ test('general / inbox / a task keeps the trust of its offer across a restart, be
   const { replica, peer, runtime } = await startedNode('general');
   const openInbox = () => new Inbox({ self: peer }, { journal: replica, tables: replica.tables, runtime });
   const event = pullRequestEvent({}, { authorassociation: 'NONE' });
-  await replica.append({ v: 1, at: 0, type: 'event', event });
+  await replica.append({ at: 0, type: 'event', event });
   await openInbox().accept({
     ...{ eventId: event.id, slot: SLOT, general: SLOT, subject: event.subject, number: 0, priority: 'normal' },
     ...{ owner: peer, begun: 0, spent: 0, event: { ...event, authorassociation: 'COLLABORATOR' } },

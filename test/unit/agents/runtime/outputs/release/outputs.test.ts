@@ -100,7 +100,7 @@ async function boot(given: Given) {
     isMergeWanted: () => isMergeWanted === true,
   });
   for (const each of earlier) {
-    await node.replica.append('specversion' in each ? { v: 1, at: 0, type: 'event', event: each } : each);
+    await node.replica.append('specversion' in each ? { at: 0, type: 'event', event: each } : each);
   }
   await node.general.start();
   void node.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject }));

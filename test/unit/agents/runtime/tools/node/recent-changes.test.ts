@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../../protocols/events/event.ts';
-import { WIRE_VERSION } from '../../../../../../protocols/names.ts';
 import type { Forge } from '../../../../../../roles/ports/forge/forge.ts';
 import { meshEvent, pullRequestEvent } from '../../../../../fakes/events.ts';
 import { bootGeneral } from '../../../../../fakes/general-node.ts';
@@ -36,7 +35,7 @@ async function remember(events: readonly (readonly [number, MeshEvent])[], forge
   for (const [index, [minutes, given]] of events.entries()) {
     const at = NOW - minutes * 60_000;
     const event = meshEvent({ ...given, id: `github:event-${index}`, time: new Date(at).toISOString() });
-    await replica.append({ v: WIRE_VERSION, at, type: 'event', event });
+    await replica.append({ at, type: 'event', event });
   }
   const node = { history: { journal: replica, tables: disk }, now: () => NOW };
   return (given: object) => callTool('recent_changes', given, node, { forge: forge as Forge });
