@@ -86,7 +86,7 @@ test('repository / version / the lockfile and docker-compose.yml name that of pa
 });
 
 test('repository / version / it differs from that of every release', () => {
-  const rows = [...read('docs/compatibility.md').matchAll(/^\| `([\da-f]+)` \| (\S+) \|/gm)];
+  const rows = [...read('CHANGELOG.md').matchAll(/^\| `([\da-f]+)` \| (\S+) \|/gm)];
   assert.deepEqual(rows.map(([, release]) => release).reverse(), RELEASES);
   for (const [, release, version] of rows)
     assert.notEqual(packageJson.version, version, `${release} has this version: raise it in package.json`);
