@@ -112,17 +112,18 @@ export function dashboardSection(report: DashboardReport): string {
 
 const HEADS = ['node', 'killed → connected again, ms', 'at rest, % of a processor', 'memory at rest, MiB'];
 
-export function footprintSection(report: FootprintReport): string {
+export function footprintSection(report: FootprintReport): Section {
   const { meshReadyMs, rejoinMs, statusMs, restPercent, rssMib, against } = report;
   const rows = Object.entries(rssMib).map(([node, mib]) => {
     return [node, number(rejoinMs[node] ?? 0), number(restPercent[node] ?? 0), number(mib)];
   });
   const compared =
     against &&
-    `\n\nTogether, they hold ${number(totalOf(rssMib) / totalOf(against.rssMib))} × the memory of \`${against.release}\`, which rested beside them.`;
-  return `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms. Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
+    `together, the five nodes hold ${number(totalOf(rssMib) / totalOf(against.rssMib))} × the memory of \`${against.release}\`, which rested beside them.`;
+  const manual = `five nodes are connected after ${number(meshReadyMs)} ms, and \`mindmesh status\` takes ${number(statusMs.median)} ms. Some 52 MiB of each node's memory is Node's own binary, which the processes of a machine share.
 
-${table(HEADS, rows)}${compared ?? ''}`;
+${table(HEADS, rows)}`;
+  return { manual, details: compared };
 }
 
 export function retrievalSection(report: RetrievalReport): string {

@@ -66,7 +66,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('filters', 'Filters', kept.filters, inDetails(filtersSection)),
     section('search', 'Search and overview', kept.search, inManual(searchSection)),
     section('logs', 'Log search', kept.logs, inDetails(logsSection)),
-    section('footprint', 'Footprint', kept.footprint, inManual(footprintSection)),
+    section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)
     .join('\n\n');

@@ -10,7 +10,7 @@ import { tallyOf } from './month/tally.ts';
 import { Team } from './month/team.ts';
 import { chanceOf } from './whole/chance.ts';
 
-/** What a team sees and pays for 40 pull requests and 40 issues; docs/models.md shows these numbers. */
+/** What a team sees and pays for 40 pull requests and 40 issues. */
 const EXPECTED = {
   events: 1_627,
   tasks: 909,

@@ -50,3 +50,9 @@ test('docs / index / it lists every page once', () => {
   const pages = PAGES.filter((page) => /^docs\/(?!index\.md|.*template\.md)/.test(page));
   assert.deepEqual(listed.sort(), pages.sort());
 });
+
+test('docs / README / its workflow is that of the guide, which the tests of the Action run', () => {
+  const { version } = JSON.parse(read('package.json'));
+  const [workflow = ''] = blocksOf(read('docs/review-in-ci.md'), 'yaml');
+  assert.deepEqual(blocksOf(read('README.md'), 'yaml'), [workflow.replace('@COMMIT', `@v${version}`)]);
+});
