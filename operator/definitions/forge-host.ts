@@ -4,7 +4,7 @@ import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { replaceValues } from '#protocols/settings/replace-values.ts';
-import { normalizeNewlines } from '#protocols/settings/text.ts';
+import { normalizeText } from '#protocols/settings/text.ts';
 
 export type ForgeCard = Pick<NodeCard, 'asksGitHub' | 'forges'>;
 
@@ -27,7 +27,7 @@ export function listOnlyHosts(cards: readonly ForgeCard[], known: readonly strin
  */
 export function addForgeHost(file: DefinitionFile, [host, ...others]: readonly string[]): DefinitionFile {
   if (host === undefined || others.length > 0 || parseDefinitions([file]).problems.length > 0) return file;
-  const text = normalizeNewlines(file.text.replace(/^\uFEFF/, ''));
+  const text = normalizeText(file.text);
   const settings = file.name === ROUTES_FILE ? text : splitFrontMatter(file.name, text).value?.frontMatter;
   const yaml = settings?.replace(/^\n+/, '') ?? '';
   // `git.example.org/**` has its host.

@@ -12,7 +12,7 @@ const NOT_TEXT = /[^\P{Cc}\t\n\f]|\p{Cs}/u;
 const LINE_CHECKS: readonly (readonly [isFound: (line: string) => boolean, text: string])[] = [
   [
     (line) => line.includes(REPLACEMENT_CHARACTER) || NOT_TEXT.test(line),
-    'has control characters, or bytes that are neither UTF-8 nor UTF-16: save the file as plain text in UTF-8',
+    'has control characters, or bytes that are neither UTF-8 nor UTF-16 with a byte order mark: save the file as plain text in UTF-8',
   ],
   [(line) => HIDDEN_TEXT.test(line), 'has invisible characters that hide or reorder text: retype the line'],
   [(line) => /^(?:<{7}|>{7}) \S/.test(line), 'has the marker of a merge conflict: resolve the conflict'],

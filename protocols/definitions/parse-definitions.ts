@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Problem } from '../settings/problem.ts';
 import { formatSize } from '../settings/size.ts';
-import { normalizeNewlines } from '../settings/text.ts';
+import { normalizeText } from '../settings/text.ts';
 import { checkText, findSecrets } from './check-text.ts';
 import { DEFINITION_LIMITS, type DefinitionFile, type Definitions, getCommand, ROUTES_FILE } from './definitions.ts';
 import { findFileNameProblem } from './file-names.ts';
@@ -69,7 +69,7 @@ function parseFile(written: DefinitionFile, earlier: readonly DefinitionFile[]):
     findDuplicate(name, earlier) ??
     (Buffer.byteLength(written.text) > DEFINITION_LIMITS.fileBytes ? FILE_TOO_LARGE : undefined);
   if (refusal !== undefined) return { problems: [problemAt(name, 1, refusal)] };
-  const file = { name, text: normalizeNewlines(written.text.replace(/^\uFEFF/, '')) };
+  const file = { name, text: normalizeText(written.text) };
   const damage = checkText(file);
   if (damage.length > 0) return { problems: damage };
   const secrets = findSecrets(file);

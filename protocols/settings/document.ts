@@ -20,7 +20,7 @@ import { describeIssue, formatPath, isSecretPath } from './issues.ts';
 import { BLANK_MESSAGE, RESTRICTIONS } from './off.ts';
 import type { Problem, SettingSource } from './problem.ts';
 import { getSchemaAtPath } from './shapes.ts';
-import { normalizeNewlines } from './text.ts';
+import { NUL_PROBLEM, normalizeNewlines } from './text.ts';
 import { findBlankKeys, getAtPath } from './tree.ts';
 import { INLINE_SECRET_MESSAGE } from './type-hints.ts';
 import { DEFAULT_YAML_BOUNDS, findExcess, type YamlBounds } from './yaml-bounds.ts';
@@ -66,6 +66,7 @@ export function parseSettings(
     const line = lineAt(error.pos[0]);
     return problem(line, describeYamlError(error, text.split('\n')[line - 1] ?? ''));
   });
+  if (text.includes('\0')) problems.splice(0, 1, problem(lineAt(text.indexOf('\0')), NUL_PROBLEM));
   const root = document.contents;
   const excess = problems.length === 0 ? findExcess(document, bounds) : undefined;
   if (excess !== undefined) problems.push(problem(lineAt(excess.offset), excess.text));

@@ -2,44 +2,48 @@ import type * as z from 'zod';
 import { isObject } from '#lib/json.ts';
 import { errorMessage } from '../errors.ts';
 import { collectProblems, parseSettings } from './document.ts';
-import { normalizeNewlines } from './text.ts';
+import { NUL_PROBLEM, normalizeNewlines } from './text.ts';
 
-/** Common mistakes in hand-written JSON. Valid strings are blanked out before these are searched for. */
-const COMMON_MISTAKES: readonly (readonly [found: RegExp, problem: string])[] = [
-  [/```/, 'has a Markdown code fence: remove it'],
-  [/\/\/|\/\*|#/, 'has a comment, which JSON does not allow: remove it'],
-  [/['“”„‘’]/, 'has single or typographic quotes: use "'],
-  [/"/, 'has a string without a closing ", or with a raw line break, tab or \\: escape them as \\n, \\t and \\\\'],
-  [/,(?=\s*[\]}])/, 'has a trailing comma: remove it'],
-  [/[^\S \t\n]|[\u200B\u2060]/, 'has a no-break space or an invisible character: replace it with a plain space'],
-  [/\b(?!(?:true|false|null)\b)[A-Za-z]/, 'has an unquoted word: quote everything except true, false and null'],
-  [/[\d\]}e§](?=\s+[§{[])/, 'is missing a comma or a colon'],
-];
+/** These messages of `JSON.parse` have no position, and quote the text, which may contain a secret. */
+const QUOTES_TEXT = /is not valid JSON$/;
 
-const STRING_LITERAL = /"(?:[^"\\\n\t]|\\["\\/bfnrt]|\\u[\dA-Fa-f]{4})*"/g;
-
-/** Parses an object from a hand-written JSON file. @throws SyntaxError with the line and the fix */
-export function parseJsonObject(text: string): Record<string, unknown> {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (cause) {
-    throw new SyntaxError(describeSyntaxError(normalizeNewlines(text), errorMessage(cause)), { cause });
-  }
+/** Parses an object from a hand-written JSON file. @throws SyntaxError with the line and the column */
+export function parseJsonObject(written: string): Record<string, unknown> {
+  if (written.includes('\0')) throw new SyntaxError(`it ${NUL_PROBLEM}`);
+  const text = normalizeNewlines(written);
+  const problem = findSyntaxError(text);
+  if (problem !== undefined) throw new SyntaxError(describeSyntaxError(text, problem));
+  const json: unknown = JSON.parse(text);
   if (!isObject(json)) throw new SyntaxError('it is not a JSON object');
   return json;
 }
 
+function findSyntaxError(text: string): string | undefined {
+  try {
+    JSON.parse(text);
+    return undefined;
+  } catch (error) {
+    return errorMessage(error);
+  }
+}
+
 function describeSyntaxError(text: string, message: string): string {
-  if (text.trim() === '') return 'it is empty: write a JSON object';
-  const bare = text.replaceAll(STRING_LITERAL, '§');
-  const found = COMMON_MISTAKES.map(([pattern, problem]) => ({ at: bare.search(pattern), problem })).filter(
-    ({ at }) => at >= 0,
-  );
-  const [first] = found.sort((a, b) => a.at - b.at);
-  if (first !== undefined) return `line ${bare.slice(0, first.at).split('\n').length} ${first.problem}`;
-  const line = /\(line (\d+)/.exec(message)?.[1] ?? text.trimEnd().split('\n').length;
-  return `it is not valid JSON, starting at line ${line}: check its brackets, commas and colons`;
+  const [what, offset = text.length] = QUOTES_TEXT.test(message)
+    ? ['Unexpected character', locateUnexpected(text)]
+    : message.split(/(?: in JSON)? at position (\d+)/);
+  const lines = text.slice(0, Number(offset)).split('\n');
+  return `invalid JSON at line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${what}`;
+}
+
+/** Returns the offset of the unexpected character: the length of the longest prefix that does not contain it. */
+function locateUnexpected(text: string): number {
+  let [without, within] = [0, text.length];
+  while (within - without > 1) {
+    const middle = (without + within) >> 1;
+    if (QUOTES_TEXT.test(findSyntaxError(text.slice(0, middle)) ?? '')) within = middle;
+    else without = middle;
+  }
+  return without;
 }
 
 /** Validates a value that was read from a JSON file. @throws TypeError with the line of each problem */

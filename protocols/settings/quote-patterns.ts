@@ -1,4 +1,4 @@
-import { normalizeNewlines } from './text.ts';
+import { normalizeText } from './text.ts';
 
 /**
  * YAML reads a value that starts with `!` as a tag and one with `*` as an alias, and rejects one with `@` or a
@@ -19,7 +19,7 @@ const FLOW = /^(\s*(?:- +)*(?:[\w-]+:[ \t]+)?(?:&[\w.-]+[ \t]+)?)(\[.*|\{ *[\w-]
  * @param lists keys of lists of patterns, which may also be written one to a line without dashes
  */
 export function quotePatterns(raw: string, lists: readonly string[]): string {
-  const text = normalizeNewlines(raw.replace(/^\uFEFF/, ''));
+  const text = normalizeText(raw);
   const anchors = new Set(Array.from(text.matchAll(/(?:^|[\s[{,])&([^\s,[\]{}]+)/g), ([, name]) => `*${name}`));
   const quote = (value: string) => quoteValue(value, anchors);
   let block: number | undefined;

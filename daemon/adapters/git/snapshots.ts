@@ -1,5 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { decodeText } from '#protocols/settings/text.ts';
 import type { Git, GitCall } from './git.ts';
 import { readBlobs } from './reader/blobs.ts';
 import { listCommitFiles, type TreeFile } from './shallow-clone.ts';
@@ -96,7 +97,7 @@ export class Snapshots {
   async #read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, string>> {
     const unknown = files.filter(({ hash }) => !this.#texts.has(hash));
     const blobs = unknown.length === 0 ? undefined : await readBlobs(this.#git, unknown);
-    for (const { path, hash } of unknown) this.#texts.set(hash, String(blobs?.get(path)));
+    for (const { path, hash } of unknown) this.#texts.set(hash, decodeText(blobs?.get(path) ?? Buffer.alloc(0)));
     return new Map(files.map(({ path, hash }) => [path, this.#texts.get(hash) ?? '']));
   }
 }

@@ -8,7 +8,7 @@ import { computeDigest } from '#protocols/ids.ts';
 import { type Manifest, ManifestSchema } from '#protocols/manifest.ts';
 import { checkJson, parseJsonObject } from '#protocols/settings/json.ts';
 import { findNearest } from '#protocols/settings/nearest.ts';
-import { decodeText } from '#protocols/settings/text.ts';
+import { decodeText, NUL_PROBLEM } from '#protocols/settings/text.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import type { Templates } from '#roles/ports/templates.ts';
 import { readLocalDefinitions } from '../../node/config/definition-files.ts';
@@ -167,9 +167,10 @@ function compileLazily(make: () => HandlebarsTemplateDelegate): HandlebarsTempla
   };
 }
 
-/** Reads a text in any encoding that editors use. */
 function readText(path: string): string {
-  return decodeText(readFileSync(path));
+  const text = decodeText(readFileSync(path));
+  if (text.includes('\0')) throw new TypeError(`it ${NUL_PROBLEM}`);
+  return text;
 }
 
 function checkManifest(manifest: Manifest, folder: string): Manifest {

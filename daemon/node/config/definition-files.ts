@@ -16,7 +16,7 @@ import {
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import { formatProblem, type Problem } from '#protocols/settings/problem.ts';
-import { decodeText } from '#protocols/settings/text.ts';
+import { decodeText, NUL_PROBLEM } from '#protocols/settings/text.ts';
 import { warning } from './concerns.ts';
 import type { Settings } from './config.ts';
 
@@ -113,6 +113,8 @@ export function findSkippedFileConcerns(dir: string): Concern[] {
     if (/^routes\.ya?ml$/.test(name))
       return warn(name, 'only `mindmesh apply` reads it', 'Apply it, or move the routes to mindmesh.yaml.');
     if (!isMarkdownName(name) || isLocalGeneral(dir, name)) return [];
+    if (readEntry(dir, name).value?.text.includes('\0'))
+      return warn(name, `it ${NUL_PROBLEM}`, 'If the file defines no general, start its name with _.');
     const fix = 'Add `when` to define a general, or start the file name with _.';
     return warn(name, 'it does not start with front matter that has `when`', fix);
   });

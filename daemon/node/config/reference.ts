@@ -83,7 +83,8 @@ const SYNTAX = `## Syntax
   \`approvals.always\`. As an address to listen on or a webhook secret, they are taken literally, and \`status\` warns.
 - An unknown key is an error, which suggests the nearest known key.
 
-The file may be UTF-8 or UTF-16, with any line endings. Mistakes that YAML would misread, such as \`{port:8086}\` without a
+The file may be UTF-8, or UTF-16 with a byte order mark, and may have any line endings.
+Mistakes that YAML would misread, such as \`{port:8086}\` without a
 space, are reported with their line number.
 
 ### Secrets

@@ -1,5 +1,5 @@
 import { createPrivateKey } from 'node:crypto';
-import { REPLACEMENT_CHARACTER } from '#protocols/settings/text.ts';
+import { NUL_PROBLEM, REPLACEMENT_CHARACTER } from '#protocols/settings/text.ts';
 
 /**
  * How a secret is used. `text`: any visible text. `password`: text that admits whoever knows it to this node. `token`:
@@ -24,6 +24,7 @@ const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}/u;
  * problem without echoing the text.
  */
 export function readSecretText(text: string, form: SecretForm = 'text'): SecretText {
+  if (text.includes('\0') && !PEM.test(text)) return { problem: `it ${NUL_PROBLEM}` };
   if (form === 'private-key') return extractPrivateKey(text);
   const value = text.trim();
   if (value === '') return { problem: 'it is empty' };

@@ -1,12 +1,12 @@
+import { isUtf8 } from 'node:buffer';
 import { decodeText } from '#protocols/settings/text.ts';
 import type { ForgeFile } from '#roles/ports/forge/forge.ts';
 
 export const UNREADABLE_FILE: ForgeFile = { text: '', cut: true };
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell writes it. */
+/** Valid UTF-8 keeps every byte, also its byte order mark, because the text is compared with patches and committed. */
 export function decodeFile(bytes: Buffer): ForgeFile {
-  const isUtf16 = bytes.length >= 2 && [0xfffe, 0xfeff].includes(bytes.readUInt16BE());
-  const text = isUtf16 ? decodeText(bytes) : bytes.toString();
+  const text = isUtf8(bytes) ? bytes.toString() : decodeText(bytes);
   return text.includes('\0') ? UNREADABLE_FILE : { text, cut: false };
 }
 

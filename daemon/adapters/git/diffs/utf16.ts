@@ -11,7 +11,6 @@ export async function storeAsUtf8(
   blobs: ReadonlyMap<string, Buffer>,
 ): Promise<ReadonlyMap<string, string>> {
   const texts = [...blobs]
-    .filter(([, bytes]) => ['fffe', 'feff'].includes(bytes.toString('hex', 0, 2)) || !bytes.includes(0))
     .map(([id, bytes]) => ({ id, text: decodeText(bytes) }))
     .filter(({ text }) => !text.includes('\0'));
   if (texts.length === 0) return new Map();

@@ -45,7 +45,7 @@ async function readOptionFile(args: Args, option: string, terminal: Terminal): P
     await using handle = await open(file);
     const bytes = Buffer.concat(await handle.createReadStream({ end: MAX_BYTES, autoClose: false }).toArray());
     if (bytes.length > MAX_BYTES) throw new RangeError('the file is larger than 64 KiB');
-    // Unlike toString, this drops a byte order mark.
+    // Always read as UTF-8, because another decoding would change the passphrase of existing backups.
     return new TextDecoder().decode(bytes).split(/\r?\n/);
   } catch (error) {
     throw new MeshError('file-unusable', { file, problem: errorMessage(error) }, { cause: error });

@@ -1,5 +1,6 @@
 import { diffIndices } from 'node-diff3';
 import type { ChangedFile } from '#protocols/api/definitions.ts';
+import { normalizeText } from '#protocols/settings/text.ts';
 import type { Paint } from '../../output/paint.ts';
 import { sanitize } from '../../output/sanitize.ts';
 
@@ -38,5 +39,5 @@ function compareLines(old: string[], next: string[]) {
 }
 
 function splitLines(text = ''): string[] {
-  return text === '' ? [] : text.replace(/^\uFEFF|\r?\n$/g, '').split(/\r?\n/);
+  return text === '' ? [] : normalizeText(text).replace(/\n$/, '').split('\n');
 }

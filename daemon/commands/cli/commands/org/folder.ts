@@ -4,7 +4,7 @@ import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { OrgNameSchema } from '#protocols/orgs/credential.ts';
-import { normalizeNewlines } from '#protocols/settings/text.ts';
+import { decodeText, normalizeNewlines } from '#protocols/settings/text.ts';
 import { writeFileAtomic } from '../../../../node/config/write-file.ts';
 import { addComponent, DEFAULT_LAYOUT, type Layout, LayoutSchema, SHIPPED_LAYOUT, setComponents } from './layout.ts';
 import { mergeTexts } from './merge-texts.ts';
@@ -93,9 +93,9 @@ async function switchComponents(folder: string, layout: Layout): Promise<void> {
     for (const root of [folder, join(folder, BASE_DIR)]) {
       const file = join(root, 'kubernetes', environment, 'kustomization.yaml');
       const text = (await readTextIfExists(file)) ?? '';
-      const switched = withNewlinesOf(text, setComponents(normalizeText(text), layout));
+      const switched = withNewlinesOf(text, setComponents(normalizeNewlines(text), layout));
       // A list in another form is left to the merge.
-      if (normalizeText(switched) === normalizeText(text)) break;
+      if (normalizeNewlines(switched) === normalizeNewlines(text)) break;
       await writeFileAtomic(file, switched);
     }
   }
@@ -115,7 +115,8 @@ async function upgradeFile(
   if (before === now) return undefined;
   const path = join(folder, file);
   const saved = await readTextIfExists(path);
-  const own = saved && normalizeText(saved);
+  // Editors and git on Windows add carriage returns, which must not count as changes.
+  const own = saved && normalizeNewlines(saved);
   const { change, text } = decideChange(own, { before, now });
   if (text === undefined) await rm(path, { force: true });
   else if (text !== own) await writeFileAtomic(path, withNewlinesOf(saved ?? '', text));
@@ -142,14 +143,9 @@ async function readBaseFiles(folder: string): Promise<TemplateFiles> {
   const entries = await readdir(base, { recursive: true, withFileTypes: true });
   const paths = entries.filter((entry) => entry.isFile()).map(({ parentPath, name }) => join(parentPath, name));
   const texts = paths.map(
-    async (path) => [path.slice(base.length + 1), normalizeText(await readFile(path, 'utf8'))] as const,
+    async (path) => [path.slice(base.length + 1), normalizeNewlines(decodeText(await readFile(path)))] as const,
   );
   return new Map(await Promise.all(texts));
-}
-
-/** Editors and git on Windows add carriage returns and a byte order mark, which must not count as changes. */
-function normalizeText(text: string): string {
-  return normalizeNewlines(text.replace(/^\uFEFF/, ''));
 }
 
 function withNewlinesOf(saved: string, text: string): string {
@@ -163,7 +159,7 @@ function serializeFolderInfo(info: FolderInfo): string {
 /** Returns undefined if there is no such file. */
 async function readTextIfExists(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, 'utf8');
+    return decodeText(await readFile(path));
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined;
     throw new MeshError('file-unusable', { file: path, problem: errorMessage(error) }, { cause: error });

@@ -210,6 +210,14 @@ for (const [what, yaml] of Object.entries(FILES)) {
   });
 }
 
+test('config / typed / UTF-16 without a byte order mark is refused, and named as the cause', async () => {
+  for (const yaml of [Buffer.from(YAML, 'utf16le'), Buffer.from(YAML, 'utf16le').swap16()]) {
+    const { message } = await faultOf({ yaml });
+    assert.match(message, /yaml:1: .*UTF-16 without a byte order mark: save the file as UTF-8$/);
+    assert.ok(!message.includes('\0'));
+  }
+});
+
 test('config / typed / a value in Latin-1 is refused with its line', async () => {
   const fault = await faultOf({ yaml: Buffer.from('node:\n  environment: prüfung\n', 'latin1') });
   assert.match(fault.message, /yaml:2: node\.environment: .*UTF-8/);

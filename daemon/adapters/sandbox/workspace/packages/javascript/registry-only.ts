@@ -52,7 +52,7 @@ export function parseFields(json: string): JsonObject {
   try {
     // Code that copies fields one by one would turn this one into the prototype, and read URLs from it.
     const reviver = (name: string, value: unknown) => (name === '__proto__' ? undefined : value);
-    return asObject(JSON.parse(json.replace(/^\uFEFF/, ''), reviver));
+    return asObject(JSON.parse(json, reviver));
   } catch {
     return {};
   }

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeText } from '#protocols/settings/text.ts';
 import type { Environment } from '../../../../network/settings.ts';
 import { Login, type LoginScope } from '../login.ts';
 import type { RegistryAccess } from '../registry.ts';
 
 /** Variables through which the files in the home directory are found. Some launchers set them for every program. */
 const HOME_VARIABLES = /^(?:HOME|XDG_CONFIG_HOME|CARGO_HOME|npm_config_userconfig|NETRC|PIP_CONFIG_FILE|GOENV)$/i;
-const ENCODING_BY_MARK: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
 
 /** Returns an environment in which no settings file of the node's user is found. */
 export function withoutUserFiles(env: Environment): Environment {
@@ -16,10 +16,7 @@ export function withoutUserFiles(env: Environment): Environment {
 /** Reads a settings file of the node's user. One that is missing or unreadable is empty, as for package managers. */
 export function readUserFile(dir: string | undefined, path = ''): string {
   try {
-    if (!dir) return '';
-    const bytes = readFileSync(join(dir, path));
-    // The decoder drops the byte order mark.
-    return new TextDecoder(ENCODING_BY_MARK[bytes.toString('hex', 0, 2)]).decode(bytes);
+    return dir ? decodeText(readFileSync(join(dir, path))) : '';
   } catch {
     return '';
   }
