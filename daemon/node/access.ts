@@ -4,7 +4,7 @@ import type { PeerId } from '#protocols/ids.ts';
 import { AcceptedTokens } from '../web/http/auth/accepted-tokens.ts';
 import { type Authenticate, createBearerAuth } from '../web/http/auth/auth.ts';
 import { BrowserTokens } from '../web/http/auth/browser-tokens.ts';
-import { type CookieNames, listCookieNames } from '../web/http/auth/cookies.ts';
+import { deriveCookieName } from '../web/http/auth/cookies.ts';
 import { SignInPeers } from '../web/http/auth/sign-in-peers.ts';
 import { SignIns } from '../web/http/auth/sign-ins.ts';
 import { loadToken } from '../web/http/auth/token.ts';
@@ -25,7 +25,7 @@ export interface Access {
   readonly token: Secret;
   readonly tokens: AcceptedTokens;
   readonly signIns: SignIns;
-  readonly cookies: CookieNames;
+  readonly cookie: string;
   readonly authenticate: Authenticate;
   /** Started before the servers. */
   readonly steps: readonly LifecycleStep[];
@@ -46,9 +46,9 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
   const parts = { named, browsers, peers, runtime };
   const tokens = new AcceptedTokens(parts);
   const signIns = new SignIns(parts);
-  const cookies = listCookieNames(card, config.mesh.network);
-  const byToken = createBearerAuth({ token, tokens, cookies, openLoopbackReads: config.http.auth.openLoopbackReads });
-  if (!isOrchestrator) return { token, tokens, signIns, cookies, authenticate: byToken, steps: [] };
+  const cookie = deriveCookieName(card.org, config.mesh.network);
+  const byToken = createBearerAuth({ token, tokens, cookie, openLoopbackReads: config.http.auth.openLoopbackReads });
+  if (!isOrchestrator) return { token, tokens, signIns, cookie, authenticate: byToken, steps: [] };
 
   await browsers.load();
   await tokens.revokeOrphans().catch((error: unknown) => {
@@ -67,7 +67,7 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
     },
   };
   const { authenticate, step } = withCatchUp(byToken, peers.synced, core);
-  return { token, tokens, signIns, cookies, authenticate, steps: [replication, step] };
+  return { token, tokens, signIns, cookie, authenticate, steps: [replication, step] };
 }
 
 /** After startup, delays browser requests until another orchestrator of the org, if there is one, has responded. */

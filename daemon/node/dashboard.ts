@@ -23,11 +23,11 @@ export class Dashboard {
   #port: DashboardPort | undefined;
   #upstream: HttpServer | undefined;
 
-  constructor(config: Config, core: Core, { token, tokens, signIns, cookies }: Access) {
+  constructor(config: Config, core: Core, { token, tokens, signIns, cookie }: Access) {
     this.#config = config;
     this.#core = core;
     this.signIn = signInRoutes({
-      cookies,
+      cookie,
       signIns,
       tokens,
       resolveToken: createTokenResolver({ token, tokens }),

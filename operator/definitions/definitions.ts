@@ -150,7 +150,7 @@ async function plan({ files, removeReviews, replaceAll }: PlanRequest, parts: De
     ],
     ({ level }) => level,
   );
-  const [errors = [], warnings = [], notes] = [error, warning, note].map((all) =>
+  const [errors = [], warnings = [], notes = []] = [error, warning, note].map((all) =>
     all.map(({ level: _, ...issue }) => issue),
   );
   return { current, isNew, changes, files: changedFiles, removedReviews, errors, warnings, notes, automations, nodes };

@@ -1,4 +1,4 @@
-import type { RouteView } from '#protocols/api/operator.ts';
+import type { RouteView, UncountedRoute } from '#protocols/api/operator.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { buildCronSubject } from '#protocols/work/cron.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -16,7 +16,7 @@ export interface MatchPeriod {
 
 /** Adds to each route how many events it matched recently, according to the stored distributions. */
 export async function countMatches(
-  routes: readonly RouteView[],
+  routes: readonly UncountedRoute[],
   period: MatchPeriod,
   tables: Tables,
 ): Promise<RouteView[]> {

@@ -1,5 +1,5 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
-import { type RouteView, RouteViewSchema, type StatusView } from '#protocols/api/operator.ts';
+import { type StatusView, type UncountedRoute, UncountedRouteSchema } from '#protocols/api/operator.ts';
 import type { GeneralLoad, NodeCard } from '#protocols/presence.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
@@ -65,14 +65,16 @@ export function buildStatusView(
 type ListField = 'generals' | 'orgs' | 'alsoAsk' | 'clusters';
 
 /** The displayed fields of a routing rule. */
-export interface RouteFacts extends Omit<RouteView, ListField | 'match' | 'except'>, Pick<RouteRule, ListField> {
+export interface RouteFacts
+  extends Omit<UncountedRoute, ListField | 'match' | 'except' | 'source'>,
+    Pick<RouteRule, ListField> {
   readonly match: object;
   /** Each has the form of `match`. */
   readonly except?: readonly object[];
 }
 
 /** @param unrouted the general for events that match no rule, shown as the last rule */
-export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string): RouteView[] {
+export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string): UncountedRoute[] {
   const last: RouteFacts = {
     name: 'unrouted',
     match: {},
@@ -83,7 +85,7 @@ export function buildRouteViews(routes: readonly RouteFacts[], unrouted: string)
   };
   // The schema drops the fields of a rule that are not displayed.
   return [...routes, last].map((route) =>
-    RouteViewSchema.parse({
+    UncountedRouteSchema.parse({
       ...route,
       match: omitUndefined(route.match),
       except: route.except?.map(omitUndefined),

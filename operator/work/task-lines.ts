@@ -102,7 +102,7 @@ function formatNote(task: Task): string | undefined {
 }
 
 /** Returns undefined for a slot that is not dead-lettered. */
-export function toDeadLetter({ eventId, event }: EventHistory, task: Task): DeadLetter | undefined {
+export function toDeadLetter({ eventId, event }: EventHistory, task: Task): Omit<DeadLetter, 'cause'> | undefined {
   const { slot, general, dead, attempts, round } = task;
   if (task.state !== 'dead' || dead === undefined || event === undefined) return undefined;
   const { kind, subject, repository } = event;

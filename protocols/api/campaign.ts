@@ -39,7 +39,7 @@ const CampaignRowSchema = z.object({
   isUntested: z.boolean().optional(),
   /** Set if the general proposed something, but did not finish its task, or if the draft omits protected files. */
   isPartial: z.boolean().optional(),
-  /** Set while a person must make a change by hand. It is no state, because older clients reject unknown states. */
+  /** Set while a person must make a change by hand. */
   needsPerson: z.boolean().optional(),
   /** Set while a person's edit of the brief waits for approval. `approvalCode` does not cover it. */
   isEdited: z.boolean().optional(),

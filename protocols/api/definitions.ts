@@ -85,9 +85,9 @@ const PlanSchema = z.object({
   /** The set cannot be applied while there are any. */
   errors: z.array(IssueSchema.extend({ peer: PeerIdSchema.optional() })),
   warnings: z.array(IssueSchema),
-  /** Possible problems that the mesh cannot verify. compat: 0.2.0 omits this and `automations`. */
-  notes: z.array(IssueSchema).optional(),
-  automations: z.array(AutomationSchema).optional(),
+  /** Possible problems that the mesh cannot verify. */
+  notes: z.array(IssueSchema),
+  automations: z.array(AutomationSchema),
   /** What the nodes would do with the set. */
   nodes: z.array(NodeRolloutSchema),
 });

@@ -10,7 +10,7 @@ export const CheckViewSchema = z.object({
   fix: z.string().optional(),
   /** For programs. Only some results have one: `job-starting`, `no-model`, `not-checked`. */
   code: z.string().optional(),
-  /** The nodes with this result, the responding node first. Absent for the whole org. compat: 0.4.0 omits this. */
+  /** The nodes with this result, the responding node first. Absent for the whole org. */
   nodes: z.array(z.string()).optional(),
 });
 export type CheckView = z.infer<typeof CheckViewSchema>;

@@ -141,7 +141,7 @@ export const StatusViewSchema = z.object({
   pid: z.int(),
   uptimeMs: z.number(),
   ready: z.boolean(),
-  /** compat: 0.2.0 also reports such a node as `ready`. */
+  /** The node itself is revoked. */
   isRevoked: z.literal(true).optional(),
   dataDir: z.string(),
   addresses: z.array(z.string()),
@@ -198,7 +198,7 @@ export const PeerViewSchema = z.object({
   name: z.string(),
   /** The node admits nodes that this one has revoked. */
   missesRevocations: z.literal(true).optional(),
-  /** The applied set that the node runs. Absent if it has no presence, or is of an older release. */
+  /** The applied set that the node runs. Absent if it has no presence. */
   definitions: SetReportSchema.optional(),
   org: z.string(),
   cluster: z.string(),
@@ -328,8 +328,8 @@ export const RouteViewSchema = z.object({
   priority: z.string(),
   /** `file`: any route that is not built in. */
   origin: z.enum(['default', 'file']),
-  /** `local`: the configuration or `node.generalsDir`. compat: 0.2.0 omits this. */
-  source: z.enum(['built-in', 'local', 'applied']).optional(),
+  /** `local`: the configuration or `node.generalsDir`. */
+  source: z.enum(['built-in', 'local', 'applied']),
   /** The Markdown file or `routes.yaml` that defines it. */
   file: z.string().optional(),
   /** The applied set that has this file. */
@@ -340,13 +340,16 @@ export const RouteViewSchema = z.object({
   everyHead: z.literal(true).optional(),
   /** `on`: incidents and the hourly limit bound the runs of its generals for alerts. */
   incidents: z.enum(['on', 'off']).optional(),
-  /** Number of events that it matched since `matchedSince` (RFC 3339). compat: 0.2.0 omits both. */
-  matched: z.int().optional(),
-  matchedSince: z.string().optional(),
-  /** Names of the orchestrators that are known to follow it. compat: 0.2.0 omits this. */
+  /** Number of events that it matched since `matchedSince` (RFC 3339). */
+  matched: z.int(),
+  matchedSince: z.string(),
+  /** Names of the orchestrators that are known to follow it. Absent only between nodes. */
   orchestrators: z.array(z.string()).optional(),
 });
 export type RouteView = z.infer<typeof RouteViewSchema>;
+
+export const UncountedRouteSchema = RouteViewSchema.omit({ matched: true, matchedSince: true });
+export type UncountedRoute = z.infer<typeof UncountedRouteSchema>;
 
 /** The routes in force, and why an event may follow others than these, or than those configured on this node. */
 const RoutingViewSchema = z.object({ routes: z.array(RouteViewSchema), concerns: z.array(ConcernSchema) });
@@ -364,7 +367,7 @@ export const RouteTestViewSchema = z.object({
   slots: z.array(z.object({ slot: SlotIdSchema, ...routingFields, candidates: z.array(CandidateSchema) })),
   waiting: z.array(WaitingGeneralSchema),
   ...nameFields,
-  /** Name of the orchestrator that decided. compat: 0.2.0 omits this and `concerns`. */
+  /** Name of the orchestrator that decided. Like `concerns`, it is added by the node that responds to the API. */
   orchestrator: z.string().optional(),
   /** As in the list of routes. */
   concerns: z.array(ConcernSchema).optional(),

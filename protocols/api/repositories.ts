@@ -11,7 +11,7 @@ const RepositoryPollSchema = z.object({
   node: z.string(),
   /**
    * starting: no poll has completed since the node started. failed: a concern of `status` has the cause and the fix.
-   * offline: the aggregator is not live. unreported: it runs an older version, or polls more than it can report.
+   * offline: the aggregator is not live. unreported: it polls more than it can report.
    */
   state: z.enum(['ok', 'unreported', 'starting', 'failed', 'offline']),
   /** End of the last complete poll. */

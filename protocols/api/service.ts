@@ -59,8 +59,8 @@ export const ServiceAnswerSchema = z.object({
   labels: z.array(z.string()).default([]),
   /** Without it, the open proposal stays as it is. */
   proposal: ProposalTextSchema.optional(),
-  /** Without a proposal: the open one no longer applies. compat: 0.4.0 ignores it, so it may have another type. */
-  obsolete: z.boolean().optional().catch(undefined),
+  /** Without a proposal: the open one no longer applies. */
+  obsolete: z.boolean().optional(),
   data: z.unknown().optional(),
 });
 export type ServiceAnswer = z.infer<typeof ServiceAnswerSchema>;

@@ -78,8 +78,8 @@ const DeadLetterSchema = z.object({
   /** How often an operator retried the slot. */
   round: z.int(),
   dropped: z.boolean(),
-  /** Its cause, and how many dead letters across all pages share it. compat: 0.1.0 omits it. */
-  cause: z.object({ id: z.string(), count: z.int() }).optional(),
+  /** Its cause, and how many dead letters across all pages share it. */
+  cause: z.object({ id: z.string(), count: z.int() }),
 });
 export type DeadLetter = z.infer<typeof DeadLetterSchema>;
 

@@ -20,13 +20,6 @@ export const ORG_ERRORS = {
     text: 'the org {org} is not accepting more work right now: {reason}',
     fix: 'No action is needed: the task is sent again automatically.',
   },
-  // No longer thrown, because such a task is parked instead. Released codes are never removed.
-  'org-undecided': {
-    retryable: true,
-    http: 409,
-    text: 'this task is waiting for approval by the org {org}',
-    fix: 'Ask the operators of that org to run `mindmesh approvals ls`. The task continues automatically after their decision.',
-  },
   'org-unshared': {
     retryable: false,
     http: 403,

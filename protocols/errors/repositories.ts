@@ -43,12 +43,6 @@ export const REPOSITORY_ERRORS = {
     text: 'git {what} failed: {problem}',
     fix: 'The command is retried. Check that git is installed, that the repository exists, and that this node’s token has read and write access to it.',
   },
-  'git-conflict': {
-    retryable: false,
-    http: 409,
-    text: 'the branch {branch} is no longer at {expected}',
-    fix: 'Someone else pushed to the branch, and nothing was overwritten. Review the new commits.',
-  },
   'path-outside': {
     retryable: false,
     http: 400,

@@ -37,12 +37,6 @@ export const REQUEST_ERRORS = {
     text: 'cannot apply the set: {problem}',
     fix: 'Run `mindmesh apply DIR --dry-run` to list every obstacle.',
   },
-  'definitions-unsupported': {
-    retryable: false,
-    http: 501,
-    text: 'the node runs an older version, which has no applied definitions',
-    fix: 'Upgrade the node. `mindmesh version` shows its version.',
-  },
   'apply-conflict': {
     retryable: false,
     http: 409,

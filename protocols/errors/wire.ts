@@ -11,7 +11,7 @@ export const WIRE_ERRORS = {
     retryable: false,
     http: 400,
     text: 'wire protocol version {version} is not supported (this node supports {oldest} to {newest})',
-    fix: 'Upgrade the older node: only consecutive protocol versions work together.',
+    fix: 'Run the same version of mindmesh on both nodes. `mindmesh peers` shows their versions.',
   },
   'record-too-large': {
     retryable: false,

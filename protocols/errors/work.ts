@@ -25,13 +25,6 @@ export const WORK_ERRORS = {
     text: 'this node does not run {general}',
     fix: 'Use one of the generals of this node: {offered}.',
   },
-  // No longer thrown, because such a task is parked instead. Released codes are never removed.
-  'session-paused': {
-    retryable: true,
-    http: 409,
-    text: '{by} has paused this session',
-    fix: 'Run `mindmesh sessions resume EVENT` to continue where the session stopped.',
-  },
   'session-cancelled': {
     retryable: false,
     http: 409,
@@ -43,13 +36,6 @@ export const WORK_ERRORS = {
     http: 409,
     text: 'waiting for approval: {what}',
     fix: 'Run `mindmesh approvals ls` to see the pending text and its code. Approve it on the command line, or comment `/mindmesh ok CODE`.',
-  },
-  // No longer thrown, because such a task is parked instead. Released codes are never removed.
-  'run-awaited': {
-    retryable: true,
-    http: 409,
-    text: 'the run {run} has not finished',
-    fix: 'Run `mindmesh runs` to see its progress.',
   },
   'run-elsewhere': {
     retryable: false,

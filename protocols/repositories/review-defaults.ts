@@ -27,7 +27,7 @@ export const ReviewDefaultsSchema = WrittenReviewsSchema.refine(({ paths = [] })
 
 /** The keys of `reviews` that one place sets. */
 export const ReviewLayerSchema = z.object({
-  /** Continues "comes from". */
+  /** Where the values were set, as shown to users. */
   source: z.string(),
   /** Of the applied set; absent for a configuration. */
   version: z.int().optional(),

@@ -36,7 +36,7 @@ async function served(t: TestContext) {
   const { tokens, signIns } = await openSignIns(await folder(t), runtime);
   const resolveToken = createTokenResolver({ token: new Secret(TOKEN, 'test'), tokens });
   const signIn = {
-    cookies: [COOKIE] as const,
+    cookie: COOKIE,
     signIns,
     tokens,
     resolveToken,

@@ -10,7 +10,7 @@ import { paginate, sortAfter } from '../../operator/paging.ts';
 import { buildGeneralViews } from '../../operator/views/general-views.ts';
 import { buildMindosStatus, toDistributeResult, toDistributionLine } from '../../operator/views/mindos-view.ts';
 import { buildPeerViews } from '../../operator/views/peer-views.ts';
-import { buildRouteViews, buildStatusView } from '../../operator/views/views.ts';
+import { buildStatusView } from '../../operator/views/views.ts';
 import { buildLockLines } from '../../operator/work/lock-lines.ts';
 import { buildTaskLines } from '../../operator/work/task-lines.ts';
 import type { Handlers } from '../../protocols/api/endpoint.ts';
@@ -30,6 +30,7 @@ import { cardOf, peerNamed } from './cards.ts';
 import { AT, candidateOf, distributionOf, EVENT_ID, eventFact, factOf, planOf, RESULT } from './facts.ts';
 import { memberOf } from './members.ts';
 import { ADDRESSES } from './platform.ts';
+import { buildUnmatchedRoutes } from './routes.ts';
 import { knownRun } from './runs.ts';
 
 /** Small working answers for the routes: real views of a mesh with two nodes and one event. */
@@ -115,7 +116,9 @@ function workApi(): Handlers<typeof WORK_ENDPOINTS> {
       paged(
         'dead letters',
         query,
-        letters.filter((each) => general === undefined || each.general === general),
+        letters
+          .filter((each) => general === undefined || each.general === general)
+          .map((each) => ({ ...each, cause: { id: '5f0c1a9e', count: letters.length } })),
       ),
     locks: async ({ repository }) =>
       buildLockLines(OPEN_RUNS.filter((run) => run.repository === (repository ?? run.repository))),
@@ -311,13 +314,15 @@ export function operatorApi(): FakeOperator {
       removedReviews: [],
       errors: [],
       warnings: [],
+      notes: [],
+      automations: [],
       nodes: [],
     }),
     automations: async () => [{ general: 'upgrade', title: 'Upgrade', matches: [], isManual: true }],
     runGeneral: async ({ general }) => ({ eventId: EVENT_ID, general }),
     applyDefinitions: async ({ by = '' }) => ({ set: { ...SET, by }, isNew: true }),
-    routes: async () => buildRouteViews([], 'general-purpose-general'),
-    routing: async () => ({ routes: buildRouteViews([], 'general-purpose-general'), concerns: [] }),
+    routes: async () => buildUnmatchedRoutes([], 'general-purpose-general'),
+    routing: async () => ({ routes: buildUnmatchedRoutes([], 'general-purpose-general'), concerns: [] }),
     routeTest: async () => ({
       kind: 'pr_created',
       subject: 'acme/app#7',

@@ -41,7 +41,7 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
               token,
               openLoopbackReads: options.openLoopbackReads ?? false,
               ...(options.tokens && { tokens: options.tokens }),
-              ...(options.cookie && { cookies: [options.cookie] }),
+              cookie: options.cookie,
             }),
       log: runtime.log,
       meter,

@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { goldenOf, RELEASES } from '../../scripts/rigs/surface/releases.ts';
-import { startTelling } from './old-node.ts';
+import { startReadOnlyNode } from './old-node.ts';
 import { askAll, type Told } from './told.ts';
 
 /** The daemon may have to be built first, on a busy machine. */
@@ -44,7 +44,7 @@ for (const { release, kept } of CASES) {
     if (kept === 'backup') offline('restore', join(goldenOf(release), 'backup.gz'));
     else execFileSync('tar', ['x', '-C', dir], { input: read('data-dir.tar.gz') });
     assert.deepEqual(JSON.parse(offline('check')).problems, []);
-    const { child, socket } = await startTelling(dir, launcher);
+    const { child, socket } = await startReadOnlyNode(dir, launcher);
     stop = async () => {
       child.signal('SIGTERM');
       await child.exited;

@@ -14,7 +14,7 @@ import { scriptedGenerals } from '../e2e/scripted-generals.ts';
 import { postWebhook } from '../support/github.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { startTelling } from './old-node.ts';
+import { startReadOnlyNode } from './old-node.ts';
 import { askAll } from './told.ts';
 
 const NODE = 'orchestrator';
@@ -27,7 +27,7 @@ const dir = await mkdtemp(join(tmpdir(), 'mindmesh-old-data-'));
 try {
   const since = new Date().toISOString().slice(0, 10);
   const node = await live();
-  const { child, socket } = await startTelling(node, launcher);
+  const { child, socket } = await startReadOnlyNode(node, launcher);
   const told = await askAll(socket, since);
   const backup = ['backup', join(GOLDEN, 'backup.gz'), '--with-keys', '--force', '--socket', socket];
   execFileSync(launcher.command, [...launcher.args, ...backup]);

@@ -13,10 +13,10 @@ const START_MS = 100_000;
  * @param dir contains `data/`
  * @returns its operator socket
  */
-export async function startTelling(dir: string, launcher: Launcher): Promise<{ child: Child; socket: string }> {
+export async function startReadOnlyNode(dir: string, launcher: Launcher): Promise<{ child: Child; socket: string }> {
   const socket = join(dir, 'mindmesh.sock');
-  const configFile = join(dir, 'telling.yaml');
-  const logFile = join(dir, 'telling.log');
+  const configFile = join(dir, 'read-only.yaml');
+  const logFile = join(dir, 'read-only.log');
   const config = {
     node: {
       name: 'old',

@@ -78,7 +78,7 @@ export function listRouteDigests(roster: Pick<Roster, 'members'> | undefined, or
   ].sort();
 }
 
-/** A pause counts as a setting that has ended: nobody asks while it lasts. */
+/** This runs only after a pause, so a skip by the pause is outdated. */
 function isSkippedBySetting({ state, cause }: GeneralProgress): boolean {
   return state === 'skipped' && (isReviewSetting(cause) || cause === REPOSITORY_PAUSED);
 }

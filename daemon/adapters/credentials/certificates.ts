@@ -22,7 +22,7 @@ export function certifyIssuer(
   return signJws(CREDENTIAL_TYPES.issuer, { iss: org, sub: id, key, iat, exp } satisfies IssuerClaims, root);
 }
 
-/** Signs certificates for the whole lifetime of a key. compat: 0.2.0 accepts none that is valid for over 90 days. */
+/** Signs certificates for the whole lifetime of a key. Nodes accept none that is valid for over 90 days. */
 export async function certifyLifetime(
   key: OrgKey,
   root: RootFile,

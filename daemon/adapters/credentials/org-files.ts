@@ -36,7 +36,7 @@ const IssuerFileSchema = z.object({
   /** Public root keys. */
   keys: z.array(KeyIdSchema).min(1),
   certificate: z.string(),
-  /** The certificates that follow the first. compat: 0.2.0 ignores them. */
+  /** The certificates that follow the first. */
   later: z.array(z.string()).optional(),
   /** What the operator chose, in seconds. Absent: the default. */
   lifetime: z.number().positive().max(CREDENTIAL_TIMES.issuingKey).optional(),

@@ -109,7 +109,7 @@ export class OrgPeers {
     for (const { signed } of rows) await this.#ask(peer, { type: 'revoked', signed });
   }
 
-  /** Returns undefined if the peer does not respond. compat: 0.1.0 does not know the protocol, and is skipped. */
+  /** Returns undefined if the peer does not respond. */
   async #ask(peer: PeerId, question: OrgRequest): Promise<OrgReply | undefined> {
     const answer = await requestOnce(this.#parts, PROTOCOLS.org, peer, encodeOrgFrame(question));
     return answer && decodeOrgReply(answer, peer);

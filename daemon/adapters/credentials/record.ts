@@ -23,7 +23,7 @@ const RecordSchema = z.object({
   /** Newest time in seconds that an issuer of this node's org has signed. */
   newest: z.int().nonnegative(),
   lists: z.array(ListSchema).readonly(),
-  /** See `NodeHistory`. `restored`: the next start. compat: 0.2.0 omits it. */
+  /** See `NodeHistory`. `restored`: the next start. compat: 0.2.0 did not store it. */
   since: z.union([z.number(), z.literal('restored')]).optional(),
 });
 

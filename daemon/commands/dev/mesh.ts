@@ -73,7 +73,7 @@ export class DevMesh {
     const { launcher } = this.#options;
     const { dir, dashboardPort } = this.node(name);
     const files = nodeFilePaths(dir);
-    // compat: 0.1.0 has no dashboard and rejects the unknown key, so the port is passed as a variable.
+    // Tests let every release write data in such a mesh. One without a dashboard ignores a variable, but rejects a key.
     const dashboard: Record<string, string> =
       dashboardPort === undefined ? {} : { MINDMESH_DASHBOARD_LISTEN_PORT: String(dashboardPort) };
     const child = startChild(launcher, {

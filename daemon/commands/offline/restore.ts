@@ -40,7 +40,7 @@ export interface RestoreReport extends Omit<BackupHeader, 'type' | 'format' | 'f
   readonly dataDir: string;
   /** Where the key was written. */
   readonly keyFile?: string;
-  /** compat: 0.1.0 does not list files in its backups. */
+  /** compat: 0.1.0 did not list files in its backups. */
   readonly files?: readonly RestoredFile[];
 }
 

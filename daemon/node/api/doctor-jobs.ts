@@ -21,7 +21,6 @@ export function checkJobs(
 ): string {
   if (result.state === 'starting') {
     throw new CheckFailure(
-      // compat: 0.2.0's bootstrap script waits while the text starts with "still starting".
       `still starting: the probe Job ${namespace}/${result.job} may be pulling ${image}`,
       RETRY_HINT,
       { code: 'job-starting' },
@@ -36,7 +35,6 @@ export function checkJobs(
   const ran = `a Job with ${image} ran in ${namespace}`;
   if (gatewayUrl === undefined) {
     const fix = `Set model.apiKey or model.baseUrl on the orchestrators. ${DISABLE_HINT}`;
-    // compat: 0.2.0's bootstrap script looks for "but no model is configured".
     throw new CheckFailure(`${ran}, but no model is configured, so there is no model gateway`, fix, {
       code: 'no-model',
     });

@@ -182,7 +182,7 @@ function checkWebhookPaths({ ingest }: Settings): ConfigConflict[] {
   const taken = new Map<string, Source>();
   return SOURCES.flatMap((source) => {
     const { path, secrets } = ingest[source];
-    // compat: 0.1.0 allowed another source to use Gitea's default path.
+    // Without a secret, Gitea's path is not served, so another source may use it.
     if (source === 'gitea' && secrets.length === 0) return [];
     const other = taken.get(path);
     taken.set(path, source);

@@ -53,7 +53,7 @@ const GENERAL_KEYS = Object.keys(FrontMatterSchema.omit({ name: true, title: tru
 
 /**
  * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests.
- * compat: 0.2.0 ignored all files there, so no file may keep a node from starting.
+ * The directory may also hold notes, so an invalid file is a warning, and the node still starts.
  * @throws MeshError `file-unusable` if the directory cannot be read
  */
 export function readLocalDefinitions(dir: string | undefined): LocalDefinitions {

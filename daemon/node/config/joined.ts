@@ -12,10 +12,7 @@ export const JOINED_SECRET_FILE = 'mesh-secret';
 
 const SECRET_FILE_KEY = ['mesh', 'secret', 'file'];
 
-/**
- * Points a joined file to the secret beside it, wherever their directory is now.
- * compat: 0.3.0 needs the absolute path that is written there.
- */
+/** Points a joined file, which has an absolute path, to the secret beside it, wherever their directory is now. */
 export async function withAdjacentSecret(
   joined: SettingsDocument,
   dir: string,

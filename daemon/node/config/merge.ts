@@ -36,7 +36,7 @@ export type MergeLayersResult =
 export function mergeLayers(layers: Layers): MergeLayersResult {
   const overrides = [...layers.environment, ...layers.flags].map(normalizeSetting);
   const problems = [
-    // compat: 0.2.0 accepts a restriction without a value, so risky-values.ts only warns of it.
+    // A key without a value gets its default, as documented. If that lifts a restriction, risky-values.ts warns.
     ...layers.files.flatMap((file) => collectProblems({ ...file, blanks: [] }, SettingsSchema)),
     ...validateOverrides(overrides),
   ];

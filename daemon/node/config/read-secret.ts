@@ -48,7 +48,7 @@ export async function readSecretFile(
   const first = await read();
   const reread = async () => {
     const value = await read();
-    // A failed rotation may write `null`. compat: 0.2.0 starts with such a word, so risky-values.ts warns of that.
+    // A failed rotation may write `null`. At the start such a word is taken literally, and risky-values.ts warns.
     if (form === 'password' && value !== first && isSwitchWord(value))
       throw unreadableSecretError(
         name,

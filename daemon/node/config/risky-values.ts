@@ -12,7 +12,7 @@ import type { Secret } from './secret.ts';
 
 /**
  * Warns of values that are almost certainly mistakes, and may allow more than intended. Unlike unclear values, they
- * are shown by `status`. compat: 0.2.0 starts with them, so they are not errors.
+ * are shown by `status`. They are no errors, because the manual says that a node starts with them.
  * @param token the content of `http.auth.tokenFile`, which only a running node has read
  */
 export function findRiskyValues({ settings, config, blanks = [] }: LoadedConfig, token?: Secret): Concern[] {
@@ -64,7 +64,6 @@ function checkHosts({ mesh, http, border }: Settings): Concern[] {
   ];
 }
 
-/** compat: 0.2.0 */
 function checkTimeZones({ routes }: Settings): Concern[] {
   return routes.flatMap(({ schedule }, at) => {
     if (schedule === undefined || !isAmbiguousZone(schedule.timeZone)) return [];

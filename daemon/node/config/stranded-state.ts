@@ -14,7 +14,7 @@ interface SearchRoots {
 /**
  * Finds state in a directory literally named `~`. Starting over in the real home directory would lose the node's log
  * and identity.
- * compat: 0.1.0 did not expand `~`.
+ * compat: 0.1.0 did not expand `~`, and stored its data there.
  */
 export async function findStrandedState(
   { node, http }: Settings,
@@ -35,7 +35,7 @@ export async function findStrandedState(
 
 /**
  * Whether a path goes through an existing directory literally named `$HOME`. A node with state there keeps using it.
- * compat: 0.1.0 did not expand `$HOME`.
+ * compat: 0.1.0 did not expand `$HOME`, and stored its data there.
  */
 export async function usesLiteralHome(settings: Settings, files: ConfigFileSystem): Promise<boolean> {
   const homes = findPathsWithVariables(settings).filter(({ variable }) => isHomeVariable(variable));

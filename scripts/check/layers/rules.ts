@@ -142,11 +142,7 @@ export const LAYER_RULES: LayerRules = {
       'daemon/node/models/model-concerns.ts',
     ]),
     command('commands/node/mcp.ts', ['daemon/adapters/mcp/']),
-    command('commands/review/', [
-      'daemon/commands/review/review.ts',
-      'daemon/commands/review/proof/check-tests.ts',
-      'daemon/commands/review/checkout/checkout.ts',
-    ]),
+    command('commands/review/', ['daemon/commands/review/review.ts', 'daemon/commands/review/proof/check-tests.ts']),
     command('commands/backtest/', ['daemon/commands/backtest/backtest.ts']),
     command('commands/init/', [
       'roles/ports/',

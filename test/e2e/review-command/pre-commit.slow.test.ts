@@ -8,7 +8,7 @@ const [{ entry, args }] = parse(readPage('.pre-commit-hooks.yaml'));
 /** What pre-commit passes after `mindmesh review`. */
 const HOOK: readonly string[] = [...entry.split(' ').slice(2), ...args];
 
-test("e2e / review command / the hook reviews pre-commit's range, and --staged does only if nothing is staged", async (t) => {
+test("e2e / review command / the hook reviews pre-commit's range, and --staged never does", async (t) => {
   const rig = await startRig(t);
   rig.commit({ 'src/login.ts': STRICT_LOGIN });
   rig.git('switch', '-qc', 'topic');
@@ -29,7 +29,7 @@ test("e2e / review command / the hook reviews pre-commit's range, and --staged d
   rig.git('add', '.');
   assert.deepEqual(await review(['--staged', ...args]), [1, 'staged changes', 2]);
   rig.git('reset', '-q');
-  assert.deepEqual(await review(['--staged', ...args]), [1, 'main...topic', 1]);
+  assert.deepEqual(await review(['--staged', ...args]), [0, 'staged changes', 0]);
 });
 
 test('e2e / review command / the hook loads only a configuration file that is named', async (t) => {

@@ -27,7 +27,7 @@ const GROUPS: Readonly<Record<string, Routes>> = {
   'daemon/web/http/routes/ops.ts': opsRoutes('general', { version: '1', uptimeMs: fail, checks: fail, metrics: meter }),
   'daemon/web/http/routes/page.ts': pageRoutes('unread'),
   'daemon/web/http/routes/sign-in.ts': signInRoutes({
-    cookies: ['unread'],
+    cookie: 'unread',
     signIns,
     tokens: { signOut: fail },
     resolveToken: fail,

@@ -27,7 +27,7 @@ const CommandSchema = z.strictObject({
 export const RUN_COMMAND = defineTool({
   access: 'write',
   description:
-    'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network and without .git. Returns the start and the end of long output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is updated.',
+    'Runs a shell command in a fresh copy of the repository with your changes and its packages, without network. Its .git has a single commit and no history. Returns the start and the end of long output. Use it for one test, the formatter, the linter or a snapshot update. keepChanges: whether the text files that it changes become part of your change; false for tests. To add a dependency, edit its manifest: it is installed for you, and the lock file is updated.',
   arguments: CommandSchema.extend({ keepChanges: z.boolean() }),
   run: async ({ keepChanges, ...command }, context: WorkContext) => {
     const ran = await runCommand(command, keepChanges, context);
@@ -41,7 +41,7 @@ export const RUN_COMMAND = defineTool({
 export const TRY_COMMAND = defineTool({
   access: 'read',
   description:
-    'Runs a shell command in a fresh copy of the repository with its packages, without network and without .git. What it writes is discarded.',
+    'Runs a shell command in a fresh copy of the repository with its packages, without network. Its .git has a single commit and no history. What it writes is discarded.',
   arguments: CommandSchema,
   run: async (command, context: CommandContext) => {
     const ran = await runCommand(command, false, context);

@@ -5,7 +5,7 @@ import type * as z from 'zod';
 import type { AccessRole } from '#protocols/api/access.ts';
 import type { Calls, Endpoints } from '#protocols/api/endpoint.ts';
 import { LIVE_PATH, type LiveMessage, LiveMessageSchema, type LiveQuerySchema } from '#protocols/api/live.ts';
-import type { EventLine, EventsQuery, RoutingView } from '#protocols/api/operator.ts';
+import type { EventLine, EventsQuery } from '#protocols/api/operator.ts';
 import {
   type ListName,
   type ListPage,
@@ -16,7 +16,7 @@ import {
 import { EDITOR_UPGRADE, type RunEditor, RunEditorSchema, type RunOutputQuery } from '#protocols/api/run.ts';
 import { LinkSchema, SIGN_IN_PATHS, type SignInLink } from '#protocols/api/sign-in.ts';
 import { TrialMessageSchema, type TrialRequest, type TrialView } from '#protocols/api/trial.ts';
-import { hasCode, MeshError } from '#protocols/errors.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { TrialControl } from '#protocols/wire/trial-frames.ts';
 import { Connection, REQUEST_TIMEOUT_MS } from './connection.ts';
 import { parseErrorResponse } from './error-response.ts';
@@ -45,18 +45,6 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
   /** Returns one page of a list with the cursor of the next. The method of the same name returns only its items. */
   page<Name extends ListName>(name: Name, query: ListQuery<Name>): Promise<ListPage<Name>> {
     return this.#connection.page(OPERATOR_API[name], query) as Promise<ListPage<Name>>;
-  }
-
-  /** compat: 0.2.0 has no `routing`, and lists the routes of its own configuration whatever its roles. */
-  async routesInForce(): Promise<RoutingView> {
-    try {
-      return await this.routing();
-    } catch (error) {
-      if (!hasCode(error, 'daemon-refused') || error.facts.code !== 'route-unknown') throw error;
-      const problem = 'this node runs an older version, and lists its own routes even if it is not an orchestrator';
-      const fix = 'Upgrade the node, or make sure that it is an orchestrator (see `mindmesh peers`).';
-      return { routes: await this.routes(), concerns: [{ level: 'warning', about: 'settings', problem, fix }] };
-    }
   }
 
   /**

@@ -64,7 +64,7 @@ function unescapeKeys(args: Record<string, unknown>): void {
     args[name] = Array.isArray(value) ? value.map(restore) : restore(value);
 }
 
-/** Words after `--` are always operands. compat: 0.2.0 ignores surplus ones, so they are still ignored. */
+/** Words after `--` are always operands. Surplus ones are ignored. */
 function takeLiterals(args: Record<string, unknown>, operands: readonly Operand[] = []): void {
   const literals = getList(args, '--');
   args['--'] = [];

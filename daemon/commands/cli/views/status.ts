@@ -124,8 +124,7 @@ function renderOlderNodes({ olderNodes }: StatusView, display: Display): string 
 
 function renderVerdict({ concerns, unreported }: StatusView, display: Display): string {
   if (unreported === undefined) return concerns.length === 0 ? renderConcerns([], display) : '';
-  // compat: 0.1.0 does not report its problems to other nodes.
-  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}: older versions do not report it. Run \`mindmesh status\` on those nodes.`;
+  const unknown = `Health unknown for ${sanitize(formatNodeNames(unreported, display))}: no report has arrived. Run \`mindmesh status\` on those nodes.`;
   return `${concerns.length === 0 ? 'No problems reported.\n' : ''}${renderParagraph(unknown, display)}`;
 }
 

@@ -136,12 +136,6 @@ export class Checkout {
   }
 }
 
-/** Also true if git fails, so that the review of the index reports the reason. */
-export async function hasStagedChange(options: GitContext): Promise<boolean> {
-  const flags = ['--no-ext-diff', '--no-textconv', '--no-relative', '--ignore-submodules=none'];
-  return (await runGit(['diff', '--cached', '--quiet', ...flags], options)).code !== 0;
-}
-
 type GitContext = Pick<CheckoutOptions, 'cwd' | 'env'> & { readonly signal?: AbortSignal };
 
 interface GitOutcome {

@@ -54,7 +54,7 @@ const jobs = z
 const schema = z
   .strictObject({
     enabled: z
-      // compat: 0.2.0 reads `on` and `true` as `auto`, so they must not start a sandbox.
+      // `on` and `true` are read as `auto`, so only the explicit `always` starts a sandbox for proofs.
       .enum(['auto', 'always', 'off'])
       .default('auto')
       .describe(

@@ -6,7 +6,7 @@ import type { Secret } from '../../../node/config/secret.ts';
 import type { AcceptedTokens } from './accepted-tokens.ts';
 import { parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
-import { readCookies } from './cookies.ts';
+import { readCookie } from './cookies.ts';
 import { isProxied } from './proxied.ts';
 import { isSameOrigin } from './same-origin.ts';
 
@@ -40,8 +40,8 @@ export interface TokenOptions {
 }
 
 export interface BearerOptions extends TokenOptions {
-  /** Names of the cookies in which browsers send a token. Default: none. */
-  readonly cookies?: readonly string[];
+  /** Name of the cookie in which browsers send a token. Default: none. */
+  readonly cookie?: string;
   /** Allows GET and HEAD from this machine without a token. `mindmesh dev` sets it. */
   readonly openLoopbackReads: boolean;
 }
@@ -62,16 +62,16 @@ export function createTokenResolver({ token: first, tokens }: TokenOptions): (to
     const { name, role, user } = known;
     const proof = `token ${name}`;
     if (user !== undefined) return { name: user, role, proof, isBrowser: true };
-    // compat: 0.1.0 stored browser tokens among the named ones.
+    // compat: 0.1.0 stored browser tokens in the file of the named ones.
     return { name: parseBrowserUser(name) ?? name, role, proof };
   };
 }
 
-export function createBearerAuth({ cookies = [], openLoopbackReads, ...options }: BearerOptions): Authenticate {
+export function createBearerAuth({ cookie, openLoopbackReads, ...options }: BearerOptions): Authenticate {
   const resolveToken = createTokenResolver(options);
   const resolveOptionalToken = (token: string | undefined) => (token === undefined ? undefined : resolveToken(token));
   const readTokenCookie = (request: IncomingMessage) =>
-    isSameOrigin(request) ? readCookies(request, cookies)[0]?.value : undefined;
+    cookie !== undefined && isSameOrigin(request) ? readCookie(request, cookie) : undefined;
   return (request) => {
     // A sign-in proxy adds a bearer token of its own to what the browser sends.
     const caller =

@@ -159,8 +159,9 @@ export class SignInPeers {
 
   #listOthers(): Member[] {
     const { roster, self } = this.#parts;
-    // compat: 0.1.0 does not share sign-ins.
-    return roster.members().filter(({ peer, presence }) => peer !== self && presence.card.sharesSignIns);
+    return roster
+      .members()
+      .filter(({ peer, presence }) => peer !== self && presence.card.roles.includes('orchestrator'));
   }
 }
 

@@ -21,7 +21,7 @@ export type TokenRow = z.infer<typeof TokenRowSchema>;
 
 const TokenFileSchema = z.object({
   tokens: z.array(TokenRowSchema),
-  /** compat: 0.2.0 does not start with an unknown role in `tokens`. It ignores this list. */
+  /** Tokens of the role `applier`, which the file stores apart from the others. */
   appliers: z.array(TokenRowSchema).default([]),
 });
 

@@ -13,13 +13,14 @@ import type { AcceptedTokens } from '../auth/accepted-tokens.ts';
 import { FIRST_TOKEN_CALLER } from '../auth/auth.ts';
 import { BROWSER_TOKEN_TTL_MS } from '../auth/browser-tokens.ts';
 import { assertRole, type Caller, requireAccessRole, requireCaller } from '../auth/caller.ts';
-import { type CookieNames, formatSetCookie, readCookies } from '../auth/cookies.ts';
+import { formatSetCookie, readCookie } from '../auth/cookies.ts';
 import { isSameOrigin } from '../auth/same-origin.ts';
 import type { SignIns } from '../auth/sign-ins.ts';
 import { PAGE_PATH } from './page.ts';
 
 export interface SignInApi {
-  readonly cookies: CookieNames;
+  /** Name of the cookie. */
+  readonly cookie: string;
   readonly signIns: Pick<SignIns, 'createCode' | 'redeem'>;
   readonly tokens: Pick<AcceptedTokens, 'signOut'>;
   /** Returns the caller that a token belongs to. */
@@ -29,7 +30,7 @@ export interface SignInApi {
 }
 
 /** Routes for browser sign-in. */
-export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: SignInApi): Routes {
+export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: SignInApi): Routes {
   const obtainToken = async (body: { token: string } | { code: string }): Promise<string | undefined> => {
     if ('code' in body) return signIns.redeem('link', body.code);
     // The first token is not exchanged: it works on a full disk, and replacing its file ends its sign-ins.
@@ -44,7 +45,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       { schema: { summary: 'Name and role of the caller', ...session }, config: { access: 'viewer' } },
       async (request) => {
         const caller = requireCaller(request);
-        const isSignedIn = readCookies(request.raw, cookies).length > 0;
+        const isSignedIn = readCookie(request.raw, cookie) !== undefined;
         return { name: caller.name, role: requireAccessRole(caller), isSignedIn };
       },
     );
@@ -64,7 +65,7 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
         const seconds = BROWSER_TOKEN_TTL_MS / 1_000;
         reply.header(
           'set-cookie',
-          formatSetCookie(cookies[0], token, { seconds, secure: isSecure(raw), path: query.prefix }),
+          formatSetCookie(cookie, token, { seconds, secure: isSecure(raw), path: query.prefix }),
         );
         return { name: caller.name, role: requireAccessRole(caller), isSignedIn: true };
       },
@@ -73,11 +74,12 @@ export function signInRoutes({ cookies, signIns, tokens, resolveToken, page }: S
       SIGN_IN_PATHS.session,
       { schema: { summary: 'Sign a browser out', querystring: SessionQuerySchema }, config: { open: true } },
       async ({ query, raw }, reply) => {
-        for (const { name, value } of isSameOrigin(raw) ? readCookies(raw, cookies) : []) {
-          await tokens.signOut(value);
+        const token = isSameOrigin(raw) ? readCookie(raw, cookie) : undefined;
+        if (token !== undefined) {
+          await tokens.signOut(token);
           reply.header(
             'set-cookie',
-            formatSetCookie(name, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
+            formatSetCookie(cookie, '', { seconds: 0, secure: isSecure(raw), path: query.prefix }),
           );
         }
         return reply.code(204).send();

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
 import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
 import { findConcerns } from '../../../../operator/health/concerns/concerns.ts';
 import { listLocallyRouted } from '../../../../operator/health/concerns/work.ts';
@@ -561,7 +560,6 @@ for (const { id, facts, expected } of cases) {
       assert.match(concern.problem, expected[i]?.[2] ?? /^$/);
       assert.ok(concern.fix.length > 10, 'says how to fix it');
       assert.deepEqual(ConcernSchema.parse(concern), concern);
-      assert.deepEqual(concern.remedy, parseLegacyRemedy(concern.fix), 'older dashboards offer the same buttons');
     }
   });
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { parseLegacyRemedy } from '../../../../daemon/web/dashboard/page/parts/legacy.ts';
 import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
 import { checkReconciliation, checkStalledReviews } from '../../../../operator/health/concerns/reviews.ts';
 import { listStalledReviews } from '../../../../operator/reviews/review-view.ts';
@@ -82,7 +81,6 @@ test('pending reviews / tasks, status and explain give the reason, the next atte
   const [concern, ...others] = await concerns();
   assert.deepEqual([concern?.level, concern?.about, others], ['warning', 'reviews', []]);
   assert.deepEqual(concern?.remedy, { action: 'retry-review', target: subjectOf(1) });
-  assert.deepEqual(parseLegacyRemedy(concern?.fix ?? ''), concern?.remedy, 'older dashboards offer the same button');
   const texts = [`${concern?.problem} ${concern?.fix}`];
   for (const name of [subjectOf(1), eventId(1)]) texts.push((await cli('explain', name)).out);
   for (const text of texts) assert.match(text, /next attempt by 2023-11-14 22:43:20/);

@@ -1,15 +1,22 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countMatches, MAX_COUNTED_DISTRIBUTIONS } from '../../../../operator/routes/matches.ts';
-import type { RouteView } from '../../../../protocols/api/operator.ts';
+import type { UncountedRoute } from '../../../../protocols/api/operator.ts';
 import { DAY_MS, HOUR_MS } from '../../../../protocols/time.ts';
 import { buildCronSubject } from '../../../../protocols/work/cron.ts';
 import { distributionRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const NOW = Date.parse('2026-12-20T10:30:00Z');
-const BASE = { match: {}, generals: [], strategy: 'round_robin', priority: 'low', origin: 'file' as const };
-const ROUTES: readonly RouteView[] = [
+const BASE = {
+  match: {},
+  generals: [],
+  strategy: 'round_robin',
+  priority: 'low',
+  origin: 'file' as const,
+  source: 'local' as const,
+};
+const ROUTES: readonly UncountedRoute[] = [
   { ...BASE, name: 'billing' },
   { ...BASE, name: 'pr-created' },
   { ...BASE, name: 'daily', schedule: { cron: '0 8 * * *', timeZone: 'UTC', ask: 'Is all well?' } },

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type OwnRoutes, RoutesInForce } from '../../../../operator/routes/routes-in-force.ts';
-import { buildRouteViews } from '../../../../operator/views/views.ts';
 import { NODE_LEVEL, type NodeCard } from '../../../../protocols/presence.ts';
 import type { FollowedSet } from '../../../../protocols/wire/routes-frames.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
@@ -10,6 +9,7 @@ import { pullRequestEvent } from '../../../fakes/events.ts';
 import { FakeNetwork } from '../../../fakes/fake-mesh.ts';
 import { manualRuntime, settled } from '../../../fakes/manual-runtime.ts';
 import { memberOf } from '../../../fakes/members.ts';
+import { buildUnmatchedRoutes } from '../../../fakes/routes.ts';
 
 interface Node {
   readonly name: string;
@@ -38,7 +38,7 @@ function connect(...nodes: readonly Node[]) {
     const member = memberOf(name, { level: NODE_LEVEL, ...card }, { ...state, presence: { health, definitions } });
     members.push(member);
     const own: OwnRoutes = {
-      list: async () => (isStalled ? new Promise(() => {}) : buildRouteViews([], routes)),
+      list: async () => (isStalled ? new Promise(() => {}) : buildUnmatchedRoutes([], routes)),
       test: ({ kind, subject }) => ({ kind, subject, rules: [routes], strategy: '', slots: [], waiting: [] }),
       describeSet: () => set,
     };

@@ -34,7 +34,7 @@ export const resultRendering: Rendering<ApplyReport> = {
       renderTable(report.nodes, listNodeColumns(report), display),
       renderAutomations(report),
       renderNodeIssues(report, display) +
-        (report.notes ?? []).map((each) => renderProblem('note', each, display)).join('') +
+        report.notes.map((each) => renderProblem('note', each, display)).join('') +
         report.warnings.map((each) => renderProblem(display.paint.yellow('warning'), each, display)).join('') +
         report.errors.map((each) => renderProblem(display.paint.red('error'), each, display)).join(''),
       `${sanitize(summarize(report))}\n`,
@@ -53,7 +53,7 @@ export function renderChanges({ files, changes, removedReviews }: Plan, { paint 
   return parts.flatMap((part) => (part === '' ? [] : `${part}\n`)).join('');
 }
 
-function renderAutomations({ automations = [] }: ApplyReport): string {
+function renderAutomations({ automations }: ApplyReport): string {
   const lines = automations.flatMap(({ general, tasks, digest }) => [
     tasks !== undefined && `${general}: its schedule starts ${plural(tasks, 'task')} each time, one per repository`,
     digest !== undefined && `${general}: digest ${digest}`,

@@ -16,7 +16,6 @@ import { createStepProgress } from '../../progress.ts';
 import type { Terminal } from '../../terminal.ts';
 import { parseWait, resolveActor } from '../requests.ts';
 import { type ApplyReport, renderChanges, resultRendering } from './apply-view.ts';
-import { explainOlderDaemon } from './older-daemon.ts';
 
 const POLL_MS = 250;
 
@@ -31,7 +30,7 @@ export const run: CommandHandler = async (args, terminal) => {
   };
   const client = await createClient(args, terminal);
   const signal = terminal.interrupted();
-  const planning = client.planDefinitions(request).catch(explainOlderDaemon);
+  const planning = client.planDefinitions(request);
   const planned = await Promise.race([planning, whenAborted(signal)]);
   if (planned === undefined || signal.aborted) {
     terminal.stderr.write('Interrupted. Nothing was applied.\n');

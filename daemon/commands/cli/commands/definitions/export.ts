@@ -14,7 +14,6 @@ import { parseFormat, print } from '../../format.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { pickArgs } from '../requests.ts';
-import { explainOlderDaemon } from './older-daemon.ts';
 
 interface ExportReport {
   readonly set: SetStamp;
@@ -33,7 +32,7 @@ const SAFE_NAME = /^\w[\w.-]*\.(md|ya?ml)$/;
 export const run: CommandHandler = async (args, terminal) => {
   parseFormat(args);
   const client = await createClient(args, terminal);
-  const { set, files } = await client.exportDefinitions(pickArgs(args, 'set')).catch(explainOlderDaemon);
+  const { set, files } = await client.exportDefinitions(pickArgs(args, 'set'));
   const unsafe = files.find(({ name }) => !SAFE_NAME.test(name));
   if (unsafe !== undefined) throw invalidResponseError(`the set has a file with the unsafe name ${unsafe.name}`);
   const dir = getString(args, 'dir') ?? '';

@@ -30,7 +30,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const generalsDir =
     explicit !== undefined || isPath ? undefined : (await loadCliSettings(args, terminal)).settings.node.generalsDir;
   const dir = explicit === undefined ? generalsDir : resolveArgPath(explicit, terminal);
-  // compat: 0.2.0 writes a manifest for a name without `.md`, and fails if it knows no directory.
+  // A name without `.md` asks for a directory with a manifest, which only a directory of generals can hold.
   if (!isFile && dir !== undefined) {
     await print(await createDirectory(called, dir), newGeneralRendering, args, terminal);
     return EXIT.ok;

@@ -13,7 +13,7 @@ interface BackupSummary {
   readonly logs: number;
   readonly records: number;
   readonly key: boolean;
-  /** compat: 0.1.0 does not write this field. */
+  /** compat: 0.1.0 did not list the files of a backup. */
   readonly files?: readonly BackupFileRef[];
   readonly leftOut?: readonly OmittedFile[];
 }
@@ -94,7 +94,7 @@ function describeKey({ key, encrypted }: BackupView): string {
 
 function leftOutRows({ files, leftOut = [] }: BackupSummary): Row[] {
   const always: Row = ['omitted', 'the configuration and its secrets, orgs.yaml, pending invites'];
-  // compat: 0.1.0 backs up only the store and the node key.
+  // compat: 0.1.0 backed up only the store and the node key.
   if (files === undefined) {
     return [
       ['omitted', 'root key, issuing key, credential, revocations, tokens: an older version created the backup'],

@@ -34,7 +34,7 @@ export const run: CommandHandler = async (args, terminal) => {
 function createMcpBackend(client: Promise<OperatorClient>): McpBackend {
   return {
     peers: async (query) => (await client).peers(query),
-    routing: async () => (await client).routesInForce(),
+    routing: async () => (await client).routing(),
     explain: async (id) => (await client).explain(id),
     subject: async (query) => (await client).subject(query),
     schedule: async (task) => (await client).schedule(task),

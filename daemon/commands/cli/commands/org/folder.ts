@@ -46,7 +46,7 @@ export async function createFolder(folder: string, org: string): Promise<void> {
   const { version, files } = await loadOrgTemplate(org, DEFAULT_LAYOUT);
   for (const [path, text] of files) {
     await writeFileAtomic(join(folder, BASE_DIR, path), text);
-    // compat: 0.2.0. Not part of the template, because an upgrade would then rename a running cluster.
+    // This is not part of the template, because an upgrade would then rename a running cluster.
     const own = (path === 'kubernetes/staging/kustomization.yaml' && addComponent(text, './cluster')) || text;
     if ((await readTextIfExists(join(folder, path))) === undefined) await writeFileAtomic(join(folder, path), own);
   }

@@ -41,7 +41,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
   const url = parseIssuerUrl(getString(args, 'url') ?? resolveIssuerUrl(settings));
   const nodes = settings.mesh.expose && (await awaitCredentialsRequired(settings, terminal));
-  // compat: 0.2.0. Without mesh.expose, the default stays `local`.
+  // Without mesh.expose, the default cluster is `local`.
   const cluster = getString(args, 'cluster') ?? (nodes ? settings.node.cluster : given.cluster);
   const isForGenerals = given.roles.every((role) => role === 'general');
   const addsCluster =

@@ -38,14 +38,14 @@ export const LayoutSchema = z.object({
   expose: ExposeSchema.optional(),
   /** Only generals, which join the organisation of another cluster. */
   joined: z.literal(true).optional(),
-  /** The nodes get the folder's `mindmesh.yaml`. compat: 0.3.0 ignores that file, which may be meant for a server. */
+  /** The nodes get the folder's `mindmesh.yaml`. Without this, that file may be meant for a server. */
   sharesSettings: z.literal(true).optional(),
   /** Replaces the placeholder of the Ingress. */
   webhookHost: z.string().optional(),
 });
 export type Layout = z.output<typeof LayoutSchema>;
 
-/** The layout of deploy/. compat: 0.1.0 records no layout in its folders, which have this one. */
+/** The layout of deploy/. compat: 0.1.0 recorded no layout in its folders, which have this one. */
 export const SHIPPED_LAYOUT: Layout = { profile: 'full', namespaces: SHIPPED_NAMESPACES, volumes: false };
 
 export const DEFAULT_LAYOUT: Layout = { profile: 'small', namespaces: deriveNamespaces('mindmesh'), volumes: true };

@@ -20,7 +20,7 @@ export const orgKeysRendering: Rendering<OrgKeysView> = {
       renderFacts(
         [
           ['org', `${org}: every node that does not join with an invite needs \`node.org: ${org}\``],
-          ['root key', `${rootFile}: keep it on this machine, with an offline copy`],
+          ['root key', `${rootFile}: keep it off the nodes, with an offline copy`],
           ['public key', key],
           ['issuing key', `${issuerFile}: copy to DATA_DIR/org/ of each node that issues credentials`],
           ['id', issuer],

@@ -26,11 +26,7 @@ export const run: CommandHandler = async (args, terminal) => {
   const { identity } = await loadIdentity(node.keyFile);
   const request = () => enrol(url, { credential, verifyAt: terminal.now() / 1_000 }, identity);
   const { asked } = await retryWhile('nobody-to-ask', request);
-  // compat: 0.2.0 ignores the request.
-  if (asked === undefined) {
-    const fix = 'Upgrade the issuer, or run `mindmesh ask --cluster NAME` there.';
-    throw new MeshError('nobody-to-ask', { problem: 'the issuer has an older version' }, { fix });
-  }
+  if (asked === undefined) throw new MeshError('nobody-to-ask', { problem: 'the issuer sent no test question' });
   const client = new OperatorClient(node.socket);
   await retryWhile('not-found', () => client.explain(asked.eventId));
   return printAnswers(asked, { client, waitMs: ANSWER_TIMEOUT_MS }, args, terminal);

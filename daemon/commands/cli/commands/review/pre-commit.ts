@@ -2,26 +2,22 @@
 
 import { devNull } from 'node:os';
 import type { LocalReviewView } from '#protocols/api/review.ts';
-import { hasStagedChange } from '../../../review/checkout/checkout.ts';
 import { type Args, getString, isOn } from '../../args.ts';
 import type { Terminal } from '../../terminal.ts';
 
 const NOTHING_STAGED_NOTE =
   'The hook reviews changes, so --all-files and --files have no effect on it. To review commits, run `pre-commit run --from-ref origin/main --to-ref HEAD`.';
 
-/**
- * Adds the options that `--pre-commit` stands for.
- * compat: 0.2.0. With `--staged`, a hook gets the range too, but only if nothing is staged.
- */
-export async function expandHookArgs(args: Args, { cwd, env }: Terminal): Promise<Args> {
-  const isHook = isOn(args, 'pre-commit');
-  if (!isHook && !isOn(args, 'staged')) return args;
+/** Adds the options that `--pre-commit` stands for. */
+export function expandHookArgs(args: Args, env: Terminal['env']): Args {
+  if (!isOn(args, 'pre-commit')) return args;
   // Without a named file, a mindmesh.yaml in the repository would stop every commit.
-  const config = getString(args, 'config') ?? (isHook ? env.MINDMESH_CONFIG || devNull : undefined);
+  const config = getString(args, 'config') ?? (env.MINDMESH_CONFIG || devNull);
   // Set by `pre-commit run --from-ref`, and before a push.
   const { PRE_COMMIT_FROM_REF: base, PRE_COMMIT_TO_REF: head } = env;
-  const hasOwnTarget = ['url', 'base', 'head'].some((name) => getString(args, name) !== undefined);
-  const isRange = base && head && !hasOwnTarget && !(isOn(args, 'staged') && (await hasStagedChange({ cwd, env })));
+  const hasOwnTarget =
+    isOn(args, 'staged') || ['url', 'base', 'head'].some((name) => getString(args, name) !== undefined);
+  const isRange = base && head && !hasOwnTarget;
   return { ...args, config, ...(isRange ? { staged: false, base, head } : { staged: true }) };
 }
 

@@ -17,7 +17,7 @@ import { expandHookArgs, explainEmptyHookRun } from './pre-commit.ts';
 import { runReview } from './run-review.ts';
 
 export const run: CommandHandler = async (given, terminal) => {
-  const args = await expandHookArgs(given, terminal);
+  const args = expandHookArgs(given, terminal.env);
   if (isOn(args, 'check-tests')) return (await import('./check-tests.ts')).runTestCheck(args, terminal);
   const named = getList(args, 'general').flatMap((text) => text.split(','));
   const paths = named.filter((name) => name.endsWith('.md'));

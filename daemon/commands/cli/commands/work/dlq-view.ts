@@ -25,21 +25,20 @@ export const deadLettersRendering: Rendering<readonly DeadLetter[]> = {
   names: (letters) => letters.map(({ eventId, slot }) => `${eventId} ${slot}`),
   table: (letters, display) => {
     if (letters.length === 0) return renderTable(letters, COLUMNS, display);
-    // compat: 0.1.0 reports no cause.
-    const groups = Map.groupBy(letters, ({ cause, reason }) => cause?.id ?? reason);
-    return [...groups.values()].map((group) => renderCause(group, display)).join('\n');
+    const groups = Map.groupBy(letters, ({ cause }) => cause.id);
+    return [...groups].map(([id, group]) => renderCause(id, group, display)).join('\n');
   },
 };
 
 /** Renders the dead letters of one cause, below the reason and fix of the newest. */
-function renderCause(letters: readonly DeadLetter[], display: Display): string {
+function renderCause(id: string, letters: readonly DeadLetter[], display: Display): string {
   const { cause, reason = '', fix } = letters[0] ?? {};
   const total = cause?.count ?? letters.length;
   const shown = total > letters.length ? `, ${letters.length} shown` : '';
-  const title = `${cause ? `cause ${cause.id}: ` : ''}${plural(total, 'dead letter')}${shown}`;
+  const title = `cause ${id}: ${plural(total, 'dead letter')}${shown}`;
   const rows: [string, string][] = [['why', reason]];
   if (fix !== undefined) rows.push(['fix', fix]);
-  if (cause) rows.push(['then', `mindmesh dlq retry --cause ${cause.id}`]);
+  rows.push(['then', `mindmesh dlq retry --cause ${id}`]);
   return `${display.paint.bold(sanitize(title))}\n${renderFacts(rows, display)}${renderTable(letters, COLUMNS, display)}`;
 }
 

@@ -14,7 +14,7 @@ const PIPE_WIDTH = 80;
 /** Of the longest label, `except`, with the spaces around it. */
 const LABEL_WIDTH = 10;
 
-const MATCHED: Column<RouteView> = { head: 'MATCHED', right: true, cell: ({ matched }) => String(matched ?? '') };
+const MATCHED: Column<RouteView> = { head: 'MATCHED', right: true, cell: ({ matched }) => String(matched) };
 
 const COLUMNS: readonly Column<RouteView>[] = [
   MATCHED,
@@ -65,7 +65,7 @@ export function renderRouteWarnings(
 }
 
 /** All routes of a list have the same orchestrators and period. */
-function listIntroduction({ orchestrators, matchedSince }: Partial<RouteView> = {}): string[] {
+function listIntroduction({ orchestrators = [], matchedSince }: Partial<RouteView> = {}): string[] {
   return [
     `Routes of ${formatOwners(orchestrators)}, in the order of evaluation.`,
     'Every matching route applies. If several name a general, the first one counts.',
@@ -73,8 +73,7 @@ function listIntroduction({ orchestrators, matchedSince }: Partial<RouteView> = 
   ];
 }
 
-function formatOwners(orchestrators: readonly string[] | undefined): string {
-  if (orchestrators === undefined) return 'this node';
+function formatOwners(orchestrators: readonly string[]): string {
   const names = orchestrators.join(', ');
   return orchestrators.length === 1 ? `the orchestrator ${names}` : `${orchestrators.length} orchestrators (${names})`;
 }
@@ -87,7 +86,7 @@ function renderSection(head: string, routes: readonly RouteView[], display: Disp
   return [header, ...routes.flatMap((route, i) => [rows[i] ?? '', ...renderDetails(route)])];
 }
 
-/** In full, the built-in routes fill several screens. compat: 0.2.0 counts no matches, so all of its routes are listed. */
+/** In full, the built-in routes fill several screens. */
 function summarizeBuiltIn(routes: readonly RouteView[], display: Display): string[][] {
   if (routes.length === 0) return [];
   const { width = PIPE_WIDTH } = display;

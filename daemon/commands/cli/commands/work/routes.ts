@@ -6,7 +6,7 @@ import { renderRouteWarnings, routesRendering } from './routes-view.ts';
 
 /** Lists the routes in force. Warnings go to standard error, so that `-o json` remains a list of routes. */
 export const run: CommandHandler = createViewAndNoticeHandler(async (client, _args, terminal) => {
-  const { routes, concerns } = await client.routesInForce();
+  const { routes, concerns } = await client.routing();
   const display = createDisplay({ ...terminal, stdout: terminal.stderr });
   return { view: routes, notice: defuseCommands(renderRouteWarnings(concerns, display)) };
 }, routesRendering);

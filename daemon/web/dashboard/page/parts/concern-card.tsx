@@ -1,6 +1,5 @@
 import type { Concern } from '#protocols/api/operator.ts';
 import { Fix } from './fix.tsx';
-import { parseLegacyRemedy } from './legacy.ts';
 import { Remedies } from './remedies.tsx';
 import { State } from './state.tsx';
 import { Text } from './text.tsx';
@@ -17,7 +16,7 @@ export function ConcernCard({ concern: { level, about, problem, fix, remedy, nod
       <p>
         <Fix>{fix}</Fix>
       </p>
-      <Remedies remedy={remedy ?? parseLegacyRemedy(fix)} />
+      <Remedies remedy={remedy} />
     </section>
   );
 }

@@ -43,7 +43,7 @@ export function Health() {
             ))}
             {status.unreported && (
               <p>
-                Health unknown for <Text>{status.unreported.join(', ')}</Text>: older versions do not report it. Run{' '}
+                Health unknown for <Text>{status.unreported.join(', ')}</Text>: no report has arrived. Run{' '}
                 <code>mindmesh status</code> on those nodes.
               </p>
             )}

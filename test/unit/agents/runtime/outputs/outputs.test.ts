@@ -156,7 +156,7 @@ const CASES: readonly (Case & { id: string; are: readonly string[] })[] = [
     are: [],
   },
   { id: 'a check run on a push', output: 'check-run', event: pushEvent(), are: ['check-run result'] },
-  { id: 'nothing on a push, which nobody talks below', output: 'comment', event: pushEvent(), are: [] },
+  { id: 'a push gets no comment', output: 'comment', event: pushEvent(), are: [] },
   { id: 'a report on a push beside its commit', output: 'report', event: pushEvent(), are: ['check-run result'] },
   {
     id: 'no report on a branch that is gone',

@@ -16,7 +16,7 @@ const [NOW, DAY] = [1_800_000_000, 86_400];
 const ORG = { org: 'acme', network: 'mindmesh' };
 
 for (const days of [30, 90, 91, 170, 3_650]) {
-  test(`certificates / a key for ${days} days always has one that older nodes accept, with days to spare`, async () => {
+  test(`certificates / a key for ${days} days always has one that nodes accept, with days to spare`, async () => {
     const chain = await certifyLifetime(createOrgKey(), { ...ORG, key: createOrgKey() }, NOW, days * DAY);
     const end = readIssuerExpiry(chain);
     assert.equal(end, NOW + days * DAY);

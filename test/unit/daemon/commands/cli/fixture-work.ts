@@ -81,6 +81,7 @@ export const DEAD_LETTERS: readonly DeadLetter[] = [
     attempts: 0,
     round: 2,
     dropped: false,
+    cause: { id: '0b7d22c4', count: 1 },
   },
 ];
 

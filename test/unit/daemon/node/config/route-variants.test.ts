@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { routesRendering } from '../../../../../daemon/commands/cli/commands/work/routes-view.ts';
 import { PLAIN } from '../../../../../daemon/commands/cli/output/paint.ts';
 import { listLocallyRouted } from '../../../../../operator/health/concerns/work.ts';
-import { buildRouteViews } from '../../../../../operator/views/views.ts';
 import { listVariants } from '../../../../../roles/orchestrator/routing/learning/variants.ts';
 import { mergeRoutes } from '../../../../../roles/orchestrator/routing/routes.ts';
+import { buildUnmatchedRoutes } from '../../../../fakes/routes.ts';
 import { configOf, faultOf } from './loading.ts';
 
 const TWO = 'variants: [{ name: a }, { name: b }]';
@@ -15,7 +15,7 @@ test('config / variants / inherit from their route, and are shown with their sha
   const { config } = await configOf({ yaml: `routes: [{ name: r, generals: [security], variants: ${variants} }]` });
   const routes = mergeRoutes(config.routes, { defaults: false });
   assert.deepEqual(listLocallyRouted(routes, []), ['security-general', 'triage-general']);
-  const views = buildRouteViews(
+  const views = buildUnmatchedRoutes(
     routes.map((route) => ({ ...route, match: {}, variants: listVariants(route) })),
     'nobody',
   );

@@ -77,8 +77,8 @@ function readSettings(env: Environment): { read(option: string): string | undefi
   return {
     read: (option) =>
       env[`PIP_${option.toUpperCase().replaceAll('-', '_')}`] ||
-      // compat: 0.2.0 accepts quotes, unlike pip.
-      (values.get(`install.${option}`) || values.get(`global.${option}`))?.replace(/^(["'])(.*)\1$/s, '$2') ||
+      values.get(`install.${option}`) ||
+      values.get(`global.${option}`) ||
       undefined,
     fix: invalidLine === undefined ? undefined : `line ${invalidLine} of the node's pip.conf to valid syntax`,
   };

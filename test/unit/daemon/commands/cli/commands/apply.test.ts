@@ -74,12 +74,6 @@ test('cli / apply / fails if another set replaces it while it waits', async (t) 
   assert.match(terminal.err(), /version 2 by bob.*Version 1 was applied, but is no longer current/s);
 });
 
-test('cli / apply / an older daemon is named as such', async (t) => {
-  const terminal = await prepare(t);
-  assert.equal(await runCli(['apply', '.'], terminal), 1);
-  assert.match(terminal.err(), /older version.*Upgrade the node/s);
-});
-
 test('cli / generals export / writes nothing if a name is not that of a definition', async (t) => {
   const files = ['a.md', 'sub/b.md'].map((name) => ({ name, text: '' }));
   const terminal = await prepare(t, {

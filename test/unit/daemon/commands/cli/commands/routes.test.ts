@@ -7,7 +7,7 @@ import { warning } from '../../../../../../operator/health/concerns/concern.ts';
 import { buildRouteViews } from '../../../../../../operator/views/views.ts';
 import { mergeRoutes } from '../../../../../../roles/orchestrator/routing/routes.ts';
 import { fakeTerminal } from '../fake-terminal.ts';
-import { json, operatorServer, problem } from '../operator-server.ts';
+import { json, operatorServer } from '../operator-server.ts';
 
 const OWN = { name: 'billing', match: { kind: 'deployment_created', label: 'needs review' }, generals: ['analytics'] };
 const ROUTES = buildRouteViews(
@@ -56,21 +56,10 @@ test('cli / routes / warnings go to standard error, and JSON remains a list', as
   for (const line of terminal.err().split('\n')) assert.ok(line.length <= 80, line);
 });
 
-test('cli / routes / the list of an older daemon is shown with a warning', async (t) => {
-  const { socket } = await operatorServer(t, {
-    '/v1/routing': problem(404, 'route-unknown', 'no such route', 'See the API.'),
-    '/v1/routes': json(buildRouteViews([], 'general-purpose-general')),
-  });
-  const terminal = fakeTerminal();
-  assert.equal(await runCli(['routes', '--socket', socket], terminal), 0);
-  assert.match(terminal.out(), /^unrouted +- /m);
-  assert.match(terminal.err(), /older version/);
-});
-
 test('cli / routes / matchers are not shown as alternatives, and their limit is named', () => {
   const match = { alertLabels: ['team="db"', 'env!=dev'] };
   const routes = ROUTES.slice(0, 1).map((route) => ({ ...route, match, incidents: 'on' as const }));
-  const text = routesRendering.table(buildRouteViews(routes, 'other'), {
+  const text = routesRendering.table(routes, {
     paint: PLAIN,
     width: 80,
     wide: false,

@@ -23,7 +23,7 @@ const TOKEN: BrowserToken = {
 
 function memberNamed(name: string): Member {
   const peer = peerNamed(name);
-  const presence = { ...presenceOf(peer), card: { ...cardOf(name), sharesSignIns: true as const } };
+  const presence = { ...presenceOf(peer), card: { ...cardOf(name), roles: ['orchestrator' as const] } };
   return { peer, presence, live: true, quiet: false, connected: true, heardAt: 0, driftMs: 0 };
 }
 

@@ -106,7 +106,7 @@ test('http / tokens / a damaged file ends the start, with what to do about it', 
   }
 });
 
-test('http / tokens / an applier survives a restart, but is not in the list that older versions read', async (t) => {
+test('http / tokens / an applier survives a restart, and is stored in a list of its own', async (t) => {
   const { file, open, book } = await openBook(t);
   await book.create({ name: 'ada', role: 'viewer' });
   const { token } = await book.create({ name: 'ci', role: 'applier' });

@@ -63,7 +63,7 @@ test('cli / org / a new issuing key replaces the old one under the same root', a
 test('cli / org / people read which file goes where, and the lines for partners', async (t) => {
   const terminal = fakeTerminal({ cwd: await temporaryFolder(t) });
   assert.equal(await runCli(['org', 'init', 'acme'], terminal), 0);
-  assert.match(terminal.out(), /root key +\S+root\.json: keep it on this machine/);
+  assert.match(terminal.out(), /root key +\S+root\.json: keep it off the nodes/);
   assert.match(terminal.out(), /orgs\.yaml:\n {2}orgs:\n {4}acme:\n {6}keys: \[[\w-]{43}\]/);
 });
 
