@@ -118,7 +118,7 @@ export function renderNotes(topic: string, notes: readonly Issue[] | undefined, 
 /** Not a problem, because every rolling upgrade passes through this state. */
 function renderOlderNodes({ olderNodes }: StatusView, display: Display): string {
   if (olderNodes === undefined) return '';
-  const text = `An older version runs on ${formatNodeNames(olderNodes, display)}. Until you upgrade it, reviews and checks may be published in their older form: see docs/compatibility.md.`;
+  const text = `An older version runs on ${formatNodeNames(olderNodes, display)}. Until you upgrade it, the mesh may behave like that version: see CHANGELOG.md.`;
   return renderParagraph(sanitize(text), display);
 }
 

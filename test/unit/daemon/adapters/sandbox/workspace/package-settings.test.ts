@@ -37,7 +37,7 @@ suite('package settings', () => {
     test(`Cargo.toml with ${title}`, () =>
       assert.equal(findCargoRoot('x/a', { text: (path) => files[path] }), expected));
 
-  test('an index may be quoted, or a directory', () => {
+  test('an index may be a directory', () => {
     assert.equal(sourceOf(readPip('[global]\nindex-url = /srv/simple')), 'file:///srv/simple/');
   });
 

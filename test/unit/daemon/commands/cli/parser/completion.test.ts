@@ -53,7 +53,7 @@ test('cli / completion / names come from the daemon', async (t) => {
   assert.deepEqual(await complete('tasks --general tri', { MINDMESH_SOCKET: socket }), ['triage-general']);
 });
 
-test('cli / completion / the lists that saved scripts of 0.1.0 call still exist', async () => {
+test('cli / completion / the lists that saved scripts call still exist', async () => {
   const lists = ['approvals ls', 'dlq ls', 'events', 'generals', 'peers', 'runs --all', 'sessions ls', 'token list'];
   for (const list of lists) {
     assert.ok('command' in (await parse([...list.split(' '), '-o', 'name'], { version: '1.2.3', width: 100 })), list);
