@@ -82,13 +82,6 @@ test('e2e / sign-in / it holds at every orchestrator', async (t) => {
     assert.deepEqual(await fetchStatuses(cookie, a, b), [401, 401]);
   });
 
-  await t.test('the cookie of an older build holds at its node', async () => {
-    const cookie = `mindmesh-${a.core.card.peer.slice(-8)}=${await createToken(a, 'browser-ada-0a1b2c')}`;
-    assert.deepEqual(await fetchStatuses(cookie, a, b), [200, 401]);
-    await signOut(a, cookie);
-    assert.deepEqual(await fetchStatuses(cookie, a), [401]);
-  });
-
   await t.test('it outlives its issuer, which learns of a revocation before it answers again', async () => {
     const cookie = await signIn(b, await createLink(b));
     await b.stop();

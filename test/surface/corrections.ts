@@ -20,4 +20,8 @@ export const CORRECTIONS: readonly Correction[] = [
     change: `configuration: ${key}: default "${image}:0.5.0" is now "${image}:0.6.0"`,
     because: OWN_IMAGES,
   })),
+  ...['definitions-unsupported', 'git-conflict', 'org-undecided', 'run-awaited', 'session-paused'].map((code) => ({
+    change: `errors: ${code}: removed`,
+    because: 'Nothing throws it between supported versions, and records store codes as text.',
+  })),
 ];

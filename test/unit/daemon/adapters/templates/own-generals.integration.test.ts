@@ -213,6 +213,11 @@ test('generals / own / files are read in every encoding that editors use', async
   assert.match(await systemOf('billing-general', folderWith(t, files)), /\nFür acme\.\n$/);
 });
 
+test('generals / own / a template in UTF-16 without a byte order mark is refused, and the cause is named', async (t) => {
+  const own = folderWith(t, { 'security-general/context.hbs': Buffer.from('Be brief.', 'utf16le') });
+  await assert.rejects(loadGenerals({ own }), /context\.hbs.*UTF-16 without a byte order mark/);
+});
+
 test('generals / own / an error in a module names its function', async (t) => {
   const own = folderWith(t, {
     'security-general/general.mjs': 'export function getDomainContext() { throw new Error("no") }',

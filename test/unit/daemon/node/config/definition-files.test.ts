@@ -98,6 +98,12 @@ test('definition files / node.generalsDir / notes and directories do not keep a 
   assert.equal(readGeneralFile(join(dir, 'a.md')).definitions.generals[0]?.manifest.name, 'a');
 });
 
+test('definition files / UTF-16 without a byte order mark is named as the cause', async (t) => {
+  const dir = await createDirectory(t, { 'a.md': Buffer.from(VALID, 'utf16le') });
+  assert.match(findSkippedFileConcerns(dir)[0]?.problem ?? '', /a\.md is ignored: .*UTF-16 without a byte order mark/);
+  assert.throws(() => readDefinitions(dir), /UTF-16 with a byte order mark/);
+});
+
 test('definition files / node.generalsDir / a file with any problem is ignored with a warning, and the others count', async (t) => {
   const invalid = {
     'Meeting notes.md': '---\nwhen: Monday\n---\nText',
