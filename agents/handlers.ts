@@ -123,7 +123,7 @@ export async function processLentEvent(
 ): Promise<Analysis | Wait> {
   const texts = parts.blobs && new LentTexts({ ...parts, blobs: parts.blobs });
   const opened = (await texts?.open(event)) ?? event;
-  // compat: 0.1.0 would act on a lent event without the maximum hop count, which is otherwise meaningless.
+  // A lent event is stored with the maximum hop count, which must not limit the work for it.
   const analysis = await work({ ...opened, hops: 0 });
   return texts === undefined || isWait(analysis)
     ? analysis

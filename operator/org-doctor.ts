@@ -5,7 +5,7 @@ import { type CheckView, CheckViewSchema } from '#protocols/api/doctor.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { PROTOCOLS } from '#protocols/names.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { createFrameDecoder, encodeFrame } from '#protocols/wire/frames.ts';
 import type { Mesh } from '#roles/ports/mesh/links.ts';
 import { requestOnce, respondOnce } from '#roles/ports/mesh/request-reply.ts';
@@ -103,7 +103,6 @@ export class OrgDoctor {
     if (state === 'left') return [{ ...describeUnchecked('the node has shut down'), state: 'ok', fix: undefined }];
     if (state !== 'live') return [describeUnchecked('the node is down', 'Start the node, or check its network.')];
     if (!this.#isMember(card.peer)) return [describeUnchecked('the node has no valid credential')];
-    if (!hasFeature(card, 'doctor')) return [describeUnchecked('the node runs an older version')];
     const request = encodeFrame({ type: 'check' });
     const reply = await requestOnce(this.#parts, PROTOCOLS.doctor, card.peer, request, { timeoutMs: REPLY_TIMEOUT_MS });
     return reply ? decodeReply(reply, card.peer).checks : [describeUnchecked('the node did not respond')];

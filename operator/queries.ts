@@ -11,7 +11,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
 import { EventIdSchema, resolveShortId } from '#protocols/ids.ts';
 import { findAwaitedEndpoint } from '#protocols/presence.ts';
-import { parseForge } from '#protocols/work/capabilities.ts';
+import { deriveEquipment, parseForge } from '#protocols/work/capabilities.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
 import { canReplaceAwaited, describeAwaitedNodes } from '#roles/policy/awaited-nodes.ts';
 import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
@@ -19,7 +19,7 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { isForgotten, readEquipment } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
 import { withOfflineNodes } from '#roles/replica/queries/nodes/offline-nodes.ts';
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
@@ -253,13 +253,13 @@ export class Queries {
   ): boolean {
     const { roster, tables } = this.#parts;
     const cards = peers.flatMap((peer) => getRow(tables, 'cards', peer)?.card ?? []);
-    const awaited = cards.map((card) => readEquipment(card, tables));
+    const awaited = cards.map((card) => deriveEquipment(card));
     const isPinned = data.alert !== undefined || Boolean(data.asked?.clusters?.length);
     return roster.members().some(({ live, presence: { card } }) => {
       if (!live || card.cluster !== (cluster ?? card.cluster)) return false;
       if (isPinned && !plan.candidates.some((each) => each.cluster === card.cluster)) return false;
       if (!card.generals.some(({ name }) => name === general)) return false;
-      return canReplaceAwaited(readEquipment(card, tables), awaited, plan.candidates, parseForge(repository));
+      return canReplaceAwaited(deriveEquipment(card), awaited, plan.candidates, parseForge(repository));
     });
   }
 

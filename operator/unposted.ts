@@ -82,6 +82,5 @@ export function findUnposted(demands: readonly Demand[], cards: readonly Card[])
 function mayPost({ effects: enabled, checkAuthor = 'token' }: Card, { effects }: Demand, forge: string): boolean {
   // The check run of an App shows the findings. A commit status is too short for them.
   if (effects === FINDINGS && forge === GITHUB && checkAuthor !== 'token') return true;
-  // compat: 0.3.0 does not announce its effects, and itself warns if it has none.
-  return effects.some((effect) => enabled?.includes(effect) ?? true);
+  return effects.some((effect) => enabled?.includes(effect));
 }

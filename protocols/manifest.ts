@@ -31,7 +31,7 @@ export function isCodeTool(tool: string): boolean {
   return CODE_TOOL_NAMES.some((name) => name === tool);
 }
 
-/** Tools that read the whole repository's activity. compat: 0.2.0 rejects a general that names one. */
+/** Tools that read the whole repository's activity. */
 export const ACTIVITY_TOOL_NAMES = ['list_issues', 'list_pulls', 'list_commits'] as const;
 
 export function isActivityTool(tool: string): boolean {

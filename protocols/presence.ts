@@ -19,11 +19,11 @@ const OfferedGeneralSchema = z.object({
   reviews: z.literal(true).optional(),
   /** Set for a custom general whose name has the form of a partner's general, or is reserved (W7). */
   own: z.literal(true).optional(),
-  /** Set if a custom manifest grants tools that see a cluster (W13). compat: 0.2.0 always omits this. */
+  /** Set if a custom manifest grants tools that see a cluster (W13). */
   usesTools: z.literal(true).optional(),
   /** The service that answers for it, so that it needs no model. */
   endpoint: z.string().optional(),
-  /** Whether `node.generalsDir` or the applied set defines or extends it. compat: 0.2.0 always omits this. */
+  /** Whether `node.generalsDir` or the applied set defines or extends it. */
   source: z.enum(['local', 'applied']).optional(),
   /** The applied set no longer defines it. It is offered until the events of its earlier tasks have settled. */
   retired: z.literal(true).optional(),
@@ -57,61 +57,28 @@ export function findAwaitedEndpoint({ card, load }: Presence, general: string): 
   return isAwaited ? card.generals.find(({ name }) => name === general)?.endpoint : undefined;
 }
 
-/** Features that depend only on the version of a node, each with the `level` that introduced it. */
-const FEATURE_LEVELS = {
-  /** Answers a mention of the mesh's account. compat: 0.2.0 would treat it as a request for a review. */
-  mentions: 1,
-  /** Proves findings. compat: 0.2.0 would answer `/mindmesh prove` with a plan. */
-  proofs: 2,
-  /** Executes `/mindmesh override`, and passes the check only on evidence. compat: 0.2.0 does neither. */
-  overrides: 3,
-  /** Records its shutdown in its log. compat: 0.2.0 announces it only in its presence. */
-  goodbyes: 4,
-  /** As an orchestrator, lists and tests its routes for other nodes. compat: 0.2.0 does not. */
-  routes: 5,
-  /** Knows `routing.reviewers: one`. compat: 0.2.0 neither requests a specialist nor waits for one. */
-  specialists: 6,
-  /** Groups alerts into incidents. compat: 0.2.0 investigates and posts each group on its own. */
-  incidents: 7,
-  /** Knows the sets from `mindmesh apply`. compat: 0.2.0 only stores and forwards them. */
-  definitions: 8,
-  /** Tells an issuer what it knows about a node that returns. compat: 0.2.0 does not know the request. */
-  returns: 9,
-  /** Posts lasting problems to its channels. compat: 0.2.0 does not. */
-  healthNotices: 10,
-  /** Resumes a failed review. compat: 0.2.0 would answer that the commit is already reviewed. */
-  resumedReviews: 11,
-  /** Parses matchers for alerts, and the key `incidents`. compat: 0.2.0 keeps its previous set instead. */
-  alertSelection: 12,
-  /** Reviews what was merged by override, and waits for applied reviewers. compat: 0.2.0 does neither. */
-  lateReviews: 13,
-  /** Knows `narrowed` in the note of a review. compat: 0.2.0 would report that every line was read. */
-  narrowedReviews: 14,
-  /** Knows campaigns, commands of generals, and proposals. compat: 0.2.0 cannot parse their files. */
-  automations: 15,
-  /** Sets labels beside a reply. compat: 0.3.0 cannot parse such a file. */
-  replyLabels: 16,
-  /** Sends a general's tasks to a service. compat: 0.3.0 cannot parse such a file. */
-  endpoints: 17,
-  /** Applies the defaults for all repositories. compat: 0.4.0 ignores them, and cannot parse a set that has some. */
-  reviewDefaults: 18,
-  /** Knows `reviews.once`. compat: 0.4.0 would keep the check of a skipped push pending. */
-  reviewOnce: 19,
-  /** Runs the checks of `mindmesh doctor` for other nodes. compat: 0.4.0 does not. */
-  doctor: 20,
-} as const;
-export type Feature = keyof typeof FEATURE_LEVELS;
+/** The `level` on the card of this version. Each minor version raises it by one. */
+export const NODE_LEVEL = 21;
+/** The version of the level below, which is the oldest that this one works with. */
+export const OLDEST_PEER_VERSION = '0.5.0';
 
-/** The `level` on the card of this version. */
-export const NODE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));
-
-export function hasFeature({ level = 0 }: Pick<NodeCard, 'level'>, feature: Feature): boolean {
-  return level >= FEATURE_LEVELS[feature];
+/** Whether a node must be upgraded before it can work with this one. */
+export function isTooOld({ level = 0 }: Pick<NodeCard, 'level'>): boolean {
+  return level < NODE_LEVEL - 1;
 }
 
+/** compat: 0.5.0 withholds work, and stops using keyed approval codes, while a card lacks these. Nothing here reads them. */
+export const CONSTANT_FLAGS = {
+  knowsAsking: true,
+  knowsCodes: true,
+  opensTexts: true,
+  readsSharedDiffs: true,
+  readsKept: true,
+} as const;
+
 /**
- * Description of a node. While it runs, only its generals, defaults and polled repositories change. A new feature that
- * depends only on the version of a node adds no flag here: it gets the next number in `FEATURE_LEVELS`.
+ * Description of a node. While it runs, only its generals, defaults and polled repositories change. The logs keep the
+ * cards of every release, so a field that a release did not write stays optional.
  */
 export const NodeCardSchema = z.object({
   peer: PeerIdSchema,
@@ -127,7 +94,7 @@ export const NodeCardSchema = z.object({
   deniedGenerals: z.array(z.string()).optional(),
   /** The defaults for all repositories that this orchestrator has in its configuration and its applied set. */
   reviewDefaults: z.array(ReviewLayerSchema).optional(),
-  /** Sources whose webhooks this aggregator accepts. compat: 0.2.0 omits this. */
+  /** Sources whose webhooks this aggregator accepts. */
   webhooks: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */
   sweeps: z.array(z.string()).optional(),
@@ -137,74 +104,66 @@ export const NodeCardSchema = z.object({
   polls: z.array(z.string()).optional(),
   /**
    * When the node first ran a version that reconciles pull requests and writes the check `mindmesh`, in wall-clock
-   * milliseconds (W12). compat: 0.2.0 does neither, and omits this.
+   * milliseconds (W12).
    */
   reconcilesSince: z.int().optional(),
-  /** The node can query GitHub for other nodes, e.g. for a user's permission. compat: 0.1.0 always omits this. */
+  /** The node can query GitHub for other nodes, e.g. for a user's permission. */
   asksGitHub: z.literal(true).optional(),
-  /**
-   * Hosts of the other forges for which the node has credentials. compat: 0.1.0 knows only GitHub, and omits this.
-   */
+  /** Hosts of the other forges for which the node has credentials. */
   forges: z.array(z.string()).optional(),
   /**
    * Kinds of effects that the node can write on pull requests for all generals. Absent: none, or its generals write for
    * themselves.
    */
   writes: z.array(z.string()).optional(),
-  /** Its generals may open issues. Not in `writes`, whose length ranks publishers. compat: 0.2.0 omits this. */
+  /** Its generals may open issues. Not in `writes`, whose length ranks publishers. */
   writesIssues: z.literal(true).optional(),
-  /** The enabled `effects`, if its generals have a forge credential. compat: 0.3.0 omits this. */
+  /** The enabled `effects`, if its generals have a forge credential. */
   effects: z.array(z.string()).optional(),
   /** Chat channels to which this aggregator can post, each as 8 hex digits of a hash of its name. */
   notices: z.array(z.string()).optional(),
-  /** Globs over the generals whose output `chat` those channels get. compat: 0.2.0 omits this. */
+  /** Globs over the generals whose output `chat` those channels get. */
   chat: z.array(z.string()).optional(),
   /** This aggregator can receive questions from Slack, and post their answers. */
   takesMentions: z.literal(true).optional(),
-  /** The node understands approval codes. compat: 0.1.0 only understands hashes of texts. */
+  /** See `CONSTANT_FLAGS`. */
   knowsCodes: z.literal(true).optional(),
-  /** The node can decrypt texts from other orgs. compat: 0.1.0 cannot. */
   opensTexts: z.literal(true).optional(),
-  /** The node can read a diff from another org. compat: 0.1.0 would drop it. */
   readsSharedDiffs: z.literal(true).optional(),
-  /** The node can read the records that outlive the retention (L10). compat: 0.1.0 cannot. */
   readsKept: z.literal(true).optional(),
-  /**
-   * The node's generals can answer questions on pull requests, which requires writing comments. compat: 0.1.0 always
-   * omits this.
-   */
+  /** The node's generals can answer questions on pull requests, which requires writing comments. */
   answersQuestions: z.literal(true).optional(),
   /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
   /** The services that may answer for the node's generals. Omitted if there are none. */
   endpoints: z.array(OfferedEndpointSchema).optional(),
-  /** The node can read and route the questions of operators and generals. compat: 0.1.0 cannot. */
+  /** See `CONSTANT_FLAGS`. */
   knowsAsking: z.literal(true).optional(),
-  /** The node is an orchestrator that exchanges sign-ins with the others. compat: 0.1.0 always omits this. */
+  /** compat: 0.5.0 exchanges sign-ins only with orchestrators that set this. */
   sharesSignIns: z.literal(true).optional(),
-  /** Models that the node's generals can use, as `PROVIDER/MODEL`. compat: 0.1.0 has no variants, and omits this. */
+  /** Models that the node's generals can use, as `PROVIDER/MODEL`. */
   models: z.array(z.string()).optional(),
-  /** Whether the node's generals can run builds and tests (W13). compat: 0.2.0 omits this. */
+  /** Whether the node's generals can run builds and tests (W13). */
   sandbox: z.boolean().optional(),
   /**
    * The node has a sandbox only for proofs, because it may not push. `sandbox` is then false, so that no orchestrator
-   * sends it development. compat: 0.2.0 always omits this.
+   * sends it development.
    */
   proofSandbox: z.literal(true).optional(),
   /** With `effects.checks`, in any role: its GitHub App, or `token`. Only the same author can complete a check there. */
   checkAuthor: z.string().optional(),
   /**
    * Names and patterns of the repositories whose code the node reads for investigations (T11). Omitted if there are
-   * none. compat: 0.2.0 always omits this.
+   * none.
    */
   servesCode: z.array(z.string()).optional(),
-  /** Its `approvals.waive`, if it can build and push (T13). compat: 0.2.0 always omits this. */
+  /** Its `approvals.waive`, if it can build and push (T13). */
   waives: z.array(WaiverSchema).optional(),
-  /** The newest feature level that the node supports (`hasFeature`). compat: 0.2.0 omits this, and has level 0. */
+  /** Orders the versions: see `NODE_LEVEL`. Default 0. */
   level: z.int().nonnegative().optional(),
   /** Version of the build. */
   version: z.string(),
-  /** Commit of the build, if it was built from git. compat: 0.1.0 always omits this. */
+  /** Commit of the build, if it was built from git. */
   commit: z.string().optional(),
 });
 export type NodeCard = z.infer<typeof NodeCardSchema>;
@@ -217,7 +176,7 @@ const CircuitStatusSchema = z.object({
   since: z.int(),
   /** When the next task is tried. */
   retryAt: z.int(),
-  /** The unavailable service. compat: 0.4.0 omits it after several failed tasks in a row. */
+  /** The unavailable service. */
   service: z.string().optional(),
   /** Half-open: the general accepts one trial task. */
   trial: z.literal(true).optional(),
@@ -253,7 +212,6 @@ const HealthSchema = z.object({
   /** Most severe first. `level` is any string, so that a later version may add one. */
   concerns: z.array(
     z.object({
-      /** compat: 0.2.0 omits these two. */
       id: z.string().optional(),
       explains: z.array(z.string()).optional(),
       level: z.string(),
@@ -268,7 +226,7 @@ const HealthSchema = z.object({
   omitted: z.int().positive().optional(),
   /** Models of the node's generals whose context window is assumed. No concern: the node works. */
   assumedContexts: z.array(AssumedContextSchema).optional(),
-  /** As many of the card's `polls` as fit, failing ones first. compat: 0.2.0 always omits this. */
+  /** As many of the card's `polls` as fit, failing ones first. */
   polls: z.array(PollReportSchema).optional(),
   /** What this aggregator knows to have been posted, as much as fits, if another one may have to continue. */
   posted: z.array(PostedProblemSchema).optional(),
@@ -294,11 +252,11 @@ export const PresenceSchema = z.object({
   /** The node accepts no new work: it shuts down or, if it is not `ready`, may be unable to write (L11, L12). */
   draining: z.boolean(),
   load: z.array(GeneralLoadSchema),
-  /** Orgs that the node is connected to. Omitted without a border. compat: 0.1.0 always omits this. */
+  /** Orgs that the node is connected to. Omitted without a border. */
   partners: z.array(z.string()).optional(),
-  /** Digest of the revoked nodes and credentials, if there are any (T2). compat: 0.1.0 always omits this. */
+  /** Digest of the revoked nodes and credentials, if there are any (T2). */
   revoked: z.string().optional(),
-  /** The applied set that the node runs (T12). compat: 0.2.0 omits this. */
+  /** The applied set that the node runs (T12). */
   definitions: SetReportSchema.optional(),
   /** Multiaddrs where the node can be reached, the most likely first. Only a hint: an address admits no one. */
   addresses: z.array(z.string()).optional(),
@@ -306,7 +264,7 @@ export const PresenceSchema = z.object({
   seeks: z.array(PeerIdSchema).optional(),
   /** Digest of the node and the peers to which it sends this directly. Absent: the presence is always forwarded. */
   reach: z.string().optional(),
-  /** Omitted while the node is starting. compat: 0.1.0 always omits this. */
+  /** Omitted while the node is starting. */
   health: HealthSchema.optional(),
 });
 export type Presence = z.infer<typeof PresenceSchema>;

@@ -1,5 +1,5 @@
 import type { Capability } from '#roles/orchestrator/capability.ts';
-import { readsOverrides } from '../review/overrides/override.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { PeopleCommands } from './commands.ts';
 import { COUNTED_STARTS } from './triggers/hourly-starts.ts';
@@ -18,7 +18,7 @@ export const PEOPLE_CAPABILITY: Capability = {
       hasOverrideReader: (repository) =>
         roster
           .members()
-          .some(({ presence: { card } }) => card.org === clusterView.org && readsOverrides(card, repository)),
+          .some(({ presence: { card } }) => card.org === clusterView.org && hasForgeAccess(card, repository)),
     }),
     new PeopleCommands(people, { journal, tables }),
     new Triggers(people, { tables, runtime }),

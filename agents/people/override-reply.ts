@@ -13,10 +13,6 @@ import {
 } from '../review/overrides/overrides.ts';
 import { listOverrideRefusals } from './override-lookups.ts';
 
-/** compat: 0.2.0 routes the comment without executing the command. */
-const NOT_EXECUTED =
-  'Nothing was overridden: part of mindmesh runs an older version. Whoever runs mindmesh must upgrade all nodes.';
-
 /**
  * Returns what the `/mindmesh override` commands of a comment did, for a person who may approve; undefined if it has
  * none. Quotes nothing that a person wrote.
@@ -28,7 +24,7 @@ export function describeOverrides(event: MeshEvent, tables: Pick<Tables, 'get'>)
   // An owner that repeats the commands after a crash may accept what was refused before.
   const refusals = done.length < commands.length ? listOverrideRefusals(event.id, tables) : [];
   const lines = [...done.map(describeOverride), ...refusals.map((refusal) => describeRefusal(refusal, event))];
-  return lines.length === 0 ? NOT_EXECUTED : [...new Set(lines)].join('\n\n');
+  return [...new Set(lines)].join('\n\n') || 'Nothing was overridden. Repeat the command in a new comment.';
 }
 
 export function describeOverride(override: HeadOverride | FindingOverride): string {

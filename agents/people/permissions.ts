@@ -20,7 +20,7 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { buildPermissionRecord, getLookupPayload, type LookupPurpose } from '#roles/replica/queries/permissions.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
-import { listOverrideCommands, readsOverrides } from '../review/overrides/override.ts';
+import { listOverrideCommands } from '../review/overrides/override.ts';
 import { needsPermissionLookup } from './needed-lookups.ts';
 import { buildRefusalRecord } from './override-lookups.ts';
 
@@ -48,10 +48,7 @@ interface Lookup {
   readonly login: string;
 }
 
-/**
- * A lookup takes less than a second.
- * compat: 0.2.0 skips its turn in trust lookups while a review waits, so those turns are short.
- */
+/** A lookup takes less than a second. A review waits for a trust lookup, so those turns are short. */
 const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000, override: 5_000 };
 /** Longer than any owner waits for a lookup, except that of an override. */
 const MAX_EVENT_AGE_MS = HOUR_MS;
@@ -210,12 +207,11 @@ export class Permissions {
   }
 
   /** The live nodes with access to the forge. */
-  #listAskers({ event, purpose }: Lookup): NodeCard[] {
-    const canAsk = purpose === 'override' ? readsOverrides : hasForgeAccess;
+  #listAskers({ event }: Lookup): NodeCard[] {
     return this.#parts.roster
       .members()
       .flatMap(({ live, presence: { card } }) => (live ? [card] : []))
-      .filter((card) => card.org === this.#options.org && canAsk(card, event.repository));
+      .filter((card) => card.org === this.#options.org && hasForgeAccess(card, event.repository));
   }
 
   /** Those whose lookup counts take turns. If there is none, another refuses an override, so that nobody waits for it. */
@@ -228,7 +224,7 @@ export class Permissions {
       eligible.map(({ peer }) => peer),
     );
     if (lookup.purpose === 'approval') return order;
-    // compat: 0.2.0 puts them last, and all nodes must agree on who is.
+    // Nodes that only run generals go last. All nodes must compute the same order.
     const isGeneralOnly = (peer: PeerId) =>
       eligible.some((card) => card.peer === peer && card.roles.every((role) => role === 'general'));
     return order.toSorted((a, b) => Number(isGeneralOnly(a)) - Number(isGeneralOnly(b)));

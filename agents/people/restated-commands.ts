@@ -12,7 +12,7 @@ export const REVIEW_ID_OFFSET = 2 ** 52;
 
 /**
  * Returns the commands in the text of a review, or a request for a review by mention, as the event of a plain comment
- * by the same person. The rules for comments then apply to it, also on older nodes.
+ * by the same person. The rules for comments then apply to it.
  */
 export function restateCommands(event: MeshEvent, approvers: ApproverOptions, tables: Tables): MeshEvent | undefined {
   const { review, ...data } = event.data;

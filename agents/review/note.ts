@@ -8,7 +8,6 @@ import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { allowedOutput } from '#roles/policy/allowed-tools.ts';
 import { rankFinding } from '#roles/policy/fit-answer.ts';
 import { isOwnWork } from '#roles/replica/tables/developed-pulls.ts';
-import { formatIncompleteReason } from '../context/markdown/incomplete.ts';
 import { isNoReply } from '../context/prompts/reply.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { describeOtherFiles } from '../repository/diff/changed-files.ts';
@@ -64,8 +63,6 @@ export async function buildReviewResult(
   }));
   const stillOpen = earlier.filter((each) => isOwnOpen(each) && !answer.settled?.includes(each.id));
   const dismissals = await findCarriedDismissals([...found, ...stillOpen], read, step);
-  // compat: 0.1.0 knows only this sentence of an incomplete review.
-  const unread = analysis.incomplete && formatIncompleteReason(analysis.incomplete, toolContext.redact);
   const carried = stillOpen.filter(isSeriousRemark).map(({ id }) => id);
   const review: ReviewNote = {
     title: manifest.title,
@@ -83,7 +80,6 @@ export async function buildReviewResult(
     shown: answer.findings.length > 0 ? shown : undefined,
     ...(task.team && { oneReviewer: true }),
     ...(givesAdvice(analysis, step) && { advises: true }),
-    unread,
   };
   return { answer, review };
 }

@@ -163,7 +163,7 @@ function findSkipCause(own: readonly Review[], target: ReviewTarget, task: TaskC
   const isInsufficient =
     last?.incomplete !== undefined || last?.degraded !== undefined || last?.note.paths !== target.paths;
   const isWanted = retry === undefined ? isExplicitlyRequested(event) || isResumedReview(event) : isInsufficient;
-  // compat: 0.2.0 drops the team of a request for a specialist, but keeps its number, 0.
+  // compat: 0.2.0 stored a request for a specialist without its team, but with its number, 0.
   const isRequested = retry?.number === 0 || team?.requested?.some((each) => each.general === general.name) === true;
   if (!isKnown || isWanted || (isRequested && hasSkippedFiles(last, last.note))) return undefined;
   const { head = target.head, base = target.base?.ref } = getHeadToReview(event) ?? {};

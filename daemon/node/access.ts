@@ -80,7 +80,8 @@ function withCatchUp(
   let cancel = () => {};
   const start = async () => {
     const nodes = await listLoggedNodes(core);
-    if (!nodes.some(({ card }) => card.sharesSignIns && card.peer !== core.card.peer)) return resolve();
+    if (!nodes.some(({ card }) => card.roles.includes('orchestrator') && card.peer !== core.card.peer))
+      return resolve();
     cancel = core.runtime.after(CATCH_UP_TIMEOUT_MS, resolve);
     void synced.then(resolve);
   };

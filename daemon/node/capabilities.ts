@@ -57,8 +57,7 @@ export async function inspectEquipment(
     generals,
     ...(asksGitHub && { asksGitHub }),
     forges,
-    // compat: 0.4.0 lets the node with the most kinds publish, and would show excluded files to the check of findings.
-    ...(writes.length > 0 && { writes: [...writes, 'review-defaults'] }),
+    ...(writes.length > 0 && { writes }),
     ...(readsCode && config.effects.issues === 'on' && { writesIssues: true as const }),
     ...(readsCode && { effects: listEnabledWrites(config.effects) }),
     ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),

@@ -7,7 +7,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { SOURCES } from '#protocols/names.ts';
-import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
+import { CONSTANT_FLAGS, type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
 import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import { withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '#roles/membership/announcer.ts';
@@ -193,7 +193,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
       meter: metrics,
       discovery: { peers: () => peers, onChange: () => undefined },
       sources: overlay.sources(),
-      orgOf: (peer) => getRow(tables, 'cards', peer)?.card.org,
+      findCard: (peer) => getRow(tables, 'cards', peer)?.card,
       members,
     },
   );
@@ -422,12 +422,7 @@ function buildCard(
       webhooks: SOURCES.filter((source) => config.ingest[source].secrets.length > 0),
     }),
     ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
-    // compat: 0.2.0 reads these flags, not `level`.
-    knowsAsking: true,
-    knowsCodes: true,
-    opensTexts: true,
-    readsSharedDiffs: true,
-    readsKept: true,
+    ...CONSTANT_FLAGS,
     level: NODE_LEVEL,
     version,
     ...omitUndefined({ commit }),

@@ -1,5 +1,6 @@
 import { type RunTerms, resolveRunTerms } from '#agents/context/task/run-terms.ts';
 import { SharedReads } from '#agents/context/task/shared-reads.ts';
+import { loadCodeKey } from '#agents/develop/tables/code-key.ts';
 import type { HandlerParts } from '#agents/handlers.ts';
 import { skipRedundantReviews } from '#agents/review/routing/redundant-review.ts';
 import { chooseHomeCluster } from '#agents/runs/controller/home-cluster.ts';
@@ -21,7 +22,7 @@ import type { Config } from './config/config.ts';
 import { listToolNames } from './config/node-tools.ts';
 import type { Core } from './core.ts';
 import { composeEndpoints } from './endpoints.ts';
-import { type ApprovalPolicy, createCodeKeyLoader } from './forges/approvers.ts';
+import type { ApprovalPolicy } from './forges/approvers.ts';
 import { composeCodeSources } from './forges/code-sources.ts';
 import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
@@ -107,7 +108,7 @@ export async function composeGeneral(
     sources: composeCodeSources(config, core, access.git),
     parseFileUrl: platform.parseFileUrl,
     approvers,
-    codeKey: createCodeKeyLoader(core),
+    codeKey: () => loadCodeKey(core.store.tables),
     homeOf: composeHomeClusters(config, core),
     runTerms: composeRunTerms(config, platform),
   };

@@ -2,7 +2,7 @@ import type { Automation } from '#protocols/api/definitions.ts';
 import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
 import { NEED_FIXES } from '#protocols/display/capability-text.ts';
 import { hasTrait } from '#protocols/generals.ts';
-import { hasFeature, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
+import { isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
 import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_CAMPAIGN_REPOSITORIES } from '#protocols/work/campaign.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
@@ -78,7 +78,7 @@ export function checkProposals(nodes: readonly NodeFacts[], target: RolloutTarge
       issues.push({ level: 'warning', problem, fix: NEED_FIXES.forge });
     }
     if (output === 'pull-request' && !nodes.some(({ card }) => canDevelop(card))) {
-      const problem = `no node of this version runs the developer with a sandbox, so the briefs of ${name} may not become tested drafts`;
+      const problem = `no node runs the developer with a sandbox, so the briefs of ${name} may not become tested drafts`;
       issues.push({ level: 'warning', problem, fix: NEED_FIXES.sandbox });
     }
     return issues;
@@ -88,7 +88,6 @@ export function checkProposals(nodes: readonly NodeFacts[], target: RolloutTarge
 /** `checkEffects` reports a sandbox that may not push. */
 function canDevelop(card: NodeCard): boolean {
   return (
-    hasFeature(card, 'automations') &&
     (card.sandbox === true || card.proofSandbox === true) &&
     card.generals.some(({ name }) => hasTrait(name, 'develops'))
   );

@@ -9,11 +9,10 @@ import {
 import { MeshError } from '#protocols/errors.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
-import { findOfferedEndpoint, hasFeature, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
+import { findOfferedEndpoint, isAppliedGeneral, type NodeCard } from '#protocols/presence.ts';
 import { parseMatchers } from '#protocols/settings/matchers.ts';
 import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment } from '#protocols/work/capabilities.ts';
-import { isProposalOutput } from '#protocols/work/proposal.ts';
 import { reachesChat } from '#roles/policy/definitions/chat.ts';
 import {
   affectsRouting,
@@ -83,18 +82,10 @@ export function checkOrchestrators(nodes: readonly NodeRollout[], { definitions 
 /** A stopped orchestrator gets its share of the events when it returns. */
 export function checkDownOrchestrators(nodes: readonly NodeFacts[], target: RolloutTarget): PlanIssue[] {
   if (!affectsRouting(target.definitions)) return [];
-  const hasProposals = target.definitions.generals.some(({ manifest }) => isProposalOutput(manifest.output));
   return nodes
     .filter((node) => !node.isLive && node.card.roles.includes('orchestrator') && !willAccept(node, target))
     .map((node) => {
       const { name } = node.card;
-      // compat: 0.2.0 takes a proposal for an ordinary issue, which may need no approval (T13).
-      if (hasProposals && !hasFeature(node.card, 'automations'))
-        return {
-          level: 'error',
-          problem: `the orchestrator ${name} is down, and is too old for the outputs issue and pull-request: it could start a build without an approval`,
-          fix: `Upgrade and start it, or run \`mindmesh peers forget ${name}\`.`,
-        };
       const [issue] = findObstacle(node, target)?.issues ?? [];
       const reason = issue?.problem ?? 'this node does not know whether it has opted in';
       return {

@@ -1,11 +1,9 @@
 import type { Concern } from '#protocols/api/operator.ts';
 import { NO_DEFINITIONS } from '#protocols/definitions/parse-definitions.ts';
 import { formatSet, shortenSetId } from '#protocols/display/set-text.ts';
-import { hasFeature, type NodeCard, type Presence } from '#protocols/presence.ts';
-import { listExclusions } from '#protocols/repositories/review-defaults.ts';
+import type { NodeCard, Presence } from '#protocols/presence.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { AppliedSets, KnownSet } from '#roles/replica/definitions/applied-sets.ts';
-import { collectReviewDefaults } from '#roles/replica/queries/nodes/review-defaults.ts';
 import { warning } from '../health/concerns/concern.ts';
 import { describeRecovery, findRival } from './audit.ts';
 import { checkChat } from './checks.ts';
@@ -36,22 +34,10 @@ export function checkDefinitions(facts: DefinitionFacts): Concern[] {
   );
   return [
     ...checkLostSets(history),
-    ...checkIgnoredExclusions(nodes, facts),
     ...checkRefusedSets(nodes, facts),
     ...checkDifferentSets(nodes, history, facts),
     ...unposted.map(({ problem, fix }) => warning('definitions', problem, fix)),
   ];
-}
-
-/** An older orchestrator gives tasks to older nodes, and these also read code for alerts. */
-function checkIgnoredExclusions(nodes: readonly Presence[], { self, members }: DefinitionFacts): Concern[] {
-  const older = nodes.filter(
-    ({ card }) => !hasFeature(card, 'reviewDefaults') && card.roles.some((role) => role !== 'aggregator'),
-  );
-  if (older.length === 0 || listExclusions(collectReviewDefaults(self.org, members)).length === 0) return [];
-  const problem = 'an older version ignores the files that the default reviews.paths excludes';
-  const fix = 'Upgrade or stop the node. Up-to-date orchestrators give it no task in a repository.';
-  return [{ ...warning('definitions', problem, fix), nodes: older.map(({ card }) => card.name).sort() }];
 }
 
 function checkLostSets(history: readonly KnownSet[]): Concern[] {
@@ -103,12 +89,10 @@ function checkDifferentSets(
     const set = running === undefined ? 'none' : `version ${running.version} (${shortenSetId(running)})`;
     return `${set} on ${group.map(describeNode).sort().join(', ')}`;
   });
-  const fix =
-    'Upgrade older orchestrators, and give the nodes the same definitions.from. `mindmesh apply DIR --dry-run` shows the fix for each node.';
+  const fix = 'Give the nodes the same definitions.from. `mindmesh apply DIR --dry-run` shows the fix for each node.';
   return [warning('definitions', `nodes run different applied definitions: ${sides.sort().join('; ')}`, fix)];
 }
 
 function describeNode({ card, definitions }: Presence): string {
-  if (!hasFeature(card, 'definitions')) return `${card.name} (older version)`;
   return definitions?.from.length === 0 ? `${card.name} (not opted in)` : card.name;
 }

@@ -1,17 +1,16 @@
 import type { Issue, NodeRollout } from '#protocols/api/definitions.ts';
 import { canRunOn } from '#protocols/definitions/can-run-on.ts';
 import type { Definitions, GeneralDefinition } from '#protocols/definitions/definitions.ts';
-import { listNeededFeatures } from '#protocols/definitions/needed-features.ts';
 import type { SetReport } from '#protocols/definitions/set-report.ts';
 import { compareText, type PeerId } from '#protocols/ids.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { coversGeneral, type WriterRights } from '#roles/policy/record-rights.ts';
 
 /** What this node knows of a node of its org. */
 export interface NodeFacts {
   readonly card: NodeCard;
   readonly isLive: boolean;
-  /** Absent for an older node, and for one that has not been heard since this node started. */
+  /** Absent for a node that has not been heard since this node started. */
   readonly report?: SetReport;
   /** What its credential allows; absent if it has none. */
   readonly rights?: WriterRights;
@@ -60,7 +59,7 @@ export function listStrayOrchestrators(nodes: readonly NodeRollout[], definition
   return nodes.filter(
     ({ roles, state }) =>
       roles.includes('orchestrator') &&
-      (state === 'refusing' || ((state === 'older' || state === 'not-opted-in') && affectsRouting(definitions))),
+      (state === 'refusing' || (state === 'not-opted-in' && affectsRouting(definitions))),
   );
 }
 
@@ -97,15 +96,8 @@ function judgeNode(node: NodeFacts, target: RolloutTarget): Verdict {
   };
 }
 
-export function findObstacle({ card, report }: NodeFacts, target: RolloutTarget): Verdict | undefined {
+export function findObstacle({ report }: NodeFacts, target: RolloutTarget): Verdict | undefined {
   const verdict = (state: Verdict['state'], problem: string, fix: string) => ({ state, issues: [{ problem, fix }] });
-  if (!hasFeature(card, 'definitions'))
-    return verdict('older', 'the node runs an older version, which ignores applied definitions', 'Upgrade the node.');
-  const newer = listNeededFeatures(target.definitions).find(({ feature }) => !hasFeature(card, feature));
-  if (newer !== undefined) {
-    const problem = `the node runs an older version, which rejects the set: ${newer.file} has ${newer.setting}`;
-    return verdict('older', problem, 'Upgrade the node.');
-  }
   if (report === undefined) return undefined;
   const { from, running, skipped = [] } = report;
   if (target.id !== undefined && running?.id === target.id) return undefined;

@@ -43,11 +43,10 @@ interface TriggerIssue extends Issue {
   readonly level: 'warning' | 'note';
 }
 
-/** Returns the triggers that cannot arrive; none if the cards do not tell. */
+/** Returns the triggers that cannot arrive; none while no aggregator is known. */
 export function checkTriggers({ file, routes }: Triggers, cards: readonly NodeCard[]): TriggerIssue[] {
   const aggregators = cards.filter(({ roles }) => roles.includes('aggregator'));
-  // compat: 0.2.0 does not announce its webhooks.
-  if (aggregators.length === 0 || aggregators.some(({ webhooks }) => webhooks === undefined)) return [];
+  if (aggregators.length === 0) return [];
   const issues = routes
     .filter(({ enabled, generals }) => enabled !== false && generals?.length !== 0)
     .flatMap((route) => checkRoute(route, aggregators));

@@ -11,8 +11,8 @@ const FLAW_NOTES: Readonly<Record<ExposureFlaw, ExperimentNote>> = {
   'older-build': { problem: 'a node of an older version routed, ran or published the work', fix: 'Upgrade all nodes.' },
   'other-routes': { problem: 'an orchestrator routed an event without the variants', fix: SAME_ROUTES },
   'other-model': {
-    problem: 'an older orchestrator dispatched a task without the model of the variant, or a coding agent ran the task',
-    fix: 'Upgrade all orchestrators. Coding agents use the model of `runs`, which a variant cannot change.',
+    problem: 'a coding agent ran the task, or it ran without the model of the variant',
+    fix: 'Coding agents use the model of `runs`, which a variant cannot change.',
   },
   overridden: {
     problem: 'another route assigned the event or its commit to a general of the variant first',
@@ -20,7 +20,7 @@ const FLAW_NOTES: Readonly<Record<ExposureFlaw, ExperimentNote>> = {
   },
   expired: {
     problem: 'the events expired before an orchestrator had recorded how their tasks ended',
-    fix: 'Keep an orchestrator of this version running.',
+    fix: 'Keep an orchestrator running.',
   },
 };
 
@@ -57,14 +57,8 @@ export function listModelNotes(variants: readonly Variant[], live: readonly Pres
 
 /** Reports the nodes that currently cause subjects to be excluded. */
 export function listMeshNotes(live: readonly Presence[]): ExperimentNote[] {
-  const working = live.filter(({ card }) => card.roles.includes('orchestrator') || card.roles.includes('general'));
-  const older = working.flatMap(({ card }) => (card.models === undefined ? [card.name] : [])).sort();
   const digests = new Set(live.flatMap(({ health }) => health?.settings?.routes ?? []));
-  const olderProblem = `nodes of an older version do not support variants, so experiments exclude the pull requests and issues that they handle: ${older.join(', ')}`;
   const driftProblem =
     'the orchestrators have different routes, so an experiment may get only some of its pull requests and issues';
-  return [
-    ...(older.length > 0 ? [{ problem: olderProblem, fix: 'Upgrade these nodes.' }] : []),
-    ...(digests.size > 1 ? [{ problem: driftProblem, fix: SAME_ROUTES }] : []),
-  ];
+  return digests.size > 1 ? [{ problem: driftProblem, fix: SAME_ROUTES }] : [];
 }

@@ -9,13 +9,7 @@ import { sortErrorsFirst, warning } from './concerns/concern.ts';
 export type OrgHealth = Pick<StatusView, 'concerns' | 'assumedContexts' | 'unreported' | 'olderNodes'>;
 
 /** A problem of any node can cause these. All others have their cause on their own node. */
-const ORG_CONCERNS = [
-  'credential/org/expiry',
-  'unavailable-services',
-  'failing-generals',
-  'stalled-reviews',
-  'oldest-open-event',
-];
+const ORG_CONCERNS = ['credential/org/expiry', 'unavailable-services', 'stalled-reviews', 'oldest-open-event'];
 
 /** Merges the concerns of this node with those that the others announce, without duplicates and consequences. */
 export function mergeOrgHealth(
@@ -45,8 +39,9 @@ export function mergeOrgHealth(
     return group.slice(0, 1).map(({ concern }) => (isOwn ? concern : { ...concern, nodes }));
   });
   const unreported = others.filter(({ health }) => health === undefined).map(({ card }) => card.name);
-  // Builds of one version number may differ, so the level decides.
-  const older = others.filter(({ card }) => (card.level ?? 0) < (self.level ?? 0)).map(({ card }) => card.name);
+  const cards = [self, ...others.map(({ card }) => card)];
+  const newest = Math.max(...cards.map(({ level = 0 }) => level));
+  const older = cards.filter(({ level = 0 }) => level < newest).map(({ name }) => name);
   const assumed = [...others.flatMap(({ health }) => health?.assumedContexts ?? []), ...ownAssumed];
   const assumedContexts = [...new Map(assumed.map((each) => [each.model, each])).values()];
   return {

@@ -61,8 +61,6 @@ export interface MessageScope extends EventHistoryParts {
   readonly clusterLabel?: string;
   readonly roster: Pick<Roster, 'members'>;
   readonly alerts: AlertSummaries;
-  /** Whether the alerts of an incident share a thread. */
-  readonly sharesThreads: boolean;
   /** Whether a live orchestrator decides about incidents. */
   readonly expectsDecisions: boolean;
 }

@@ -74,7 +74,7 @@ export class Notices {
   readonly #queue = new PostQueue();
   /** Events that this process stored, for a channel without an id. Another node's copy may be the one that counts. */
   readonly #received = new Set<EventId>();
-  #staff: ChannelStaff = { posters: [], sharesThreads: false, expectsDecisions: false };
+  #staff: ChannelStaff = { posters: [], expectsDecisions: false };
   #cancelTimer: (() => void) | undefined;
   #isStarted = false;
   #isScanDue = false;
@@ -156,14 +156,14 @@ export class Notices {
     const { self, channel } = this.#options;
     const line = getEventRow(eventId, this.#parts.tables);
     if (channel.id === undefined) return this.#received.has(eventId) || line?.by === self;
-    const { posters, campaignPosters = [], answerPosters = [], sharesThreads } = this.#staff;
-    if (job.type === 'campaign') return rendezvousOwner(eventId, campaignPosters) === self;
+    const { posters, answerPosters = [] } = this.#staff;
+    if (job.type === 'campaign') return rendezvousOwner(eventId, posters) === self;
     if (isFromSlack(eventId)) return rendezvousOwner(eventId, answerPosters) === self;
     // One node posts all alerts, because their threads and their order span subjects.
-    const postsAlerts = sharesThreads && rendezvousOwner(channel.id, posters) === self;
-    if (isOfThread(job) && sharesThreads) return postsAlerts;
+    const postsAlerts = rendezvousOwner(channel.id, posters) === self;
+    if (isOfThread(job)) return postsAlerts;
     if (line === undefined) return false;
-    return sharesThreads && isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
+    return isMonitoringAlert(line) ? postsAlerts : rendezvousOwner(line.subject, posters) === self;
   }
 
   #wake(): void {

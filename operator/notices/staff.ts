@@ -1,14 +1,11 @@
 import type { PeerId } from '#protocols/ids.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { MessageScope } from './message.ts';
 
 /** The nodes on which the messages of a channel depend. */
-export interface ChannelStaff extends Pick<MessageScope, 'sharesThreads' | 'expectsDecisions'> {
+export interface ChannelStaff extends Pick<MessageScope, 'expectsDecisions'> {
   /** The nodes that share the subjects of the channel between them. */
   readonly posters: readonly PeerId[];
-  /** compat: 0.2.0 posts no tables of campaigns. */
-  readonly campaignPosters?: readonly PeerId[];
   /** Those that post the answers to mentions. */
   readonly answerPosters?: readonly PeerId[];
 }
@@ -21,10 +18,7 @@ export function findStaff(channelId: string, members: readonly Member[]): Channe
   const posters = cards.filter((card) => card.notices?.includes(channelId));
   return {
     posters: posters.map(({ peer }) => peer).sort(),
-    campaignPosters: posters.flatMap((card) => (hasFeature(card, 'automations') ? [card.peer] : [])).sort(),
     answerPosters: posters.flatMap((card) => (card.takesMentions ? [card.peer] : [])).sort(),
-    // compat: 0.2.0 opens a thread for each group of its subjects, and would overwrite the overview of an incident.
-    sharesThreads: posters.every((card) => hasFeature(card, 'incidents')),
-    expectsDecisions: cards.some((card) => card.roles.includes('orchestrator') && hasFeature(card, 'incidents')),
+    expectsDecisions: cards.some((card) => card.roles.includes('orchestrator')),
   };
 }

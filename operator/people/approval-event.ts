@@ -32,7 +32,6 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
   const id = buildEventId(APPROVAL_SOURCE, unique);
   // The event of a brief is about whatever started its general.
   const brief = parseBrief(conversation);
-  // compat: 0.3.0 does not ask the forge for the branch.
   const defaultBranch = brief?.base ?? last?.data.defaultBranch;
   return {
     specversion: '1.0',

@@ -3,7 +3,7 @@ import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { compareText, type PeerId } from '#protocols/ids.ts';
 import { PROTOCOLS } from '#protocols/names.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { createFrameDecoder, encodeFrame, type FrameDecoder } from '#protocols/wire/frames.ts';
 import {
   type FollowedSet,
@@ -101,12 +101,10 @@ export class RoutesInForce {
   }
 
   async #ask<Reply>(request: RoutesRequest, decode: FrameDecoder<Reply>) {
-    const orchestrators = this.#listOtherOrchestrators();
-    const asked = orchestrators
-      .filter(sharesRoutes)
+    const asked = this.#listOtherOrchestrators()
       .sort((a, b) => Number(isResponsive(b)) - Number(isResponsive(a)))
       .slice(0, MAX_ASKED_ORCHESTRATORS);
-    if (asked.length === 0) throw createNoOrchestratorError(this.#options.self.org, orchestrators);
+    if (asked.length === 0) throw createNoOrchestratorError(this.#options.self.org);
     for (const { peer, presence } of asked) {
       const bytes = await requestOnce(this.#parts, PROTOCOLS.routes, peer, encodeFrame(request));
       if (bytes !== undefined) return { ...decode(bytes, peer), peer, name: presence.card.name };
@@ -122,9 +120,8 @@ export class RoutesInForce {
   #compare(source: Source): { orchestrators: string[]; concerns: Concern[] } {
     const { self, digest, isCustomised } = this.#options;
     const others = this.#listOtherOrchestrators().filter(({ peer }) => peer !== source.peer);
-    const older = others.filter((member) => !sharesRoutes(member));
     const followers = others.filter(({ presence }) => presence.definitions?.running?.id === source.set?.id);
-    const same = followers.filter((member) => sharesRoutes(member) && getDigest(member) === source.digest);
+    const same = followers.filter((member) => getDigest(member) === source.digest);
     const different = others.filter((member) => (getDigest(member) ?? source.digest) !== source.digest);
     const concerns = [
       different.length > 0 &&
@@ -132,12 +129,6 @@ export class RoutesInForce {
           'settings',
           `these are the routes of ${source.name}, but other orchestrators have different ones: ${joinNames(different)}`,
           'Run this command there to see them. Give every orchestrator the same `routes` and `routing`, and restart the nodes that you change.',
-        ),
-      older.length > 0 &&
-        warning(
-          'settings',
-          `orchestrators of an older version do not report their routes, which may differ: ${joinNames(older)}`,
-          'Run this command there, or upgrade them.',
         ),
       ...checkSet(source, others),
       // Nodes often share one configuration, whose routes are then in force.
@@ -176,7 +167,7 @@ export class RoutesInForce {
 
 /** An orchestrator that has opted in and is still to receive the set is no concern: it follows within seconds. */
 function checkSet({ name, set }: Source, others: readonly Member[]): Concern[] {
-  const fix = 'Upgrade each of them, and set `definitions.from` in its configuration. `mindmesh status` shows details.';
+  const fix = 'Set `definitions.from` in the configuration of each of them. `mindmesh status` shows details.';
   if (set === undefined) {
     const followers = others.filter(({ presence }) => presence.definitions?.running !== undefined);
     const problem = `${name} follows no applied definitions, but other orchestrators do: ${joinNames(followers)}`;
@@ -203,19 +194,9 @@ function checkSet({ name, set }: Source, others: readonly Member[]): Concern[] {
   ].filter((concern) => concern !== false);
 }
 
-function createNoOrchestratorError(org: string, older: readonly Member[]): MeshError {
-  const [what, fix] =
-    older.length === 0
-      ? ['live orchestrator', 'Only orchestrators route events. Start one; `mindmesh peers` shows the known nodes.']
-      : [
-          'live orchestrator of this version',
-          `Older versions do not report their routes. Upgrade the orchestrators, or run this command on one: ${joinNames(older)}.`,
-        ];
-  return new MeshError('not-found', { what: `${what} in the organisation`, id: org }, { fix });
-}
-
-function sharesRoutes({ presence }: Member): boolean {
-  return hasFeature(presence.card, 'routes');
+function createNoOrchestratorError(org: string): MeshError {
+  const fix = 'Only orchestrators route events. Start one; `mindmesh peers` shows the known nodes.';
+  return new MeshError('not-found', { what: 'live orchestrator in the organisation', id: org }, { fix });
 }
 
 function isResponsive({ quiet, connected, presence }: Member): boolean {

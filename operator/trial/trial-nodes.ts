@@ -1,7 +1,7 @@
 import { NEED_LABELS } from '#protocols/display/capability-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
-import { type Feature, findOfferedEndpoint, hasFeature, type NodeCard } from '#protocols/presence.ts';
+import { findOfferedEndpoint, type NodeCard } from '#protocols/presence.ts';
 import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveEquipment, meetsNeed, type Need, parseForge } from '#protocols/work/capabilities.ts';
 import { listAlertClusters } from '#roles/policy/alerts.ts';
@@ -17,8 +17,6 @@ export interface TrialPlacement {
   /** Absent: any cluster. */
   readonly clusters?: readonly string[];
   readonly general?: { readonly name: string; readonly endpoint?: string };
-  /** Nodes without it reject the file. */
-  readonly feature?: Feature;
   readonly clusterLabel?: string;
   /** The demo repository, which needs no credential. */
   readonly sampleRepository?: string;
@@ -52,7 +50,6 @@ function findProblem({ live, presence: { card, draining } }: Member, placement: 
   const { event, clusters, general, sampleRepository } = placement;
   if (clusters?.includes(card.cluster) === false) return `is in the cluster ${card.cluster}`;
   if (!live || draining) return 'is down';
-  if (!hasFeature(card, placement.feature ?? 'definitions')) return 'runs an older version';
   const readsForge =
     event !== undefined && !isMonitoringAlert(event) && !['', sampleRepository].includes(event.repository);
   if (general?.endpoint !== undefined && findOfferedEndpoint(card, general) === undefined)

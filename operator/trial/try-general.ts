@@ -68,7 +68,7 @@ export async function tryGeneral(request: TrialRequest, control: TrialControl, p
   const [event] = events;
   const failed = !matches && general.definition && event ? parts.listFailedConditions(general.definition, event) : [];
   const { definition } = general;
-  const placement = { ...parts, event, clusters, general: definition?.manifest, feature: definition?.needs?.feature };
+  const placement = { ...parts, event, clusters, general: definition?.manifest };
   const refusals: string[] = [];
   for (const { card, problem } of rankTrialNodes(parts.roster.members(), { ...placement, repository })) {
     control.signal.throwIfAborted();

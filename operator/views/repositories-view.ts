@@ -117,7 +117,7 @@ async function listHeard(tables: Tables): Promise<Repository[]> {
   });
 }
 
-/** A card has the digests of all polled repositories. compat: 0.2.0 reports nothing else about them. */
+/** A card has the digests of all polled repositories. Its health has reports for as many as fit. */
 function listPolls({ self, polls, members }: RepositoryFacts): NamedPoll[] {
   const others = members
     .filter(({ peer, presence }) => peer !== self.peer && presence.card.org === self.org)

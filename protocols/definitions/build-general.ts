@@ -94,7 +94,6 @@ function chooseTools({ when, output, endpoint }: FrontMatter): ToolName[] {
   if (isCampaign(when)) return [...REVIEW_TOOLS.filter((tool) => !isSubjectTool(tool)), ...ACTIVITY_TOOL_NAMES];
   if (isProposalOutput(output) || when.command !== undefined)
     return [...REVIEW_TOOLS, 'read_issue', ...ACTIVITY_TOOL_NAMES];
-  // compat: 0.2.0 accepts the remaining files too, and must give them the same tools.
   const events = listEvents(when);
   const getTools = (event: EventName): readonly ToolName[] => {
     if (isAboutCluster(event)) return CLUSTER_TOOLS;

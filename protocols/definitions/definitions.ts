@@ -1,5 +1,4 @@
 import type { Manifest } from '../manifest.ts';
-import type { Feature } from '../presence.ts';
 import type { WrittenReviews } from '../repositories/repository-settings.ts';
 import type { FileRule } from '../work/route.ts';
 
@@ -24,13 +23,6 @@ export interface DefinitionFile {
   readonly text: string;
 }
 
-/** A node without this feature rejects a file, and so its set. */
-export interface NeededFeature {
-  readonly feature: Feature;
-  /** Completes "the file has". */
-  readonly setting: string;
-}
-
 /** A general that is defined by one Markdown file. */
 export interface GeneralDefinition {
   readonly file: string;
@@ -45,8 +37,6 @@ export interface GeneralDefinition {
   readonly repositories?: string[];
   /** Only `mindmesh generals run` starts it. */
   readonly isManual?: true;
-  /** Absent if every version that knows sets can parse the file. */
-  readonly needs?: NeededFeature;
   /** The routes that `when` and `where` stand for. */
   readonly routes: readonly FileRule[];
 }

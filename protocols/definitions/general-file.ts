@@ -17,7 +17,6 @@ import { getStem } from './file-names.ts';
 import { listProblems, type Mistake, mistakeIf, type Parsed, problemAt } from './file-problems.ts';
 import { type MarkdownParts, splitFrontMatter } from './front-matter.ts';
 import { FrontMatterSchema } from './general-schema.ts';
-import { findNeededFeature } from './needed-features.ts';
 
 /** Whoever may apply must not be able to find two files with one digest. */
 const DIGEST_DIGITS = 40;
@@ -67,7 +66,6 @@ function parseGeneral(file: string, name: string, { frontMatter, body }: Markdow
       routes,
       repositories: settings.when.repositories,
       isManual: isManual(settings.when) || undefined,
-      needs: findNeededFeature(settings, routes),
       ...(clusters && { clusters }),
     },
   };

@@ -4,7 +4,7 @@ import { escapeMarkers } from './marker.ts';
 const NOTE_START = '<!-- mindmesh:note -->';
 const NOTE_END = '<!-- mindmesh:end-note -->';
 
-/** Marks a remark whose thread the forge may show as open. compat: 0.4.0 removes it from Gitea's comments by its text. */
+/** Marks a remark whose thread the forge may show as open. Posted comments are recognised by this text. */
 export const RESOLVED_LINE = '✅ **Resolved.**';
 /** Starts the note of a remark that is closed without a fix. */
 export const DISMISSED_WORD = '**Dismissed**';
@@ -14,7 +14,7 @@ const FOOTER = /(?<=\n)<sub>[^\n]*<\/sub>(?:\r?\n\r?\n[^\r\n]+){1,2}\s*$/;
 
 /**
  * Adds a note to an inline comment, or replaces its note. Every other character stays, so that its marker and its
- * suggestion remain valid. compat: 0.2.0 reads a remark back only if the footer is last.
+ * suggestion remain valid. The footer stays last, where readers expect it.
  * @param body ends with a marker
  */
 export function withNote(body: string, note: string): string {

@@ -64,7 +64,7 @@ export type SharedEvent = z.infer<typeof SharedEventSchema>;
 
 /**
  * Returns the digest of a shared event, which both sides compute. It covers every field, so a new field in
- * `SharedEventSchema` may only be sent to an org that has announced it, as `readsDiffs` does.
+ * `SharedEventSchema` may only be sent to an org that has announced that it knows the field.
  */
 export function digestSharedEvent(event: SharedEvent): string {
   return computeDigest([JSON.stringify(event, sortKeys)]);
@@ -120,11 +120,11 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
         cluster: shortText,
         capacity: z.int().positive(),
         load: z.int().min(0),
-        /** An offer for this general may have a diff. */
+        /** compat: 0.5.0 attaches no diff to an offer for a general without this. */
         readsDiffs: z.literal(true).optional(),
       }),
     ),
-    /** Absent: nothing is accepted. compat: 0.1.0 never sends it. */
+    /** Absent: nothing is accepted. */
     quota: QuotaStateSchema.optional(),
   }),
   z.object({ type: z.literal('accepted') }),
@@ -140,7 +140,7 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
     type: z.literal('refused'),
     reason: z.string().max(1_000),
     final: z.boolean(),
-    /** The org has ended the partnership, and cancelled the task. compat: 0.4.0 ignores this, and has a dead letter. */
+    /** The org has ended the partnership, and cancelled the task. */
     ended: z.literal(true).optional(),
   }),
   /** `waiting`: for a person of the receiving org. */
@@ -200,7 +200,7 @@ export const BorderResultSchema = z.object({
   model: shortText.optional(),
   /** Name of the coding agent. */
   agent: shortText.optional(),
-  /** Absent: the result is complete. compat: 0.1.0 never sends it. */
+  /** Absent: the result is complete. */
   incomplete: z
     .object({
       state: IncompleteSchema.shape.state,

@@ -110,7 +110,7 @@ export const RevocationClaimsSchema = z.object({
   credentials: z.array(z.string().max(64)).max(4_096),
   /** Key ids of issuers. They count only in a list that the root signed. */
   issuers: z.array(KeyIdSchema).max(64),
-  /** compat: 0.2.0 omits this, also when it signs the next list. */
+  /** compat: 0.2.0 signed lists without this. */
   sets: SetRulingsSchema.optional(),
 });
 export type RevocationClaims = z.infer<typeof RevocationClaimsSchema>;

@@ -27,7 +27,7 @@ export const EnrolmentClaimsSchema = z.object({
       id: z.string().regex(/^[0-9a-f]{32}$/),
       /** HMAC of the peer id. It proves that the node has the token, which is never transmitted. */
       proof: KeyIdSchema,
-      /** Id of the root key that the invite names. compat: 0.2.0 neither sends nor checks it. */
+      /** Id of the root key that the invite names. */
       root: KeyIdSchema.optional(),
     })
     .optional(),

@@ -8,6 +8,6 @@ export function describeUnenforcedRevocations(names: readonly string[], keys?: r
     : 'org.keys to the `keys` in DATA_DIR/org/credential.json of an issuer';
   return {
     message: `revocations are not enforced on ${names.toSorted().join(', ')}: a revoked node can still read and write everything there`,
-    fix: `On each of these nodes, set ${setting}, upgrade it if it runs an older version, and restart it. A node needs the org's root key to verify revocations.`,
+    fix: `On each of these nodes, set ${setting}, and restart it. A node needs the org's root key to verify revocations.`,
   };
 }

@@ -164,7 +164,6 @@ const ApprovalRecordSchema = z.object({
   reason: z.string().optional(),
   /**
    * Given before the issue was announced ready. The approval lapses when someone who may not approve adds content.
-   * compat: 0.1.0 nodes never let it lapse.
    */
   early: z.literal(true).optional(),
   /** Denied by the mesh, because an early approval has lapsed. The text can be approved again. */

@@ -67,15 +67,9 @@ const CardRecordSchema = z.object({
    * The node's secret for approval codes (`agents/develop/routing/approval-code.ts`). Unlike the card, logs stay within the org.
    */
   codeKey: z.string().optional(),
-  /**
-   * The node is shutting down on purpose (W8). compat: 0.2.0 would report a new type of record as unreadable, but
-   * takes this for a repeated card.
-   */
+  /** The node is shutting down on purpose (W8). */
   isGoodbye: z.literal(true).optional(),
-  /**
-   * A set from `mindmesh apply`, or a copy of one (T12). compat: 0.2.0 would report a new type of record as
-   * unreadable, and drop it before the retention has passed.
-   */
+  /** A set from `mindmesh apply`, or a copy of one (T12). */
   definitions: SignedSetSchema.optional(),
 });
 
@@ -196,7 +190,7 @@ const DistributionRecordSchema = z.object({
     .optional(),
   /** Set if no route sends the head to a reviewer: digests of the routes and of the labels that decided so (W12). */
   unrouted: z.object({ routes: z.string().optional(), labels: z.string() }).optional(),
-  /** The event is a question. compat: 0.1.0 generals would review it as a change, so they get no offer. */
+  /** The event is a question on a pull request, so only nodes that can comment get an offer. */
   isQuestion: z.literal(true).optional(),
   /** The variant of each matching route that has some. */
   variants: z.array(VariantSchema).optional(),
@@ -204,7 +198,7 @@ const DistributionRecordSchema = z.object({
   weighings: z.array(WeighingSchema).optional(),
   /** Reviewers without a slot, because they review this head for another event or have done so. */
   reviewedFor: z.array(z.object({ general: z.string(), rule: z.string(), eventId: EventIdSchema })).optional(),
-  /** The incident of new alerts, and whether they are investigated. compat: 0.2.0 investigates each. */
+  /** The incident of new alerts, and whether they are investigated. */
   alert: AlertDecisionSchema.optional(),
   /** The applied set that the owner followed. The tasks finish with it, also after another apply. */
   definitions: SetStampSchema.optional(),
@@ -274,10 +268,7 @@ const failureFields = {
   final: z.boolean().optional(),
   /** Wall clock before which a retry is pointless: a budget is exhausted, or a rate limit applies. */
   notBefore: z.int().nonnegative().optional(),
-  /**
-   * The service that was unavailable. Waiting for it does not count as an attempt. compat: 0.1.0 nodes count
-   * one, and wait until `notBefore`.
-   */
+  /** The service that was unavailable. Waiting for it does not count as an attempt. */
   away: z.string().optional(),
 };
 const FailureSchema = z.object(failureFields);

@@ -44,7 +44,7 @@ export const RunAdmittedRecordSchema = z.object({
   type: z.literal('run-admitted'),
   /**
    * Set when the admission is repeated because the attempt's job is gone. The run's general then requests the next
-   * attempt with this `lost`, which an orchestrator's credential does not allow. compat: 0.2.0 ignores a repeat.
+   * attempt with this `lost`, which an orchestrator's credential does not allow.
    */
   lost: z.int().nonnegative().optional(),
 });

@@ -64,10 +64,7 @@ const HaveSchema = z.object({
    * stream, so that in a small mesh each record reaches each receiver once. The next `have` is still answered in full.
    */
   except: z.array(PeerIdSchema).optional(),
-  /**
-   * Batches that the receiver accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`.
-   * compat: 0.2.0 also sends `window`, which is ignored. Do not reuse that name: releases reject values above 6.
-   */
+  /** Batches that the receiver accepts before a `more` until it has caught up. Default `BATCHES_IN_FLIGHT`. */
   batches: z.int().positive().optional(),
 });
 export type Have = z.infer<typeof HaveSchema>;
@@ -111,7 +108,7 @@ const MAX_STORED = 16;
 /**
  * Flow control: the receiver has written (or dropped) a batch and accepts another, which bounds its memory regardless
  * of buffers in between. `stored`: how much of the batch's log is synced at the receiver, if it is the sender's own log
- * (I1) or the batch answers a `have` (L10). compat: 0.2.0 reports only the sender's own logs, but accepts any.
+ * (I1) or the batch answers a `have` (L10).
  */
 const MoreSchema = z.object({
   type: z.literal('more'),

@@ -7,10 +7,7 @@ import { CredentialSchema } from '../orgs/credential.ts';
 /** Each costs a request to the forge, which lists its changed files. */
 export const MAX_TRIAL_EVENTS = 20;
 
-/**
- * The one frame that the calling node sends on `/mindmesh/trial/1`. Closing the stream cancels the trial. Older nodes do
- * not serve this protocol, so none can mistake a trial for a task.
- */
+/** The one frame that the calling node sends on `/mindmesh/trial/1`. Closing the stream cancels the trial. */
 export const TrialOrderSchema = z.object({
   file: TrialRequestSchema.shape.file,
   /**

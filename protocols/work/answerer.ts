@@ -29,7 +29,7 @@ const ANSWERERS = {
   rules: { judges: false, decidesCheck: false, isFinal: true, needsModel: false, usesTools: true, isLendable: true },
 } as const satisfies Record<Answerer['kind'], Omit<Answerer, 'kind'>>;
 
-/** The stored fields that say who answered. compat: 0.4.0 needs `engine: model` for services and coding agents. */
+/** The stored fields that say who answered. Services and coding agents have `engine: model` too. */
 interface Attribution {
   readonly engine?: string;
   readonly agent?: string;

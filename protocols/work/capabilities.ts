@@ -10,7 +10,7 @@ import { getGeneralAnswerer } from './answerer.ts';
 /** Stands for GitHub among the hosts of other forges, which always have a dot. */
 export const GITHUB = 'github';
 
-/** A missing field means that the node is too old to announce it. */
+/** The fields are missing for a node whose card is not known. */
 export const EquipmentSchema = z.object({
   hasModel: z.boolean().optional(),
   /** As `PROVIDER/MODEL`. */
@@ -32,23 +32,17 @@ export type Equipment = z.infer<typeof EquipmentSchema>;
 
 type EquipmentCard = Pick<
   NodeCard,
-  'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'proofSandbox' | 'tools' | 'knowsCodes'
+  'models' | 'asksGitHub' | 'forges' | 'writes' | 'sandbox' | 'proofSandbox' | 'tools'
 >;
 
-/** @param hasUsedModel compat: 0.1.0 does not announce its models, but its log shows that one has answered */
-export function deriveEquipment(card: EquipmentCard, hasUsedModel = false): Equipment {
-  const { models, asksGitHub, forges = [], writes = [], sandbox, tools = [], knowsCodes } = card;
+export function deriveEquipment(card: EquipmentCard): Equipment {
+  const { models = [], asksGitHub, forges = [], writes = [], sandbox = false, tools = [] } = card;
   const access = writes.includes('comment') ? 'write' : 'read';
-  // compat: 0.1.0 announces neither a credential nor what it writes.
-  const hidesForges = knowsCodes === undefined && models === undefined;
   return {
-    hasModel: models === undefined ? hasUsedModel || undefined : models.length > 0,
+    hasModel: models.length > 0,
     models,
-    forgeAccess: hidesForges
-      ? undefined
-      : [...(asksGitHub ? [GITHUB] : []), ...forges].map((forge) => ({ forge, access })),
-    writesChecks: hidesForges ? undefined : writes.includes('check-run'),
-    // compat: 0.2.0 does not announce it.
+    forgeAccess: [...(asksGitHub ? [GITHUB] : []), ...forges].map((forge) => ({ forge, access })),
+    writesChecks: writes.includes('check-run'),
     hasSandbox: sandbox,
     ...(card.proofSandbox && { hasProofSandbox: true }),
     tools,
@@ -95,7 +89,7 @@ export type WorkKind = keyof typeof WORK_NEEDS;
 /** Needs that apply only to work on a repository. */
 export const REPOSITORY_NEEDS: readonly Need[] = ['forge', 'comments', 'checks', 'sandbox'];
 
-/** Undefined if the node is too old to announce it. */
+/** Undefined if the card of the node is not known. */
 export function meetsNeed(equipment: Equipment, need: Need, forge: string): boolean | undefined {
   switch (need) {
     case 'forge':

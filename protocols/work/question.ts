@@ -34,7 +34,7 @@ export const QuestionSchema = z.object({
   deadline: z.int().nonnegative().optional(),
   /** How many of the parent's tokens the answer may use, including nested questions. */
   tokens: z.int().nonnegative().optional(),
-  /** The conversation so far, oldest first. compat: 0.4.0 answers without it, and posts to no thread. */
+  /** The conversation so far, oldest first. */
   earlier: z.array(QuoteSchema).optional(),
   thread: QuestionThreadSchema.optional(),
 });
@@ -46,7 +46,6 @@ export function buildQuestionId(unique: string): EventId {
   return buildEventId(SOURCE, unique);
 }
 
-/** compat: 0.1.0 cannot read the events of such a subject, so its nodes neither own it nor get its tasks. */
 export function isQuestionSubject(subject: string): boolean {
   return subject.startsWith(`${SOURCE}:`);
 }

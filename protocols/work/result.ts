@@ -119,7 +119,7 @@ const ReviewNoteSchema = z.object({
   oneReviewer: z.literal(true).optional(),
   /** The summary and the recommendations of the answer appear under the verdict. */
   advises: z.literal(true).optional(),
-  /** One sentence on what was not read. compat: 0.1.0 reads this instead of `incomplete`. */
+  /** compat: 0.1.0 recorded this sentence on what was not read, instead of `incomplete`. */
   unread: z.string().optional(),
   /** compat: 0.4.0 records the results of other checks as a review. It counts for nothing. */
   ofChecks: z.literal(true).optional(),

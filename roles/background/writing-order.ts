@@ -1,6 +1,6 @@
 import type { PeerId } from '#protocols/ids.ts';
 import type { Presence } from '#protocols/presence.ts';
-import { writesToForge } from '../policy/forge-access.ts';
+import { hasForgeAccess } from '../policy/forge-access.ts';
 import { rendezvousOrder } from '../policy/rendezvous.ts';
 
 interface Writer {
@@ -19,7 +19,7 @@ export function rankWriters(
   members: readonly Writer[],
 ): readonly PeerId[] {
   const eligible = members.filter(
-    ({ live, presence: { card } }) => live && card.writes?.includes(kind) === true && writesToForge(card, subject),
+    ({ live, presence: { card } }) => live && card.writes?.includes(kind) === true && hasForgeAccess(card, subject),
   );
   return rendezvousOrder(
     key,

@@ -20,7 +20,6 @@ import {
 import { lentEventId, toApprovedEventId } from '#protocols/orgs/lent-work.ts';
 import { APPROVAL_GENERAL } from '#protocols/reserved-names.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
-import type { Incomplete } from '#protocols/work/result.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { CredentialHolder, Credentials } from '../ports/orgs/credentials.ts';
 import type { OrgPolicy } from '../ports/orgs/org-policy.ts';
@@ -33,7 +32,7 @@ import { selectTasksForOrder } from '../replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '../replica/tables/event-history.ts';
 import { listRecordPositions } from '../replica/tables/record-positions.ts';
 import { getRow } from '../replica/tables/rows.ts';
-import { toSignedIncomplete, withCause } from './ending/incomplete.ts';
+import { toSignedIncomplete } from './ending/incomplete.ts';
 import { toLentEvent } from './lent-event.ts';
 import type { OfferCounter } from './offer-counter.ts';
 import { MAX_QUOTA_PAUSE_MS } from './quota-pauses.ts';
@@ -211,7 +210,6 @@ export class BorderHandler {
     const { quotas, runtime } = this.#parts;
     const problem = quotas.findProblem(from, measureSentBytes(event));
     if (problem?.until === undefined) return problem && refuse(problem.reason);
-    // compat: 0.1.0. Older nodes wait for the whole delay, even if the quota is raised meanwhile.
     const retryAfterMs = Math.max(0, Math.min(MAX_QUOTA_PAUSE_MS, Math.ceil(problem.until - runtime.wall())));
     return { type: 'busy', retryAfterMs, reason: problem.reason, limits: quotas.stateOf(from).limits };
   }
@@ -276,7 +274,7 @@ export class BorderHandler {
   async #signResult(
     from: string,
     event: MeshEvent,
-    { slot, at, by, result }: NonNullable<Task['done']> & Pick<Task, 'slot'>,
+    { slot, at, result }: NonNullable<Task['done']> & Pick<Task, 'slot'>,
   ): Promise<BorderReply> {
     const { credentials, runtime, texts, loadPatch } = this.#parts;
     const { org: iss, peer } = this.#options;
@@ -288,9 +286,8 @@ export class BorderHandler {
     if (credential === undefined || lentTo === undefined) {
       return { type: 'busy', retryAfterMs: BUSY_RETRY_MS, reason: 'this node cannot sign results now' };
     }
-    const { cluster, engine, model, agent, usage, durationMs } = result;
-    const incomplete = result.incomplete ?? (await this.#findUnreadDiff(event, by));
-    const answer = withCause((await texts?.openAnswer(event, result)) ?? result.answer, incomplete);
+    const { cluster, engine, model, agent, usage, durationMs, incomplete } = result;
+    const answer = (await texts?.openAnswer(event, result)) ?? result.answer;
     const { task, general, event: digest } = lentTo;
     const baseClaims = { iss, aud: from, task, event: digest, general, cluster };
     const iat = Math.floor(runtime.wall() / 1_000);
@@ -310,15 +307,6 @@ export class BorderHandler {
     };
     const signed = await credentials.sign(RESULT_TYPE, claims);
     return { type: 'done', signed, peer, credential, ...(isSent && { patch: patchBytes.toString('base64') }) };
-  }
-
-  /** compat: 0.1.0. An older node that joined after the offer answers without reading the diff. */
-  async #findUnreadDiff(event: MeshEvent, by: PeerId): Promise<Incomplete | undefined> {
-    const { tables, texts } = this.#parts;
-    const card = getRow(tables, 'cards', by)?.card;
-    if (card === undefined || card.readsSharedDiffs === true) return undefined;
-    const { data } = (await texts?.open(event)) ?? event;
-    return data.diff && { state: 'not-done', cause: 'diff' };
   }
 
   #retentionDays(org: string): number {

@@ -66,10 +66,6 @@ export class LendableGenerals {
     this.#timers.clear();
   }
 
-  readsDiffs(org: string, general: string): boolean {
-    return this.#reported.get(org)?.some(({ name, readsDiffs }) => name === general && readsDiffs) === true;
-  }
-
   /** Polls an org again soon, to get its current quota. */
   refresh(org: string): void {
     if (this.#timers.has(org)) this.#schedulePoll(POLL_MS.min, org);

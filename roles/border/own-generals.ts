@@ -17,21 +17,10 @@ export function summarizeOwnGenerals(
   { org, others }: { readonly org: string; readonly others: readonly Pick<KnownOrg, 'name'>[] },
 ): GeneralSummary[] {
   const isForwarded = (name: string) => others.some((other) => name.endsWith(borrowedName('', other.name)));
-  // compat: 0.1.0. Older nodes cannot read shared diffs, and any orchestrator may get the offer, any general the
-  // task.
-  const older = members.flatMap(({ live, presence: { card } }) =>
-    live && card.readsSharedDiffs !== true ? [card] : [],
-  );
-  const readsDiffs = (general: string) =>
-    !older.some(
-      ({ roles, generals }) => roles.includes('orchestrator') || generals.some(({ name }) => name === general),
-    );
   const sums = new Map<string, GeneralSummary>();
   for (const { live, presence } of members) {
     const { card, load, draining } = presence;
     if (!live || draining || card.org !== org) continue;
-    // compat: 0.1.0. Older nodes cannot read what other orgs send.
-    if (card.opensTexts !== true) continue;
     for (const { name, capacity, own, endpoint } of card.generals.filter((each) => !isAppliedGeneral(each))) {
       if (
         name === APPROVAL_GENERAL ||
@@ -45,5 +34,5 @@ export function summarizeOwnGenerals(
       sums.set(key, { ...known, capacity: known.capacity + capacity, load: known.load + running + queued });
     }
   }
-  return [...sums.values()].map((each) => (readsDiffs(each.name) ? { ...each, readsDiffs: true } : each));
+  return [...sums.values()].map((each) => ({ ...each, readsDiffs: true }));
 }

@@ -14,7 +14,7 @@ export interface QuotaPausesParts {
   readonly changed: (org: string) => void;
 }
 
-/** compat: 0.1.0. Older nodes do not report quota changes, so an offer is repeated after this time at the latest. */
+/** An offer is repeated after this time at the latest, so that a partner cannot pause its tasks for ever. */
 export const MAX_QUOTA_PAUSE_MS = 15 * 60_000;
 
 /** Pauses offers to partners whose quota is exhausted, until they change it or the day ends. */

@@ -35,7 +35,6 @@ export function provePresence(presence: Presence, logs: CredentialLogs): Presenc
     card: {
       ...card,
       ...(!roles.includes('aggregator') && NO_AGGREGATOR),
-      ...(!roles.includes('orchestrator') && { sharesSignIns: undefined }),
       roles,
       generals,
     },

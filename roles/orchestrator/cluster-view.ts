@@ -1,14 +1,6 @@
 import { type PeerId, SlotIdSchema } from '#protocols/ids.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
-import {
-  type CircuitStatus,
-  type Feature,
-  findAwaitedEndpoint,
-  hasFeature,
-  type NodeCard,
-  type OfferedGeneral,
-} from '#protocols/presence.ts';
-import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
+import { type CircuitStatus, findAwaitedEndpoint, type NodeCard, type OfferedGeneral } from '#protocols/presence.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { getGeneralAnswerer } from '#protocols/work/answerer.ts';
 import { deriveGeneralFacts, type GeneralFacts } from '#protocols/work/capabilities.ts';
@@ -18,10 +10,9 @@ import type { Member, Roster } from '../ports/mesh/roster.ts';
 import type { Runtime } from '../ports/runtime.ts';
 import { type Tables, tableKey } from '../ports/store/tables.ts';
 import { isForgotten } from '../replica/queries/nodes/capable-nodes.ts';
-import { collectReviewDefaults } from '../replica/queries/nodes/review-defaults.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { LoadEstimate } from './load-estimate.ts';
-import { listOwners, NO_OWNERS, type Owners } from './ownership.ts';
+import { listOrchestrators } from './ownership.ts';
 import { listAssets, readAssets } from './routing/assets.ts';
 import { hasCapacity, isLive, type Offering, requireModel } from './routing/offering.ts';
 
@@ -55,7 +46,7 @@ export class ClusterView {
   readonly #forgeHosts = new Set<string>();
   #members = new Map<PeerId, Member>();
   #readAt = Number.NEGATIVE_INFINITY;
-  #owners = NO_OWNERS;
+  #owners: readonly PeerId[] = [];
   #offeringCache = new Map<string, readonly ReportedOffering[]>();
 
   constructor(self: NodeCard, parts: ClusterViewParts) {
@@ -78,11 +69,11 @@ export class ClusterView {
   /** Must be called after a change of the roster or of a general's status. */
   refresh(): void {
     this.#readRoster();
-    this.#owners = listOwners(this.#self.org, [...this.#members.values()]);
+    this.#owners = listOrchestrators(this.#self.org, [...this.#members.values()]);
   }
 
   /** Nodes that may own subjects now, sorted. */
-  get owners(): Owners {
+  get owners(): readonly PeerId[] {
     return this.#owners;
   }
 
@@ -132,17 +123,6 @@ export class ClusterView {
   /** True if a node has ever announced a credential for this host. */
   isForgeHost(host: string): boolean {
     return this.#forgeHosts.has(host);
-  }
-
-  /** True if every node of the org that routes or runs tasks has the feature. */
-  supports(feature: Feature): boolean {
-    const isOlder = ({ presence: { card } }: Member) =>
-      card.org === this.org && card.roles.some((role) => role !== 'aggregator') && !hasFeature(card, feature);
-    return !this.#parts.roster.members().some(isOlder);
-  }
-
-  get reviewDefaults(): readonly ReviewLayer[] {
-    return collectReviewDefaults(this.org, [...this.#members.values()]);
   }
 
   /** True if a live node that offers the general can write comments, so that people see its answer. */
@@ -280,7 +260,7 @@ export class ClusterView {
         specialisations,
         own,
         usesTools,
-        ...readAssets(card, tables),
+        ...readAssets(card),
         ...(!getGeneralAnswerer(offered).needsModel && { hasModel: true }),
         status: getRow(tables, 'generals', tableKey(cluster, general))?.status ?? 'active',
         state: deriveState(member),

@@ -26,7 +26,7 @@ import type { ClusterView } from './cluster-view.ts';
 import { CommitPiggyback } from './commit-piggyback.ts';
 import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
-import { areSameOwners, findOwner, NO_OWNERS, type Owners } from './ownership.ts';
+import { areSameOwners, findOwner } from './ownership.ts';
 import { PendingTakeovers } from './pending-takeovers.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
 
@@ -67,9 +67,9 @@ export class EventFlow {
   readonly #takenOver = new PendingTakeovers();
   #hasResumed = false;
   #openings = new Map<string, string>();
-  #owners = NO_OWNERS;
+  #owners: readonly PeerId[] = [];
   /** Orchestrators before the last change, and when it happened. */
-  #previous: { readonly owners: Owners; readonly until: number } = { owners: NO_OWNERS, until: 0 };
+  #previous: { readonly owners: readonly PeerId[]; readonly until: number } = { owners: [], until: 0 };
   #graceUntil = 0;
   #isRunning = false;
 

@@ -16,7 +16,6 @@ import {
   WORK_NEEDS,
 } from '#protocols/work/capabilities.ts';
 import { mayUseNodeTools } from '../policy/allowed-tools.ts';
-import { readEquipment } from '../replica/queries/nodes/capable-nodes.ts';
 import { hasLeft } from '../replica/queries/nodes/current-members.ts';
 import { getRow } from '../replica/tables/rows.ts';
 import { ClusterView, type ClusterViewParts } from './cluster-view.ts';
@@ -122,7 +121,7 @@ export class PlacementReport {
   #readEquipment(peer: PeerId): Equipment | undefined {
     const { tables } = this.#parts;
     const card = this.#cards.get(peer) ?? getRow(tables, 'cards', peer)?.card;
-    return card && readEquipment(card, tables);
+    return card && deriveEquipment(card);
   }
 
   #listUsualWork(general: string): readonly UsualWork[] {
@@ -147,7 +146,6 @@ export class PlacementReport {
         forge,
         namedClusters: [],
         isAlert,
-        lacksRepository: isAlert,
         isOnPull: work === 'review',
         isProof: false,
       };

@@ -195,9 +195,8 @@ export class Planner {
       return { trust: standing.trust, rules: [REPOSITORY_PAUSED], demands: [], repeated: [], priority: 'low' };
     const isReviewer = (general: string) => this.#isReviewer(general);
     const view = this.buildOutlook(event);
-    // Specialists may leave a change to such a general. compat: 0.2.0 may not wait for a requested specialist.
-    const canReadFirst = (general: string) =>
-      view.offerings(general).some(({ status }) => status !== 'inactive') && clusterView.supports('specialists');
+    // Specialists may leave a change to such a general.
+    const canReadFirst = (general: string) => view.offerings(general).some(({ status }) => status !== 'inactive');
     const isShared = createSharingCheck(view);
     const routing = learner.route(event, routes, (rules) =>
       routeEvent(event, rules, unrouted, standing, { isReviewer, pull: standing.pull, isShared, canReadFirst }),

@@ -61,7 +61,7 @@ export function getEventAuthor({ data }: Pick<MeshEvent, 'data'>): string | unde
 
 /**
  * Returns an event with the association that its recorded trust stands for. Offers, retries and replays copy the event,
- * so they keep that trust, also on older nodes.
+ * so they keep that trust.
  */
 export function withRecordedTrust(event: MeshEvent, trust: string | undefined): MeshEvent {
   const isRaised = trust === 'collaborator' && findUnconfirmedAuthor(event) !== undefined;

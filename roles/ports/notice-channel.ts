@@ -10,7 +10,7 @@ export interface NoticeChannel {
   readonly name: string;
   /**
    * Identifies the channel on the cards of the nodes that can post to it. If undefined, each node announces the events
-   * that it received, without threads. compat: 0.1.0 always does that.
+   * that it received, without threads.
    */
   readonly id?: string;
   /** Where notices go; the adapter decodes it. */

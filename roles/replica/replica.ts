@@ -30,7 +30,6 @@ import { Reauthoriser } from './log/reauthoriser.ts';
 import { catchUpProjections } from './log/rebuild.ts';
 import { collectReplicaStats, type ReplicaStats } from './log/stats.ts';
 import { BufferedRows } from './tables/buffered-rows.ts';
-import { invalidateBypassed } from './tables/bypassed.ts';
 import { Draft } from './tables/draft.ts';
 import { getKeptCopies } from './tables/kept.ts';
 import type { Projection, RowChange } from './tables/projection.ts';
@@ -195,7 +194,6 @@ export class Replica implements Journal {
     const { disk, tables, runtime } = this.#parts;
     await this.writers.load(tables);
     this.#review.load();
-    await invalidateBypassed(this.#projector.projections, { disk, tables });
     const rebuilt = await catchUpProjections({ disk, tables, projector: this.#projector, writers: this.writers });
     this.#rows.clearCache();
     if (this.#review.isDue) await this.#review.run();

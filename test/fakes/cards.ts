@@ -1,5 +1,6 @@
 import { type Epoch, type PeerId, parseEpoch, parsePeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard, Presence } from '../../protocols/presence.ts';
+import { NODE_LEVEL } from '../../protocols/presence.ts';
 
 /** Returns a valid peer id that resembles the name, for readable test failures. */
 export function peerNamed(name: string): PeerId {
@@ -25,8 +26,7 @@ export function cardOf(name: string, fields: Partial<NodeCard> & { offers?: read
     region: 'us-east',
     roles: offers.length > 0 ? ['general'] : ['orchestrator'],
     generals: offers.map((general) => ({ name: general, specialisations: [], concurrency: 2, capacity: 10 })),
-    opensTexts: true,
-    readsKept: true,
+    level: NODE_LEVEL,
     models: [],
     version: '0.1.0',
     ...rest,

@@ -2,7 +2,6 @@ import type { CampaignSkip } from '#protocols/display/campaign-rules.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { compareText, EventIdSchema } from '#protocols/ids.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import { MINUTE_MS, timestamp } from '#protocols/time.ts';
 import type { Campaign } from '#protocols/work/campaign.ts';
 import { buildRepositoryEventId } from '#protocols/work/campaign.ts';
@@ -67,10 +66,10 @@ export class CampaignStarter extends Follower {
     if (record.type === 'settled' && record.eventId.startsWith('campaign:')) this.#wake();
   }
 
-  /** The owner of a campaign's subject may be too old to know campaigns, so they have a leader of their own. */
+  /** One orchestrator leads all campaigns. */
   override onRosterChange(): void {
     const { roster, runtime, options } = this.#parts;
-    const able = roster.members().filter(({ presence }) => presence.ready && hasFeature(presence.card, 'automations'));
+    const able = roster.members().filter(({ presence }) => presence.ready);
     const isLeader = rendezvousOwner('campaigns', listOrchestrators(options.self.org, able)) === options.self.peer;
     if (isLeader === (this.#leadsSince !== undefined)) return;
     this.#leadsSince = isLeader ? runtime.monotonic() : undefined;

@@ -12,7 +12,7 @@ import { STAMP_DIGITS } from './stamp.ts';
 
 export const PROPOSAL_LIMITS = { title: 120, text: 12_000 } as const;
 
-// compat: 0.3.0 finds the footer by these words.
+// The footer of a posted issue is found by these words.
 const FOOTER_START = '\n\n---\n\nProposed by ';
 const MANUAL_NOTE = 'mindmesh cannot make these changes, so a person has to.';
 

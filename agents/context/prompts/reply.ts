@@ -34,7 +34,7 @@ export function isReplying(manifest: Manifest, event: MeshEvent, sources: Source
   return manifest.output === 'comment' && hasThread && isMarkdownGeneral(manifest.name, sources);
 }
 
-/** Whether the answer has labels. compat: 0.3.0 accepts unused `labels` in a `manifest.json`, so they stay unused. */
+/** Whether the answer has labels. Only a Markdown general sets them beside a reply. */
 export function isLabelling(manifest: Manifest, sources: Sources): boolean {
   return manifest.output === 'label' || (hasReplyLabels(manifest) && isMarkdownGeneral(manifest.name, sources));
 }

@@ -21,8 +21,8 @@ export async function checkActor(
   const recorded = getPermissionLookup(event.id, tables);
   const isAllowed = allows(recorded?.permission);
   if (isAllowed || recorded !== undefined || forge === undefined || !allows('admin')) return isAllowed;
-  // compat: 0.2.0 sends no permission. Its offer can arrive before the record of the lookup, and the event does not
-  // show a private membership, so the forge is asked before somebody is denied.
+  // The offer can arrive before the record of the lookup, and the event does not show a private membership, so the
+  // forge is asked before somebody is denied.
   return allows(
     await unlessRefused(forge.permission({ repository: event.repository, login: event.actor }, signal), signal),
   );

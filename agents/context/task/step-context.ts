@@ -43,7 +43,7 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
     ...locateEvent(event, context.baseBranch),
     ...(pull !== undefined && { number: pull, isPullRequest: true }),
   };
-  // compat: 0.2.0 lets its generals read the default branch for a release.
+  // For a release, other generals read the default branch.
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
   const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);

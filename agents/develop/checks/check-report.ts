@@ -14,7 +14,6 @@ export type CheckVerdict = 'none' | 'running' | 'passed' | 'failed';
 const PASSING_CONCLUSIONS: readonly (string | undefined)[] = ['success', 'neutral', 'skipped'];
 /** Their result is unknown: usually a newer commit replaced them. */
 const STOPPED_CONCLUSIONS: readonly (string | undefined)[] = ['cancelled', 'stale'];
-// compat: 0.2.0 recognises a failed check in a posted summary by these labels, and by "ended with".
 const CONCLUSION_LABELS: Readonly<Record<string, string>> = {
   failure: 'failed',
   timed_out: 'timed out',

@@ -293,7 +293,7 @@ async function testChanges(
     return { to: 'write', state: { ...state, baseline: [...baseline], feedback, trials, passedChanges }, actions };
   }
   if (isPassed) {
-    const results = { tested: outcome, tests: [...tests], lacking: [...lacking] };
+    const results = { tests: [...tests], lacking: [...lacking] };
     return { to: 'publish', state: { ...state, ...results, dialogue: undefined }, actions };
   }
   // Later changes must not build on a rejected one.

@@ -15,7 +15,7 @@ import { requiresApproval } from '../../review/default-workflow/approval.ts';
 import { filterServedOutputs } from '../../review/default-workflow/publish.ts';
 import { createSignature } from '../../runtime/outputs/output.ts';
 
-// compat: 0.2.0 posts the failure of a task under this name, and must find the same comment.
+// Posted comments are found by this name, so it must not change.
 export const PROGRESS_EFFECT = 'unbuilt';
 
 export const WRITING = 'Writing the change';

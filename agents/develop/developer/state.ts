@@ -77,8 +77,6 @@ export const StateSchema = z.object({
   trials: z.int().nonnegative(),
   /** Results of the suites that have run so far. */
   baseline: z.array(BaselineSchema).optional(),
-  // compat: 0.1.0 reads this outcome of the last successful test run instead of `tests`.
-  tested: z.enum(['passed', 'as-before', 'untested']).optional(),
   /** Results of its suites, without the changes and with them. */
   tests: z
     .array(z.object({ folder: z.string(), command: z.string(), before: TestReportSchema, after: TestReportSchema }))

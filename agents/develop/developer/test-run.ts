@@ -2,7 +2,7 @@ import { plural } from '#lib/plural.ts';
 import type { TestRun } from '../../repository/testing/report.ts';
 import { countNewSkips } from '../../repository/testing/skipped.ts';
 import type { ChangeProblem } from './rework.ts';
-import type { Baseline, DeveloperState } from './state.ts';
+import type { Baseline } from './state.ts';
 import {
   compareWithBaseline,
   runBaseline,
@@ -18,7 +18,7 @@ export interface TestVerdict {
    * - as-before: no suite got worse, and at least one fails
    * - untested: nothing shows that the tests pass
    */
-  readonly outcome: 'refused' | 'failed' | NonNullable<DeveloperState['tested']>;
+  readonly outcome: 'refused' | 'failed' | 'passed' | 'as-before' | 'untested';
   readonly problems: readonly ChangeProblem[];
   readonly worse: readonly { readonly run: SuiteRun; readonly why: string }[];
   readonly tests: readonly TestRun[];

@@ -67,12 +67,10 @@ export class BriefStarter extends Follower {
     return isEventPaused(routes.current(), event) ? undefined : writeDueEvents(subject, [event], this.#parts);
   }
 
-  /** compat: 0.2.0 starts nothing for this event, because the issue has no label. */
   #createEvent(conversation: ConversationRow): MeshEvent {
     const { id: subject, eventId, textHash, repo_full_name: repository, updated_at: recordedAt } = conversation;
     const { clusterView, runtime } = this.#parts;
     const id = buildEventId(WAIVER_SOURCE, computeDigest([subject, textHash], 24));
-    // compat: 0.3.0 does not ask the forge for the branch.
     const data = { defaultBranch: parseBrief(conversation)?.base };
     return createIssueEvent(
       { id: eventId, source: 'mindmesh', org: clusterView.org, repository, correlationid: id, data },

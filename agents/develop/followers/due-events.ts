@@ -91,7 +91,6 @@ function createRepairEvent(newest: MeshEvent, causes: readonly string[], now: nu
   return deriveEvent(newest, { name, type: REPAIR_TYPE, data }, now);
 }
 
-/** compat: 0.2.0. Older owners route this kind to nobody, and older developers ignore events from bots. */
 export function deriveEvent(
   { dataref: _dataref, severity: _severity, ...cause }: MeshEvent,
   { name, type, data }: Pick<MeshEvent, 'type' | 'data'> & { readonly name: string },

@@ -108,8 +108,6 @@ async function buildMessages(
     draft: known?.draft ? fenceUntrusted('DRAFT', toSanitizedJson(known.draft, redact)) : '',
     status: known?.status ?? '',
     codeTools: tools.map(({ name }) => name).join(', '),
-    // compat: 0.2.0 passed the operator's messages here, and custom templates may use the name.
-    words: '',
     maxParts: maySplit ? String(MAX_PARTS) : '',
     proposed: known?.plan === undefined ? '' : fenceUntrusted('PARTS', toSanitizedJson(known.plan.parts, redact)),
   };

@@ -59,7 +59,6 @@ export function formatReadyComment(ready: ReadyIssue, by: Attribution, signature
       ? 'This issue is ready for development.'
       : 'Fixed rules found no missing details. No model has evaluated the content.',
     proposal.isOversized === true ? formatProposal(proposal, redact) : '',
-    // compat: 0.2.0 finds the description between this heading and the words "Development begins".
     understood === '' ? '' : '**Understood as**',
     isForDeveloper ? markDescription(understood) : understood,
     proposal.plan === undefined ? '' : formatProposal(proposal, redact),

@@ -7,9 +7,8 @@ import { getRow } from '#roles/replica/tables/rows.ts';
 /** Decisions about alert groups, and an index of them by incident. Of rival decisions, the lowest position counts. */
 export const ALERT_DECISIONS: Projection = {
   name: 'alert-decisions',
-  version: 1,
+  version: 2,
   tables: ['alert_decisions', 'incident_events'],
-  isRebuiltAfterDowngrade: true,
   expireWithEvent: (eventId, tables) =>
     listIncidentKeys(getRow(tables, 'alert_decisions', eventId)).map((key) => remove('incident_events', key)),
   project: byType({

@@ -14,9 +14,8 @@ type Start = NonNullable<DistributionRecord['counted']> & { readonly at: number 
 /** Lets the hourly limit outlast a restart. Of rival decisions, the lowest position counts. */
 export const COUNTED_STARTS: Projection = {
   name: 'counted-starts',
-  version: 1,
+  version: 2,
   tables: ['counted_starts'],
-  isRebuiltAfterDowngrade: true,
   project: byType({
     distribution: ({ record: { counted, eventId, revision, at }, position }, rows) =>
       counted !== undefined && revision === 0 && isLowerPosition(position, rows.get('counted_starts', eventId))

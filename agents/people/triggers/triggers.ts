@@ -101,7 +101,7 @@ function isLimited(general: string, { event, table }: DecisionDraft): boolean {
   if (defined === undefined) return false;
   const { manifest, command } = defined;
   if (command !== undefined || isProposalOutput(manifest.output)) return true;
-  // compat: 0.2.0 answers all other comments without a limit.
+  // Other comments are answered without a limit.
   return isAboutOpenPull(event) && answersComment(event, manifest.output, command);
 }
 

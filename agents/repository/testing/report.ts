@@ -93,7 +93,6 @@ const NO_TESTS =
 export function evaluateTestRun(result: SandboxResult, redact: Redact): SuiteOutcome {
   if (result.unavailable !== undefined) {
     const unavailable = redact(result.unavailable);
-    // compat: 0.2.0 knows no other `end`, and shows `detail`.
     return { report: { end: 'broken', detail: unavailable, unavailable }, output: '' };
   }
   const go = parseGoOutput(result.output);

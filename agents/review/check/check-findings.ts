@@ -52,21 +52,13 @@ const BYTES_PER_TOKEN = 3;
 const FORM_BYTES = 1_500;
 const NOT_SHOWN = 'they exceed the context window or their files are excluded';
 
-/** Small models take "rejected" for a verdict on the code. compat: 0.3.0's template, and copies of it, use these words. */
-const OLD_VERDICTS = new Map<unknown, string>([
-  ['stands', 'real-problem'],
-  ['rejected', 'false-alarm'],
-]);
-
 const CheckAnswerSchema = z.object({
   verdicts: z.array(
     z.object({
       id: z.string(),
       reason: z.string(),
-      verdict: z.preprocess(
-        (word) => OLD_VERDICTS.get(word) ?? word,
-        z.enum(['real-problem', 'false-alarm', 'duplicate']),
-      ),
+      // Small models would take a word such as "rejected" for a verdict on the code.
+      verdict: z.enum(['real-problem', 'false-alarm', 'duplicate']),
       duplicateOf: z.string().optional(),
       isFixWrong: z.boolean().optional(),
     }),

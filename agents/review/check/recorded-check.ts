@@ -90,7 +90,7 @@ function separateMatches({ all, reviews, verdicts }: PullRemarks, checked: reado
   const merged = all.filter((remark) => {
     const [ids, unchecked] = [listIds(remark), listUnchecked(remark)];
     const isOpen = isOpenRemark(remark) && !remark.isRestored && remark.head === head;
-    // Only checked findings are posted, except by older nodes.
+    // compat: 0.2.0 posted findings without a check.
     const isPostedUnchecked = remark.posted !== undefined && unchecked.length === ids.length;
     return ids.length > 1 && unchecked.length > 0 && isOpen && !isFact(remark) && !isPostedUnchecked;
   });

@@ -38,7 +38,7 @@ const BaseAnswerSchema = AnswerSchema.omit({
 });
 /** All reviewers have the same schema, because it is part of the prefix that providers cache. */
 const ReviewAnswerSchema = BaseAnswerSchema.extend({
-  // compat: 0.2.0's templates do not mention this field, so the schema explains it.
+  // A custom template may not mention this field, so the schema explains it.
   rollout: AnswerSchema.shape.rollout.catch(undefined).describe('Deployment agent only: how the change can go out.'),
 });
 /** Servers that do not enforce the schema let the model omit an empty list. */

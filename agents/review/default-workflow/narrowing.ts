@@ -1,10 +1,7 @@
 import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
 import { hasTrait } from '#protocols/generals.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
-import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
-import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { hasOwnManifest, type StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
@@ -28,7 +25,7 @@ export async function narrowScope(scope: ReviewScope, state: AnalysisState, step
   if (state.reviewing === undefined || !isShipped(step) || isChosenByPerson(step)) return scope;
   const source = scope.files.filter((file) => findSkipReason(file) === undefined);
   const outside = new Set(await listOutsideField(source, scope, state, step));
-  if (outside.size === 0 || (await hasOlderNode(step))) return scope;
+  if (outside.size === 0) return scope;
   const files = scope.files.filter((file) => !outside.has(file));
   return { ...scope, files, otherFields: [...outside].map(({ path }) => path) };
 }
@@ -51,12 +48,6 @@ export function describeNarrowing({ files, otherFields }: NarrowedScope, title: 
 /** An org's own instructions may be about any file. */
 function isShipped(step: StepContext): boolean {
   return !hasOwnManifest(step) && !step.parts.customisations?.has(step.manifest.name);
-}
-
-/** compat: 0.2.0 takes every complete review for one of all files. A node that is down may return. */
-async function hasOlderNode({ parts: { tables } }: StepContext): Promise<boolean> {
-  const cards = (await rangeRows(tables, 'cards')).map(([, { card }]) => card);
-  return cards.some((card) => !hasFeature(card, 'narrowedReviews') && !isForgotten(card.peer, tables));
 }
 
 /** Only a signal points at files. A request, or the fix for an open remark, may be about any. */

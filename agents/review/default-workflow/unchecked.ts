@@ -38,10 +38,7 @@ interface LastTurn {
   readonly isRepaired?: boolean;
 }
 
-/**
- * Whether the task is an automation, which is done only if it checked everything.
- * compat: 0.2.0 leaves that to the model, and has none of these generals.
- */
+/** Whether the task is an automation, which is done only if it checked everything. */
 export function mustCheckAll({ manifest, task: { event }, parts }: StepContext): boolean {
   return (
     isProposing(manifest, event) ||

@@ -12,7 +12,7 @@ import { type DismissedRemark, isDismissedRemark, isSeriousRemark, type Remark }
 const MAX_LISTED_DISMISSALS = 20;
 const MAX_TITLE_CHARS = 120;
 
-/** compat: 0.2.0 takes an item that starts with a bold severity for an open remark. */
+/** No item starts with a bold severity, which marks an open remark. */
 export function formatDismissedList(dismissed: readonly DismissedRemark[], redact: Redact): string {
   const items = dismissed.slice(0, MAX_LISTED_DISMISSALS).map(({ id, severity, isWish, title, dismissal }) => {
     const name = `${renderCode(formatFindingId(id), redact)} (${isWish ? 'suggested test' : severity})`;

@@ -1,7 +1,6 @@
 // With `reviews.once`, a push may be skipped only on the evidence of an earlier commit. Tasks decide by it, and the
 // check judges it again, so that it names no commit that was not read (W12).
 import type { EventId } from '#protocols/ids.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import { isPullRequestResumed } from '#roles/policy/forges/forges.ts';
 import { getHeadToReview, type ReviewedHead } from '#roles/policy/review.ts';
 import { listNodesWithForge } from '#roles/replica/queries/nodes/capable-nodes.ts';
@@ -35,8 +34,6 @@ export async function findOnceExclusion({ task: { event }, toolContext, parts }:
   const { forge, signal } = toolContext;
   const wanted = getHeadToReview(event);
   if (wanted === undefined || forge === undefined || isPullRequestResumed(event)) return undefined;
-  const cards = await listNodesWithForge(event.repository, parts.tables);
-  if (!cards.every((card) => hasFeature(card, 'reviewOnce'))) return undefined;
   const review = await loadLastReview(event.subject, { base: wanted.base }, parts);
   // If one reviewer has read this head, the others do too.
   if (review === undefined || review.state.head === wanted.head) return undefined;
@@ -44,6 +41,7 @@ export async function findOnceExclusion({ task: { event }, toolContext, parts }:
   if (judgeReview({ ...review, findings }).because !== 'read') return undefined;
   // Findings are posted only with a review of the newest commit, so a skip would hide those that are not posted yet.
   const { at, written } = await loadPullRecords(event.subject, parts);
+  const cards = await listNodesWithForge(event.repository, parts.tables);
   const isPosting = cards.some(({ writes = [] }) => writes.includes('comment') || writes.includes('review'));
   const isUnposted = isPosting && at > 0 && written.every((each) => each.at < review.state.since);
   if (isUnposted && findings.remarks.length > 0) return undefined;

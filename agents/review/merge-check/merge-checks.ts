@@ -12,7 +12,7 @@ import { BoundedMap } from '#lib/bounded-map.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { PeerId } from '#protocols/ids.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
@@ -47,7 +47,6 @@ import { getSubjectNumber, getSubjectRepository } from '../tables/pulls.ts';
 import { type CommitCheckInput, updateCommitCheck } from './commit-check.ts';
 import { findQueuedCommit, isQueueSubject, outdatesQueuedCommit, type QueuedCommit } from './merge-queue.ts';
 import { isSummaryRecord } from './summary-anchor.ts';
-import { isCheckOfOlderNode } from './written-check.ts';
 
 export interface MergeChecksParts extends PublishReviewParts, Pick<ReviewStateParts, 'knownSince'> {
   readonly roster: Pick<Roster, 'members'>;
@@ -252,13 +251,11 @@ export class MergeChecks {
     });
   }
 
-  /** One node writes all checks of a repository. compat: 0.2.0 writes them if it ranks first, and is then corrected. */
+  /** One node writes all checks of a repository. */
   #rankWriters(subject: string): readonly PeerId[] {
-    const members = this.#parts.roster.members().filter(({ presence }) => hasFeature(presence.card, 'overrides'));
+    const members = this.#parts.roster.members();
     const order = rankWriters(getSubjectRepository(subject), { kind: 'check-run', subject }, members);
     const writers = members.filter(({ peer }) => order.includes(peer));
-    // compat: 0.2.0 keeps this order, and all writers must agree on it.
-    if (!writers.every(({ presence }) => hasFeature(presence.card, 'lateReviews'))) return order;
     // Only a node that runs the set knows which reviewers to wait for.
     const versions = new Map(writers.map(({ peer, presence }) => [peer, presence.definitions?.running?.version ?? 0]));
     return order.toSorted((a, b) => (versions.get(b) ?? 0) - (versions.get(a) ?? 0));
@@ -349,7 +346,7 @@ const REFRESHING_KINDS: ReadonlySet<string> = new Set([
 ]);
 
 function isRelevant(record: MeshRecord): boolean {
-  if (isOverrideRecord(record) || isSummaryRecord(record) || isCheckOfOlderNode(record)) return true;
+  if (isOverrideRecord(record) || isSummaryRecord(record)) return true;
   if (record.type === 'action')
     return record.actionType === REMARKS_JUDGED || record.actionType === REMARK_PROVED || isThreadChangeRecord(record);
   if (record.type !== 'event') return TASK_RECORDS.has(record.type);

@@ -7,7 +7,7 @@ import { MINUTE_MS } from '#protocols/time.ts';
 import { type Repeater, repeatWork } from '#roles/background/work-queue.ts';
 import { rankWriters } from '#roles/background/writing-order.ts';
 import { isEventPaused } from '#roles/policy/definitions/pause.ts';
-import { hasForgeAccess, writesToForge } from '#roles/policy/forge-access.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
 import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { withCurrentName } from '#roles/replica/tables/connections.ts';
@@ -79,7 +79,7 @@ export function canStandIn(node: NodeCard, general: NodeCard, subject: string): 
   const writes = node.checkAuthor !== undefined && !node.roles.includes('general') && hasForgeAccess(node, subject);
   // Other forges have only commit statuses, which any account can replace.
   const isSameAuthor = parseForgeHost(subject) !== undefined || node.checkAuthor === general.checkAuthor;
-  return writes && isSameAuthor && writesToForge(general, subject);
+  return writes && isSameAuthor && hasForgeAccess(general, subject);
 }
 
 /** @returns false if the head needs none */

@@ -7,12 +7,12 @@ import type { Effect } from '#roles/ports/effects.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 
-/** compat: 0.2.0 accepts this slot from any general, and its publisher ignores it. */
+/** Any general may write this slot, and the publisher of reviews ignores it. */
 export const CHECK_SLOT = buildSlotId('settings');
 
 /** What the effect record of a check remembers of it. */
 export interface WrittenCheck {
-  /** Digest of the review states. compat: 0.2.0 computes the same, and leaves the check alone while it is equal. */
+  /** Digest of the review states. All nodes must compute the same, because a check is left alone while it is equal. */
   readonly inputs: string;
   /** `is` of the verdict. */
   readonly is: string;
@@ -30,7 +30,6 @@ export interface WrittenCheck {
 
 const CONTEXT = 'context=';
 const VOLATILE = 'volatile';
-/** compat: 0.2.0 updates the summary when it finds this last. */
 const REFRESHED = 'refreshed';
 
 /** @param event under the current name of its repository */
@@ -63,17 +62,6 @@ function decodeWrittenCheck(says: string): WrittenCheck {
   const context = extras.find((each) => each.startsWith(CONTEXT))?.slice(CONTEXT.length);
   const flags = { isVolatile: extras.includes(VOLATILE), isRefreshed: extras.includes(REFRESHED) };
   return { inputs, is, body, at: Number(at), context, ...flags };
-}
-
-/** compat: 0.2.0 passes a check without evidence, and knows no overrides. */
-export function isCheckOfOlderNode(record: MeshRecord): boolean {
-  const written = decodeRecord(record);
-  return written !== undefined && written.context === undefined;
-}
-
-function decodeRecord(record: MeshRecord): WrittenCheck | undefined {
-  const isCheck = record.type === 'effect' && record.slot === CHECK_SLOT;
-  return isCheck && record.says ? decodeWrittenCheck(record.says) : undefined;
 }
 
 /** Undefined if none is known, or if the last one may have been interrupted. */

@@ -1,13 +1,11 @@
 import { truncate } from '#lib/truncate.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
 import { OVERRIDE_LIMITS, type OverrideTarget } from '#protocols/records/override-record.ts';
 import { parseFindingId } from '#protocols/work/finding-id.ts';
 import type { OverrideFacts, OverrideRefusal } from '#protocols/work/override.ts';
 import { isWrittenByPerson } from '#roles/policy/approvers.ts';
 import { splitWords } from '#roles/policy/command-arguments.ts';
 import { type CommandOf, findCommands } from '#roles/policy/commands.ts';
-import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 
@@ -36,11 +34,6 @@ export function listOverrideCommands(event: MeshEvent): readonly OverrideCommand
   const { comment } = event.data;
   if (comment === undefined || event.causationid !== undefined || !isWrittenByPerson(event, comment)) return [];
   return findCommands(event, 'override');
-}
-
-/** Whether a node asks the forge about the overrides of a repository. */
-export function readsOverrides(card: NodeCard, repository: string): boolean {
-  return hasForgeAccess(card, repository) && hasFeature(card, 'overrides');
 }
 
 /** Decides what the command of a person who may approve overrides (W14). */

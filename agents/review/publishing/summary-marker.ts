@@ -32,12 +32,12 @@ const MarkedDismissalSchema = MarkedRemarkSchema.omit({ detail: true }).extend({
 const MAX_TITLE_CHARS = 500;
 /** Untrusted text never starts a line of a summary, so it cannot forge this one. */
 const SUMMARY_MARKER = /(?:^|\n)<!-- remarks=([^\n]*) -->(?:\n|$)/;
-/** compat: 0.2.0 takes everything in the other marker for open. */
+/** Everything in the other marker is open. */
 const DISMISSED_MARKER = /(?:^|\n)<!-- dismissed=([^\n]*) -->(?:\r?\n|$)/;
 const ITEM_MARKER = /^[^\n]* <!-- remark=([0-9a-f]{6})[ =\w]* -->(?:\n|$)/;
 const RESTORED = { isSettled: false, isOnLine: false, isRestored: true } as const;
 
-/** Ends the first line of a list item. compat: 0.2.0 reads the flags, and accepts no further fields here. */
+/** Ends the first line of a list item. */
 export function formatItemMarker({ id, severity, isWish, isBlocking }: Remark): string {
   return `<!-- remark=${id}${isWish ? ` test=${severity}` : isBlocking ? ' blocking' : ''} -->`;
 }

@@ -57,9 +57,9 @@ export interface SummaryFacts extends Pick<ReviewPlan, 'open' | 'settled'>, Pick
   readonly redact: Redact;
 }
 
-/** Marks findings of rules, which must not pass for a model's. compat: 0.2.0 parses this text. */
+/** Marks findings of rules, which must not pass for a model's. `legacy.ts` parses this text. */
 export const RULES_SUFFIX = ' (fixed rules, without a model)';
-/** Replaces the severity for a suggested test. compat: 0.2.0 parses this text. */
+/** Replaces the severity for a suggested test. `legacy.ts` parses this text. */
 export const SUGGESTED_TEST_PREFIX = 'Test:';
 const MAX_SENTENCE_CHARS = 400;
 const MAX_ADVICE_CHARS = 1_000;
@@ -208,19 +208,16 @@ interface ItemLimits extends Pick<SummaryLimits, 'detailChars'> {
   readonly hasEvidence: boolean;
 }
 
-/** compat: 0.2.0 parses the visible form of an item, as `legacy.ts` does. */
 function formatItem(remark: RemarkAtForge, facts: SummaryFacts, { detailChars, hasEvidence }: ItemLimits): ListItem {
   const { severity, title, posted, isWish, proof } = remark;
   const { redact, repositoryUrl } = facts;
   const location = formatLocation(remark, repositoryUrl, redact);
   const id = renderCode(formatFindingId(remark.id), redact);
-  // compat: 0.2.0 splits this at commas, and ignores a finder that it does not know.
   const mark = ` <sub>${id}, ${formatFinders(remark, facts)}</sub> ${formatItemMarker(remark)}`;
   // An inline comment already has the details.
   const isBrief = posted === 'on its line' || detailChars === 0;
   const withFix = joinBlocks([remark.detail, formatPlainFix(remark, redact)]);
   const detail = isBrief ? '' : withFix.length <= detailChars ? withFix : remark.detail;
-  // compat: 0.2.0 takes the lines below an item for its whole detail.
   const isBlock = (hasCodeBlock(detail) || (proof !== undefined && detail !== '')) && detail.length <= detailChars;
   const inlineDetail =
     detail === '' || isBlock ? '' : `: ${truncateMarkdown(renderInline(detail, redact), detailChars)}`;
@@ -276,7 +273,7 @@ function formatLocation(
   return ` ([${renderCode(`${path}:${line}`, redact)}](${redact(page)}))`;
 }
 
-/** Formats an inline comment. compat: 0.4.0 parses this layout, and reads the severity from its last line. */
+/** Formats an inline comment. A posted one is read back by this layout, with its severity in the last line. */
 export function formatLineComment(remark: RemarkAtForge, facts: Pick<SummaryFacts, 'titles' | 'redact'>): string {
   const { severity, title, detail, suggestion } = remark;
   const { redact } = facts;

@@ -1,5 +1,5 @@
 import type { PeerId } from '#protocols/ids.ts';
-import { writesToForge } from '#roles/policy/forge-access.ts';
+import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
 
@@ -12,9 +12,8 @@ export function rankReviewWriters(subject: string, members: readonly Member[]): 
   const countKinds = ({ card }: Member['presence']) => card.writes?.length ?? 0;
   const eligible = members.filter(
     ({ live, presence }) =>
-      live && !presence.draining && countKinds(presence) > 0 && writesToForge(presence.card, subject),
+      live && !presence.draining && countKinds(presence) > 0 && hasForgeAccess(presence.card, subject),
   );
-  // compat: 0.2.0 ignores the model, so two nodes may publish at once. Their effects converge.
   const rate = (presence: Member['presence']) => 2 * countKinds(presence) + Number(presence.card.models?.length !== 0);
   const rates = new Map(eligible.map(({ peer, presence }) => [peer, rate(presence)]));
   const order = rendezvousOrder(subject, [...rates.keys()]);

@@ -25,13 +25,13 @@ export function deriveRetryId({ eventId, slot }: Pick<RetriedTask, 'eventId' | '
   return buildEventId('replay', `${RETRY_ID_PREFIX}${computeDigest([eventId, slot], 24)}`);
 }
 
-/** A replay for one general, in the cluster that the routes chose. Older nodes treat it as a plain replay. */
+/** A replay for one general, in the cluster that the routes chose. */
 export function createRetryEvent(event: MeshEvent, task: RetriedTask): MeshEvent {
   const { general, cluster, head, request, wasSkipped } = task;
   const team = request === undefined ? task.team : { specialists: [general], ...task.team, requested: [request] };
   const asked = { generals: [general], ...(cluster !== undefined && { clusters: [cluster] }), ...(team && { team }) };
   const { retry: _, wasSkipped: _skipped, ...known } = event.data.facts ?? {};
-  // compat: 0.2.0 would answer a request with "already reviewed" if it had a number.
+  // A request for a specialist is no retry, so it has no number.
   const count = request === undefined && { retry: (parseReviewRetry(event)?.number ?? 0) + 1 };
   const facts = { ...known, retryOfHead: head, ...count, ...(wasSkipped && { wasSkipped }) };
   // A person's commands were executed when they were given.

@@ -53,7 +53,7 @@ export async function listConnected(
   const delivering = (await listConnections(tables)).flatMap(
     ([key, { name, webhookAt, urlKey }]): ConnectedRepository[] => {
       const peers = cards.filter((card) => canReconcile(card) && hasForgeAccess(card, name)).map(({ peer }) => peer);
-      // compat: 0.2.0 hashes the key that it derives from the URL.
+      // All nodes must hash the same key, which on Gitea comes from the URL.
       const isOwn = rendezvousOwner(urlKey ?? key, peers) === self.peer;
       const since = getRow(tables, 'repositories', key)?.at ?? webhookAt;
       if (polledNames.has(name.toLowerCase()) || !peers.includes(self.peer)) return [];
@@ -65,7 +65,6 @@ export async function listConnected(
 }
 
 /** Only these roles may write events. */
-export function canReconcile({ roles, reconcilesSince }: NodeCard): boolean {
-  // compat: 0.2.0 does not reconcile, and has no `reconcilesSince`.
-  return reconcilesSince !== undefined && (roles.includes('aggregator') || roles.includes('orchestrator'));
+export function canReconcile({ roles }: NodeCard): boolean {
+  return roles.includes('aggregator') || roles.includes('orchestrator');
 }

@@ -1,5 +1,4 @@
 import { CONCERN_IDS, isConcernOf } from '#protocols/api/concern-ids.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { awaitsRepair, type GeneralReview } from '#protocols/work/review-state.ts';
 import { hasForgeAccess } from '#roles/policy/forge-access.ts';
@@ -63,10 +62,6 @@ export class FailedReviews {
   /** A node probes a rejected forge key by itself. Whether a model works shows only in a call. */
   #assess(general: string, subject: string): 'ready' | 'model-fails' | 'blocked' {
     const { roster, tables } = this.#parts;
-    const isInvolved = ({ roles, generals }: NodeCard) =>
-      roles.includes('orchestrator') || generals.some(({ name }) => name === general);
-    const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && isInvolved(card) ? [card] : []));
-    if (!cards.every((card) => hasFeature(card, 'resumedReviews'))) return 'blocked';
     const nodes = roster.members().flatMap(({ live, presence: { card, draining, load, health } }) => {
       const isActive = getRow(tables, 'generals', tableKey(card.cluster, general))?.status !== 'inactive';
       const isOffered = live && !draining && isActive && card.generals.some(({ name }) => name === general);

@@ -2,7 +2,6 @@ import { hasCategory } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
 import { MINUTE_MS, timestamp } from '#protocols/time.ts';
 import { NORMALIZERS } from '#roles/aggregator/normalize.ts';
@@ -139,11 +138,9 @@ export class RepositoryReconciler {
     return { isUnfinished: round.isUnfinished, problem: findProblem(connected, repository, cut ? items.length : 0) };
   }
 
-  /** Returns those that were merged by override. An upgrade starts no backlog, and an older node would skip them. */
+  /** Returns those that were merged by override. An upgrade starts no backlog. */
   async #listMerged(prefix: string): Promise<ComparedPull[]> {
-    const { tables, roster, coverage } = this.#parts;
-    const cards = roster.members().flatMap(({ live, presence: { card } }) => (live ? card : []));
-    if (cards.some((card) => card.generals.length > 0 && !hasFeature(card, 'lateReviews'))) return [];
+    const { tables, coverage } = this.#parts;
     const merged = (await listMergedByOverride(tables, prefix)).filter(({ row }) => row.at >= coverage.startedAt);
     return merged.map(({ subject, row: { time, base, head } }) => ({
       subject,
@@ -305,7 +302,7 @@ export class RepositoryReconciler {
     const normalized = NORMALIZERS[feed.source](name, id, payload, options);
     if (normalized.status !== 'event' || tables.get('ids', id) !== undefined) return;
     const { data, ...envelope } = withKnownName(normalized.event, tables);
-    // `reviews.pauseAfterCommits` does not apply to the first review. compat: 0.2.0 needs `commits` omitted.
+    // `reviews.pauseAfterCommits` does not apply to the first review.
     const pullRequest = data.pullRequest && { ...data.pullRequest, ...(isFirst && { commits: undefined }) };
     // The forge has just been read, so this is newer than any event before it.
     const time = new Date(Math.max(Date.parse(envelope.time), row?.time ?? 0)).toISOString();

@@ -27,10 +27,7 @@ export const OUTCOMES: Projection = {
   project: byType({ outcomes: ({ record }, rows) => projectOutcomes(record, rows) }),
 };
 
-/**
- * An index of the few remarks with a proof, which are counted when they are read. compat: 0.2.0 rejects a row of
- * `outcomes` with further counts, so it would lose the sums after a downgrade.
- */
+/** An index of the few remarks with a proof, which are counted when they are read. */
 export const PROVED_REMARKS: Projection = {
   name: 'proved-remarks',
   version: 1,

@@ -1,7 +1,4 @@
-/**
- * compat: 0.2.0 writes tool results to checkpoints without `isError`, and recognises failures by these prefixes. So
- * `act.ts` must keep writing them.
- */
+/** compat: 0.2.0 wrote tool results to checkpoints without `isError`, so only these prefixes show a failure. */
 export function isLegacyFailureText(text: string): boolean {
   return /^(?:Refused|Failed):/.test(text);
 }

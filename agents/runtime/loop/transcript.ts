@@ -47,7 +47,7 @@ export const TranscriptSchema = z.object({
   writes: count,
   /** Number of tool results that were removed to free the context window. */
   dropped: count,
-  // compat: 0.2.0 requires the next two in the transcript of every agent. Only the default workflow uses them.
+  // Only the default workflow uses the next two.
   /** Earlier answers about the same subject, as known at the start. */
   memory: z.string(),
   /** The subject has an untrusted author, so tools may only read, regardless of who caused the event. */

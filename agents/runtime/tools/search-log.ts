@@ -40,7 +40,7 @@ const SEARCH_LOG = defineTool({
   },
 });
 
-/** The tool comes with `read_checks`. It is not in `TOOL_NAMES`, because older nodes reject a general that names it. */
+/** The tool comes with `read_checks`. A manifest cannot name it. */
 export function listLogTools({ task, allowed }: StepContext): ReadonlyMap<string, Tool<StepContext>> {
   return new Map(task.failedRun !== undefined && allowed.includes('read_checks') ? [['search_log', SEARCH_LOG]] : []);
 }

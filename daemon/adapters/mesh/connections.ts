@@ -3,6 +3,7 @@ import { errorMessage } from '#protocols/errors.ts';
 import { type PeerId, parsePeerId } from '#protocols/ids.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { type PeerOrgs, parseAgentOrg } from './peer-orgs.ts';
+import type { PeerVersions } from './peer-versions.ts';
 import { type ConnectionCandidate, findSurplusConnections, pickPreferredConnection } from './prefer-connection.ts';
 
 export type ConnectionEvent =
@@ -33,6 +34,8 @@ export interface ConnectionsParts {
   readonly runtime: Runtime;
   /** Default: every peer belongs to this org. */
   readonly orgs?: PeerOrgs;
+  /** Default: every peer is new enough. */
+  readonly versions?: PeerVersions;
 }
 
 /** How long a stream waits for the peer to name its org. */
@@ -43,6 +46,7 @@ export class Connections {
   readonly #self: PeerId;
   readonly #runtime: Runtime;
   readonly #orgs: PeerOrgs | undefined;
+  readonly #versions: PeerVersions | undefined;
   readonly #peers = new Map<PeerId, PeerState>();
   /** Called with `true` once the peer is admitted, or with `false` when its last connection closes. */
   readonly #waiting = new Map<PeerId, Set<(isAdmitted: boolean) => void>>();
@@ -52,7 +56,13 @@ export class Connections {
     this.#self = options.self;
     this.#runtime = parts.runtime;
     this.#orgs = parts.orgs;
+    this.#versions = parts.versions;
     parts.orgs?.onNamed((peer) => this.#admit(peer));
+    parts.versions?.onChange((peer) => {
+      if (!this.#versions?.isRefused(peer)) this.#admit(peer);
+      // A peer without a stored card is admitted before its version is known. Its next connection is not.
+      else if (this.isAdmitted(peer)) this.hangUp(peer, 'the version of the peer is too old');
+    });
   }
 
   /** Must be called before the node starts, or the first connections are missed. */
@@ -195,7 +205,7 @@ export class Connections {
 
   #admit(peer: PeerId): void {
     const state = this.#peers.get(peer);
-    if (state === undefined || state.admitted || !state.identified) return;
+    if (state === undefined || state.admitted || !state.identified || this.#versions?.isRefused(peer)) return;
     if (this.#orgs !== undefined && this.#orgs.getStatus(peer) !== 'own') return;
     state.admitted = true;
     this.#settle(peer, true);

@@ -168,7 +168,7 @@ export class Members {
 
   async #handleFailure(error: unknown, peer: PeerId, link: StreamLink | undefined): Promise<void> {
     const isRefused = hasCode(error, 'credential-refused');
-    // compat: 0.1.0 does not serve the protocol.
+    // A node that checks no credentials does not serve the protocol.
     const isUnsupported = error instanceof Error && error.name === 'UnsupportedProtocolError';
     const missed = (this.#missed.get(peer) ?? 0) + 1;
     this.#missed.set(peer, missed);
@@ -205,7 +205,7 @@ export class Members {
       check?.learn(frame.revocation).catch(warn);
     }
     // A node without its org's keys cannot verify the list, so it only reports the peer's reason.
-    // compat: 0.2.0 sends and compares this exact text, so it is part of the protocol.
+    // Nodes send and compare this exact text, so it is part of the protocol.
     const fix = frame.problem === NODE_REVOKED ? { fix: REVOKED_FIX } : {};
     const error = new MeshError('member-refused', { peer: sender, problem: frame.problem }, fix);
     const at = runtime.monotonic();

@@ -29,6 +29,7 @@ import { createNetworks, DEFAULT_NETWORKS, ROUTABLE } from './networks.ts';
 import { hasOnlyLoopback, OwnAddresses } from './own-addresses.ts';
 import { PeerConnector, type PeerConnectorParts } from './peer-connector.ts';
 import { PeerOrgs } from './peer-orgs.ts';
+import { PeerVersions } from './peer-versions.ts';
 import { pingPeer } from './ping.ts';
 import { Streams } from './streams.ts';
 
@@ -73,11 +74,8 @@ export interface MeshNodeParts {
   readonly discovery: Discovery;
   /** Discovery sources in addition to `join`. */
   readonly sources?: readonly AddressSource[];
-  /**
-   * Returns the org on a peer's stored card. compat: 0.1.0 does not name its org when it connects, and this saves
-   * waiting for its presence.
-   */
-  readonly orgOf?: (peer: PeerId) => string | undefined;
+  /** Returns the card of a peer in the logs. */
+  readonly findCard?: (peer: PeerId) => NodeCard | undefined;
   /** Checks the credentials of peers. Default: the org requires none. */
   readonly members?: MemberCheck;
 }
@@ -116,6 +114,8 @@ export interface MeshNode extends Mesh {
   adoptSecret(secret: string): void;
   /** Peers that are refused because they named another org. */
   foreign(): readonly ForeignPeer[];
+  /** Running nodes that are refused because their version is too old. */
+  tooOld(): readonly NodeCard[];
   /** Why another node refuses the credential of this one; undefined if none did in the last minute. */
   refusal(): { readonly message: string; readonly fix: string } | undefined;
   /** Why this node refuses the credential of a peer; undefined if it does not. */
@@ -143,6 +143,7 @@ class Libp2pNode implements MeshNode {
   readonly #parts: MeshNodeParts;
   readonly #admission: Admission;
   readonly #orgs: PeerOrgs;
+  readonly #versions: PeerVersions;
   readonly #connections: Connections;
   readonly #streams: Streams;
   readonly #gossip: Gossip;
@@ -170,8 +171,13 @@ class Libp2pNode implements MeshNode {
     const membership = { ...self, hasSecret: () => this.#secret !== undefined };
     const admission = new Admission(membership, { inbound, outbound, discovery, runtime, meter });
     const isProven = (peer: PeerId) => this.#members.isProven(peer);
-    const orgs = new PeerOrgs({ org: options.org }, { remembered: parts.orgOf, isProven });
-    const connections = new Connections(self, { runtime, orgs: options.org === undefined ? undefined : orgs });
+    const orgs = new PeerOrgs({ org: options.org }, { isProven });
+    const versions = new PeerVersions(parts);
+    const connections = new Connections(self, {
+      runtime,
+      versions,
+      orgs: options.org === undefined ? undefined : orgs,
+    });
     orgs.onNamed((peer, org) => {
       if (orgs.isOwn(org)) return admission.admitAgain(peer);
       admission.refuseForeign(peer, org);
@@ -195,6 +201,7 @@ class Libp2pNode implements MeshNode {
       },
     });
     this.#orgs = orgs;
+    this.#versions = versions;
     this.#admission = admission;
     this.#connections = connections;
     const reach = (peer: PeerId) => this.#connector.reach(peer);
@@ -203,7 +210,7 @@ class Libp2pNode implements MeshNode {
     const isRevoked = (peer: PeerId) => parts.members?.revocationOf(peer) !== undefined;
     this.#gossip = new Gossip(
       { ...self, floods },
-      { admission, orgs, isRevoked, streams: this.#streams, runtime, meter },
+      { admission, orgs, versions, isRevoked, streams: this.#streams, runtime, meter },
     );
     const identify = (connection: Connection) => this.#identify(connection);
     this.#repair = new GossipRepair({ connections, admission, runtime, meter, identify, gossip: this.#gossip });
@@ -351,6 +358,10 @@ class Libp2pNode implements MeshNode {
 
   foreign(): readonly ForeignPeer[] {
     return this.#admission.foreign();
+  }
+
+  tooOld(): readonly NodeCard[] {
+    return this.#versions.listRefused();
   }
 
   refusal() {

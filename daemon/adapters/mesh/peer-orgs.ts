@@ -7,8 +7,6 @@ export interface PeerOrgsOptions {
 }
 
 export interface PeerOrgsParts {
-  /** Returns the org that a peer named in an earlier boot, if it is known. */
-  readonly remembered?: (peer: PeerId) => string | undefined;
   /** Whether a peer has proven that it belongs to this org. Default: its claim is trusted. */
   readonly isProven?: (peer: PeerId) => boolean;
 }
@@ -26,15 +24,13 @@ const AGENT_PREFIX = 'mindmesh org=';
  */
 export class PeerOrgs {
   readonly #org: string | undefined;
-  readonly #remembered: NonNullable<PeerOrgsParts['remembered']>;
   readonly #isProven: NonNullable<PeerOrgsParts['isProven']>;
   readonly #named = new BoundedMap<PeerId, string>(MAX_PEERS);
   readonly #listeners: ((peer: PeerId, org: string) => void)[] = [];
 
-  constructor({ org }: PeerOrgsOptions, { remembered, isProven }: PeerOrgsParts = {}) {
+  constructor({ org }: PeerOrgsOptions, { isProven }: PeerOrgsParts = {}) {
     this.#org = org;
     this.#isProven = isProven ?? (() => true);
-    this.#remembered = remembered ?? (() => undefined);
   }
 
   /** Calls the listener each time a peer names its org. */
@@ -57,9 +53,7 @@ export class PeerOrgs {
     if (this.#org === undefined) return 'own';
     const named = this.#named.get(peer);
     if (named !== undefined && !this.isOwn(named)) return 'other';
-    // A node may have moved to this org since, so an old card can admit a peer but never reject one.
-    const isNamed = named !== undefined || this.#remembered(peer) === this.#org;
-    return isNamed && this.#isProven(peer) ? 'own' : 'unknown';
+    return named !== undefined && this.#isProven(peer) ? 'own' : 'unknown';
   }
 
   /** A peer has proven that it belongs to this org. */
@@ -73,7 +67,7 @@ export function formatAgentVersion(org: string): string {
   return `${AGENT_PREFIX}${encodeURIComponent(org)}`;
 }
 
-/** Returns the org in an `agentVersion`. compat: 0.1.0 sends none, and names its org only in its presence. */
+/** Returns the org in an `agentVersion`. */
 export function parseAgentOrg(agent: string | undefined): string | undefined {
   if (agent?.startsWith(AGENT_PREFIX) !== true) return undefined;
   try {

@@ -1,7 +1,5 @@
-import { loadCodeKey } from '#agents/develop/tables/code-key.ts';
 import { Permissions, type PermissionsParts } from '#agents/people/permissions.ts';
 import { asMeshError } from '#protocols/errors.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import { mayBuildIssues } from '#protocols/work/builders.ts';
 import type { ApproverOptions, PeopleOptions } from '#roles/policy/approvers.ts';
 import { toMentionedLogin } from '#roles/policy/mentions.ts';
@@ -34,7 +32,6 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
   const isOwn = (account: string) =>
     isSelf(account) === true || never.has(account) || never.has(splitAccount(account).login);
   const isAskable = (account: string) => {
-    if (!canAllAnswerMentions(core)) return false;
     const { prefix, login } = splitAccount(account);
     const own = logins.get(prefix)?.();
     return own === undefined ? undefined : toMentionedLogin(own) === login;
@@ -47,29 +44,6 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
     isSelf: (account) => isSelf(account.toLowerCase()),
     isAskable: (account) => isAskable(account.toLowerCase()),
     isAlways: (account) => always.has(account.toLowerCase()),
-  };
-}
-
-/** Checks all nodes that answer questions, because any of them may get the task. */
-function canAllAnswerMentions({ card: { org }, roster }: Core): boolean {
-  const cards = roster.members().flatMap(({ live, presence: { card } }) => (live && card.org === org ? card : []));
-  // compat: 0.2.0 answers questions, but not mentions.
-  return cards.every((card) => card.answersQuestions !== true || hasFeature(card, 'mentions'));
-}
-
-/**
- * Returns the org's key for approval codes; undefined while the org has a live orchestrator that knows only text
- * hashes.
- */
-export function createCodeKeyLoader({ card, roster, store }: Core): () => Promise<string | undefined> {
-  return async () => {
-    const orchestrators = roster
-      .members()
-      .filter(({ live, presence }) => live && presence.card.org === card.org)
-      .filter(({ presence }) => presence.card.roles.includes('orchestrator'));
-    // compat: 0.1.0 knows only text hashes.
-    const allKnowCodes = orchestrators.every(({ presence }) => presence.card.knowsCodes === true);
-    return allKnowCodes ? loadCodeKey(store.tables) : undefined;
   };
 }
 

@@ -50,6 +50,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       .links()
       .flatMap(({ peer, unreachedSince: since, problem = '' }) => (since ? [{ peer, since, problem }] : [])),
     unlisted: mesh.strangers(),
+    tooOld: mesh.tooOld(),
     rejections: listRejections(core),
     unproven: listUnproven(core),
     isUnproven: roster.unproven().some(({ peer }) => peer === card.peer),

@@ -30,14 +30,14 @@ export function digestSharedSettings(
  * @param generals the Markdown generals in `node.generalsDir`
  */
 export function digestRoutes({ routes, routing, alerts }: Config, generals: readonly GeneralDefinition[] = []): string {
-  // compat: 0.2.0. Defaults are omitted, so that older nodes compute the same digest.
+  // Defaults are omitted, so that a new key with its default leaves the digest equal on all versions.
   const clusterLabel = alerts.clusterLabel === DEFAULT_CLUSTER_LABEL ? [] : [alerts.clusterLabel];
   const reviewers = routing.reviewers === 'one' ? [{ reviewers: routing.reviewers }] : [];
   const files = generals.map(({ manifest, routes }) => [manifest.name, manifest.output, routes.map(withCatchUp)]);
   return digestSettings([routes, routing.defaults, routing.unrouted, ...clusterLabel, ...reviewers, ...files]);
 }
 
-/** compat: 0.3.0 computes the digest with its default. */
+/** A schedule has the same digest whether its default is written out or not. */
 function withCatchUp({ schedule, ...route }: { readonly schedule?: RouteSchedule }): object {
   return { ...route, schedule: schedule && { ...schedule, catchUp: schedule.catchUp ?? MIN_CATCH_UP_MS } };
 }

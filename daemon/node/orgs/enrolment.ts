@@ -4,7 +4,6 @@ import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '#protoco
 import { MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { toEnrolmentPort, type Welcome } from '#protocols/orgs/enrolment.ts';
-import { hasFeature } from '#protocols/presence.ts';
 import type { CredentialHolder } from '#roles/ports/orgs/credentials.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { Issuer, type PodReview } from '../../adapters/credentials/issuer.ts';
@@ -84,7 +83,7 @@ function listWitnesses(returning: PeerId, { roster, card, mesh, isReady }: Core)
       { fix: 'Wait: the node asks again.' },
     );
   const others = roster.members().filter(({ peer, live }) => live && peer !== card.peer && peer !== returning);
-  return others.flatMap(({ peer, presence }) => (hasFeature(presence.card, 'returns') ? [peer] : []));
+  return others.map(({ peer }) => peer);
 }
 
 /**

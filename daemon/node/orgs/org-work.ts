@@ -114,7 +114,6 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
     },
     ask: (question, context: Parameters<typeof requireApproval>[1]) => requireApproval(question, context, logs),
   });
-  const readsDiffs = (org: string, name: string): boolean => lendable.readsDiffs(org, name);
   const own = [...card.generals];
   let others: readonly LendableGeneral[] = [];
   let offers: readonly OfferedGeneral[] = [];
@@ -129,7 +128,6 @@ export function composeOrgWork(core: OrgWorkCore, parts: OrgWorkParts): OrgWork 
           ...parts,
           undecided,
           pauses,
-          readsDiffs,
           redact: core.redact,
           blobs: core.blobs,
         },

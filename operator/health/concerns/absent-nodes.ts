@@ -33,14 +33,12 @@ export function listAbsentNodes(facts: ConcernFacts): KnownNode[] {
 }
 
 function findAbsences(facts: ConcernFacts) {
-  const { self, listed, members, uptimeMs, awaited, known = [], unlisted = [] } = facts;
+  const { self, listed, members, uptimeMs, awaited, known = [], unlisted = [], tooOld = [] } = facts;
   // Until then, peers may be on their way, and so may their goodbyes.
   const isSettled = uptimeMs >= GRACE_INTERVALS * presenceIntervalMs(members.length) && awaited === undefined;
-  const isRunning = ({ card, state }: KnownNode) => state === 'live' || unlisted.some(({ peer }) => peer === card.peer);
-  const isListed = ({ card }: KnownNode) => listed.some(({ peer }) => peer === card.peer);
-  const isMissed = (node: KnownNode) =>
-    node.state === 'silent' ||
-    (isSettled && (node.state === 'missing' || (node.state === 'unknown' && isListed(node))));
+  const isRunning = ({ card, state }: KnownNode) =>
+    state === 'live' || [...unlisted, ...tooOld].some(({ peer }) => peer === card.peer);
+  const isMissed = (node: KnownNode) => node.state === 'silent' || (isSettled && node.state === 'missing');
 
   const ofOrg = known.filter(({ card }) => card.org === self.org);
   const replaced = findReplacedNodes(ofOrg);
@@ -58,7 +56,7 @@ function findAbsences(facts: ConcernFacts) {
     return first === undefined ? [] : [{ name, first, others }];
   });
   const silent = clusters.flatMap(({ isDown, silent }) => (isDown ? [] : silent));
-  const met = new Set([...members, ...known.map(({ card }) => card)].map(({ peer }) => peer));
+  const met = new Set([...members, ...tooOld, ...known.map(({ card }) => card)].map(({ peer }) => peer));
   const unmet = isSettled ? listed.filter(({ peer }) => !met.has(peer)) : [];
   return { lost, silent, unmet };
 }

@@ -88,6 +88,8 @@ export interface ConcernFacts {
   readonly unreached?: readonly { readonly peer: PeerId; readonly since: number; readonly problem: string }[];
   /** Nodes that members know but that are missing from this node's peer list. */
   readonly unlisted?: readonly NodeCard[];
+  /** Running nodes that are refused because their version is too old. */
+  readonly tooOld?: readonly NodeCard[];
   /** Peers that run, but end each connection: during the handshake, or after it. */
   readonly rejections?: readonly { readonly peer: PeerId; readonly stage: 'handshake' | 'admission' }[];
   /** Nodes that are not in the roster because this node refuses their credential, with the reason. */

@@ -34,6 +34,7 @@ import {
   checkRejections,
   checkSettingsDrift,
   checkShutdown,
+  checkTooOldNodes,
   checkUndeliveredWork,
   checkUnlistedNodes,
 } from './mesh.ts';
@@ -57,7 +58,6 @@ import { checkBallast, checkDiskSpace, checkLogs, checkReadiness, checkStoreDama
 import {
   checkContestedBranches,
   checkDeadLetters,
-  checkFailingGenerals,
   checkLimitedAlerts,
   checkMissingOrchestrator,
   checkOldestOpenEvent,
@@ -151,6 +151,7 @@ const NODE_CHECKS: Checks = {
 /** Every node detects these from its roster and connections. They come first, because they explain many others. */
 const ROSTER_CHECKS: Checks = {
   shutdown: checkShutdown,
+  'too-old': checkTooOldNodes,
   rejections: checkRejections,
   'absent-nodes': checkAbsentNodes,
   'clock-drift': checkClockDrift,
@@ -165,7 +166,6 @@ const WORK_CHECKS: Checks = {
   'contested-branches': checkContestedBranches,
   'stranded-runs': checkStrandedRuns,
   'unavailable-services': checkUnavailableServices,
-  'failing-generals': checkFailingGenerals,
   'postponed-tasks': checkPostponedTasks,
   'dead-letters': checkDeadLetters,
   'limited-alerts': checkLimitedAlerts,

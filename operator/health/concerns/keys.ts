@@ -14,10 +14,7 @@ export function checkRefusedKeys({ self, refusedKeys: refused = [] }: ConcernFac
     const concern = error(about, `${service} rejects the key in ${origin}: ${refusal}`, replaceKeyFix(origin));
     // With two forges, the other one may have problems of its own.
     const reads = self.asksGitHub && self.forges?.length ? [] : ['polls', 'sweeps', 'reconciliation'];
-    const calls =
-      about === 'model'
-        ? [CONCERN_IDS.failedModelCall]
-        : [...reads, `publishing/${about}`, 'failing-work', 'failing-generals'];
+    const calls = about === 'model' ? [CONCERN_IDS.failedModelCall] : [...reads, `publishing/${about}`, 'failing-work'];
     const explains = [...calls, `unavailable-services/${about}`, 'stalled-reviews', 'oldest-open-event'];
     return { ...withSubject(service, concern), explains };
   });
@@ -54,8 +51,7 @@ export function checkExpiringKeys({ expiringKeys: expiring = [] }: ConcernFacts)
 export function checkGitHubCredentials({ self, members, servesGitHub }: ConcernFacts): Concern[] {
   if (!servesGitHub || usesOnlyGitea({ self, members })) return [];
   const withoutCredential = members
-    // compat: 0.1.0. Nodes that announce no health may not announce their credential either.
-    .filter(({ live, presence }) => live && !presence.draining && presence.health !== undefined)
+    .filter(({ live, presence }) => live && !presence.draining)
     .map(({ presence }) => presence.card)
     .filter(({ org, asksGitHub, generals }) => org === self.org && !asksGitHub && generals.some(needsForge));
   if (withoutCredential.length === 0) return [];
@@ -93,14 +89,7 @@ export function checkPermissionLookups({ self, members, servesGitHub, revocation
 export function checkGiteaCredentials({ self, members }: ConcernFacts): Concern[] {
   const hosts = self.roles.includes('aggregator') ? (self.forges ?? []) : [];
   const cards = members.flatMap(({ live, presence: { card } }) => (live && card.org === self.org ? [card] : []));
-  return hosts.flatMap((host) => [...checkOlderOrchestrators(host, cards), ...checkServedGenerals(host, cards)]);
-}
-
-// compat: 0.1.0 knows only GitHub.
-function checkOlderOrchestrators(host: string, cards: readonly NodeCard[]): Concern[] {
-  const names = cards.filter(({ forges, roles }) => !forges && roles.includes('orchestrator')).map(({ name }) => name);
-  const problem = `orchestrators of an older version cannot process events from ${host}: ${names.sort().join(', ')}`;
-  return names.length === 0 ? [] : [error('gitea', problem, 'Upgrade these nodes. See docs/running.md.')];
+  return hosts.flatMap((host) => checkServedGenerals(host, cards));
 }
 
 function checkServedGenerals(host: string, cards: readonly NodeCard[]): Concern[] {

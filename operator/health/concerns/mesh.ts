@@ -1,6 +1,7 @@
 import type { Concern } from '#protocols/api/operator.ts';
 import { ROLES } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
+import { OLDEST_PEER_VERSION } from '#protocols/presence.ts';
 import { type ConcernFacts, error, STARTUP_GRACE_MS, warning, withTagAdvice } from './concern.ts';
 
 /**
@@ -60,6 +61,18 @@ export function checkRejections({ self, members, rejections = [], refusal, uptim
           `Add ${self.peer} to mesh.peers on that node, and restart it. If it is listed, that node’s log has the reason.`,
         );
   });
+}
+
+export function checkTooOldNodes({ self, tooOld = [] }: ConcernFacts): Concern[] {
+  return tooOld.map(({ name, version }) => ({
+    ...error(
+      'mesh',
+      `node ${name} is refused: it runs version ${version}, and ${self.version} works only with ${OLDEST_PEER_VERSION} or later`,
+      `Upgrade ${name} to ${OLDEST_PEER_VERSION} or ${self.version}, or stop it. It keeps its data, and rejoins by itself. CHANGELOG.md has the steps.`,
+    ),
+    id: name,
+    explains: ['isolation', 'rejections'],
+  }));
 }
 
 export function checkRefusedInvitees({ refusedInvitees = [] }: ConcernFacts): Concern[] {

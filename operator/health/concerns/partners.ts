@@ -41,15 +41,14 @@ export function checkPartnerQuotas({ partners }: Pick<ConcernFacts, 'partners'>)
   });
 }
 
-/** A partner that dials in needs only one of our orchestrators. compat: 0.1.0 does not report its connections. */
+/** A partner that dials in needs only one of our orchestrators. */
 export function isConnectedElsewhere(
   { name, hasAddresses, obstacles }: PartnerState,
   members: readonly Member[],
 ): boolean {
   if (hasAddresses || obstacles.some(({ cause }) => cause === 'credential')) return false;
   return members.some(
-    ({ live, presence: { card, partners, health } }) =>
-      live && card.roles.includes('orchestrator') && (partners?.includes(name) ?? health === undefined),
+    ({ live, presence: { card, partners } }) => live && card.roles.includes('orchestrator') && partners?.includes(name),
   );
 }
 

@@ -37,15 +37,8 @@ function explainHold(
       `To unblock retention, ${resolution}.`,
     ];
   }
-  if (hold.by === 'cut-off') {
-    const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${resolution}.`;
-    return [`${item} is pending, and this node is cut off from its peers or from every orchestrator`, fix];
-  }
-  const names = formatNames(hold.peers);
-  return [
-    `${item} is pending, and deleting older records would lose it on ${names} (older version)`,
-    `Upgrade ${names}, or ${resolution}.`,
-  ];
+  const fix = `Start an orchestrator, or fix the connection to the other nodes, or ${resolution}.`;
+  return [`${item} is pending, and this node is cut off from its peers or from every orchestrator`, fix];
 }
 
 /** Returns the item's name, and how a person resolves it. */
@@ -64,6 +57,6 @@ function describeItem(item: WaitingItem): readonly [name: string, resolution: st
     case 'conversation':
       return [`the conversation on ${item.subject}`, 'close the issue'];
     case 'row':
-      return [item.name, 'start an orchestrator of this version, which copies it'];
+      return [item.name, 'start an orchestrator, which copies it'];
   }
 }

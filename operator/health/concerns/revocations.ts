@@ -6,7 +6,7 @@ import { type ConcernFacts, type RevocationFacts, warning } from './concern.ts';
 /** Whether a live node admits nodes that this one has revoked (T2). */
 export function isMissingRevocations({ live, presence }: Member, { digest, isRequired }: RevocationFacts): boolean {
   if (digest === undefined || !live || presence.draining) return false;
-  // compat: 0.1.0 announces no digest. Where credentials are required, it has the keys and rejects revoked nodes too.
+  // Where credentials are required, every node has the org's keys, so one without a digest is about to get the list.
   return presence.revoked === undefined ? !isRequired : presence.revoked !== digest;
 }
 

@@ -107,7 +107,7 @@ export function checkSilentServices({ serviceBacklogs = [], endpointOutages }: C
 
 export function checkDisabledEffects({ unposted = [] }: ConcernFacts): Concern[] {
   return unposted.flatMap(({ forge, effects, problem, fix, isWanted }) => {
-    // compat: 0.3.0 has one such concern, whose id names no subject.
+    // Chat channels remember the ids of posted problems, so the one for findings must stay without a suffix.
     const id = effects === FINDINGS ? undefined : effects.join('-');
     return isWanted ? { ...warning((forge === GITHUB_FORGE ? GITHUB : GITEA).source, problem, fix), id } : [];
   });

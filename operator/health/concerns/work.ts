@@ -96,7 +96,7 @@ export function checkStrandedRuns({ strandedRuns = [] }: ConcernFacts): Concern[
     warning(
       'runs',
       `run ${run} has no job and holds its branch, because its general has not requested the next attempt`,
-      `\`mindmesh tasks\` names the node of its task. Start that node, or upgrade it if \`mindmesh peers\` shows a version before 0.3.0. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
+      `\`mindmesh tasks\` names the node of its task. Start that node. To release the branch instead, run \`mindmesh runs cancel ${run}\`.`,
     ),
   );
 }
@@ -146,18 +146,6 @@ export function checkPostponedTasks({ waiting = [] }: ConcernFacts): Concern[] {
     const { message, notBefore = 0 } = tasks[0] ?? {};
     const text = `${plural(tasks.length, 'task is', 'tasks are')} postponed until ${formatTime(notBefore)}: ${message}`;
     return { ...warning('work', text, fix), id: computeDigest([fix], 8), explains: ['oldest-open-event'] };
-  });
-}
-
-// compat: 0.4.0 pauses a general after several failed tasks, without naming a service.
-export function checkFailingGenerals(facts: ConcernFacts): Concern[] {
-  const failing = listPausedGenerals(facts).filter(({ service }) => service === undefined);
-  return [...Map.groupBy(failing, ({ general }) => general)].map(([general, paused]) => {
-    const since = formatTime(Math.min(...paused.map((each) => each.since)));
-    const nodes = paused.map(({ node }) => node).join(', ');
-    const problem = `${general} has failed several times in a row on ${nodes} since ${since}: ${describeWaiting(paused, facts)}`;
-    const fix = 'One task per minute is retried until one succeeds. Run `mindmesh tasks` to see the errors.';
-    return warning('work', problem, fix);
   });
 }
 

@@ -17,9 +17,9 @@ const MAX_SCANNED_EVENTS = 2_000;
  * not wait. Only those that could join the thread of earlier ones wait long.
  */
 export async function getDecisionWaitMs(opening: AlertSummary, scope: MessageScope): Promise<number | undefined> {
-  const { sharesThreads, expectsDecisions, tables, now } = scope;
+  const { expectsDecisions, tables, now } = scope;
   const { eventId, at } = opening.row;
-  if (!sharesThreads || !expectsDecisions || hasOwnThread(eventId, scope)) return undefined;
+  if (!expectsDecisions || hasOwnThread(eventId, scope)) return undefined;
   // The clock of the node that received the event may be ahead.
   if (Math.abs(now - at) >= INCIDENT_WAIT_MS) return undefined;
   if (listRecordPositions(eventId, tables, { types: ['distribution'] }).length > 0) return undefined;

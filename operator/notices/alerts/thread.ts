@@ -42,15 +42,15 @@ export function findThreadId(row: EventRow, group: readonly EventRow[], scope: M
   return row.eventId;
 }
 
-function getIncident({ eventId }: EventRow, { sharesThreads, tables }: MessageScope): EventId | undefined {
-  return sharesThreads ? getAlertDecision(eventId, tables)?.incident : undefined;
+function getIncident({ eventId }: EventRow, { tables }: MessageScope): EventId | undefined {
+  return getAlertDecision(eventId, tables)?.incident;
 }
 
 /** Returns the notifications of a thread, oldest first. */
 export async function loadThread(id: EventId, scope: MessageScope): Promise<readonly ThreadMember[]> {
   const { tables } = scope;
   const first = getEventRow(id, tables);
-  const decided = scope.sharesThreads ? await loadIncident(id, tables) : [];
+  const decided = await loadIncident(id, tables);
   const groups = await loadSubjectRows(
     [...decided, ...(first ? [first] : [])].map(({ subject }) => subject),
     scope,

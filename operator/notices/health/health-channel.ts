@@ -2,7 +2,7 @@ import { sleep } from '#lib/sleep.ts';
 import { sharedKey } from '#protocols/effects/effects.ts';
 import type { PostedProblem } from '#protocols/effects/posted-problem.ts';
 import { asMeshError } from '#protocols/errors.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
 import type { ConvergingAdapter } from '#roles/ports/effects.ts';
@@ -105,8 +105,7 @@ export class HealthChannel {
 
   #listPosters(): Member[] {
     const { id, self } = this.#options;
-    const isPoster = (card: NodeCard) =>
-      card.org === self.org && card.notices?.includes(id) && hasFeature(card, 'healthNotices');
+    const isPoster = (card: NodeCard) => card.org === self.org && card.notices?.includes(id);
     return this.#parts.roster.members().filter(({ presence }) => isPoster(presence.card));
   }
 

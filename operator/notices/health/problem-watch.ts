@@ -36,7 +36,7 @@ export class ProblemWatch {
   observe(concerns: readonly Concern[], now: number): void {
     if (now < this.#now) this.#episodes.clear();
     [this.#concerns, this.#now, this.#startedAt] = [concerns, now, Math.min(now, this.#startedAt)];
-    // compat: 0.2.0 announces no ids.
+    // The notice that a node has more problems than it can announce has no id.
     const groups = Map.groupBy(concerns, ({ id, level, about }) => id ?? `${level}/${about}`);
     if (groups.size > MAX_PROBLEMS) groups.set(OVERFLOW.id, [OVERFLOW]);
     this.#problems = new Map(

@@ -13,8 +13,6 @@ export interface SharedDiffParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
   /** Absent: no diff is shared. */
   readonly loadChange?: ChangeLoader;
-  /** Whether a partner's general reads diffs. Default: no. compat: 0.1.0 rejects an offer with a diff. */
-  readonly readsDiffs?: (org: string, general: string) => boolean;
   readonly redact: Redact;
 }
 
@@ -46,7 +44,6 @@ export async function loadDiffAttachment(request: DiffRequest, parts: SharedDiff
   const withhold = (problem: string): DiffAttachment => ({ gap: { state: 'not-done', cause: 'diff', problem } });
   const now = parts.policy.share(org, general, change.current);
   if (!now.allowed || now.diff !== true) return withhold('orgs.yaml no longer shares the diff of this pull request');
-  if (parts.readsDiffs?.(org, general) !== true) return withhold(`${org} runs an older version that cannot read diffs`);
   const room = Math.min(SHARED_DIFF_LIMITS.bytes, SHARED_DIFF_LIMITS.eventBytes - jsonByteLength(shared.event));
   return { ...packDiff(change.files, room, parts.redact), head: change.head };
 }

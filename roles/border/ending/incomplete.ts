@@ -1,18 +1,11 @@
 import type { BorderResult } from '#protocols/orgs/border.ts';
-import { formatCause } from '#protocols/work/incomplete.ts';
-import type { Answer, Incomplete } from '#protocols/work/result.ts';
+import type { Incomplete } from '#protocols/work/result.ts';
 
 type SignedIncomplete = NonNullable<BorderResult['incomplete']>;
 
 /** Returns what the other org may know about a gap. The underlying problem may name this org's services and budgets. */
 export function toSignedIncomplete({ state, cause, unread }: Incomplete): SignedIncomplete {
   return { state, cause, ...(unread && { unread: { files: unread.files, of: unread.of } }) };
-}
-
-/** compat: 0.1.0. Older nodes read only the answer, and would mistake a fixed-rules answer for the requested work. */
-export function withCause(answer: Answer, incomplete: Incomplete | undefined): Answer {
-  if (incomplete?.state !== 'not-done') return answer;
-  return { ...answer, summary: `Not done, because ${formatCause(incomplete)}. ${answer.summary}` };
 }
 
 /**

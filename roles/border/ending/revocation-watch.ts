@@ -77,7 +77,7 @@ export class RevocationWatch {
     this.#parts.cancelled?.();
   }
 
-  /** compat: 0.1.0. Older nodes report no digest. While one is present, only a change that this node saw counts. */
+  /** A node that is starting reports no digest. While one is present, only a change that this node saw counts. */
   #isAgreed(): boolean {
     const own = this.#parts.digest();
     return this.#parts.members().every(({ peer, live, presence: { card, health } }) => {

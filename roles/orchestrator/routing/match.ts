@@ -2,10 +2,11 @@ import { NEED_LABELS } from '#protocols/display/capability-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind, GENERALS, hasTrait } from '#protocols/generals.ts';
 import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
-import { listExclusions } from '#protocols/repositories/review-defaults.ts';
 import { meetsNeed } from '#protocols/work/capabilities.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
+import { canAnswerQuestions } from '../../policy/question.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { findNeededAbility, type TaskNeeds } from './needs.ts';
+import type { TaskNeeds } from './needs.ts';
 import { isLive, type Offering, preferTools, requireModel } from './offering.ts';
 
 interface MatchTerms {
@@ -17,9 +18,6 @@ interface MatchTerms {
 }
 
 const BUILT_IN_REVIEWERS = GENERALS.map(({ name }) => name).filter((name) => hasTrait(name, 'reviews-commits'));
-
-/** Continues "is missing". */
-const UNANNOUNCED_SANDBOX = 'a version that announces its sandbox';
 
 /**
  * Compares what a task needs with what each node has (W13). Omits the nodes that cannot read the task, and marks those
@@ -34,34 +32,15 @@ export function matchNodes(
   const known = needs?.isOnPull ? listOfferingsForPull(general, needs, isPlaced, view) : view.offerings(general);
   const host = parseForgeHost(subject);
   // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.
-  const onHost = host && view.isForgeHost(host) ? known.filter((each) => meetsNeed(each, 'forge', host)) : known;
-  const all = needs?.lacksRepository ? onHost : omitOlderNodes(onHost, needs, view);
+  const all = host && view.isForgeHost(host) ? known.filter((each) => meetsNeed(each, 'forge', host)) : known;
   const mark = (able: readonly Offering[]) => (needs === undefined ? able : markUnfit(able, needs, view.org));
-  const ability = findNeededAbility(id, general, isQuestion, needs);
-  if (ability === 'proposals') {
-    const marked = markNonBuilders(all, needs);
-    // A placed task falls back to marked nodes.
-    return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
-  }
-  const able = mark(all.filter(({ abilities }) => ability === undefined || abilities.includes(ability)));
   // Questions are about what a cluster's tools can see, so nodes without tools answer only if no other node can.
-  return ability === 'asking' ? preferTools(able, view.org) : able;
-}
-
-/**
- * A node that ignores the defaults for all repositories gets no task in a repository if they exclude files. Other
- * defaults only keep it from reviews that a newer node can do.
- */
-function omitOlderNodes(
-  offerings: readonly Offering[],
-  needs: TaskNeeds | undefined,
-  view: ClusterView,
-): readonly Offering[] {
-  const newer = offerings.filter(({ abilities }) => abilities.includes('defaults'));
-  if (newer.length === offerings.length) return offerings;
-  const defaults = view.reviewDefaults;
-  const prefersNewer = defaults.length > 0 && needs?.isOnPull && newer.some((each) => isLive(each, view.org));
-  return prefersNewer || listExclusions(defaults).length > 0 ? newer : offerings;
+  if (isQuestionSubject(id)) return preferTools(mark(all), view.org);
+  if (isQuestion && canAnswerQuestions(general)) return mark(all.filter((each) => each.answersQuestions));
+  if (needs?.proposal === undefined) return mark(all);
+  const marked = markWithoutWaiver(all, needs);
+  // A placed task falls back to marked nodes.
+  return mark(isPlaced ? marked.filter(({ missing }) => missing === undefined) : marked);
 }
 
 /**
@@ -89,13 +68,11 @@ function listOfferingsForPull(general: string, task: TaskNeeds, isPlaced: boolea
 }
 
 /** Marks the nodes that would not build a proposal. If no node has the waiver any more, any of them reports that. */
-function markNonBuilders(offerings: readonly Offering[], needs: TaskNeeds | undefined): readonly Offering[] {
-  const builders = offerings.filter(({ abilities }) => abilities.includes('proposals'));
-  const waiving = builders.filter((each) => needs?.proposal?.isWaivedBy(each));
-  return offerings.map((each) => {
-    if (!builders.includes(each)) return { ...each, missing: 'a version that implements briefs' };
-    return waiving.length === 0 || waiving.includes(each) ? each : { ...each, missing: 'an entry in approvals.waive' };
-  });
+function markWithoutWaiver(offerings: readonly Offering[], { proposal }: TaskNeeds): readonly Offering[] {
+  const waiving = offerings.filter((each) => proposal?.isWaivedBy(each));
+  return offerings.map((each) =>
+    waiving.length === 0 || waiving.includes(each) ? each : { ...each, missing: 'an entry in approvals.waive' },
+  );
 }
 
 /**
@@ -125,15 +102,11 @@ function findUnfit(pool: readonly Offering[], task: TaskNeeds, org: string): Rea
       (need === 'sandbox' && task.isProof && each.hasProofSandbox) || meetsNeed(each, need, task.forge);
     // An alert may be about the very outage of its cluster. A model answers now, and the cluster follows up.
     const counts = (each: Offering) => !(isLocalAlert && need === 'tools') || isLive(each, org);
-    const isAvailable = fit.some((each) => isMet(each) === true && counts(each));
-    // compat: 0.2.0 may have a sandbox without announcing it. No task waits for that chance.
-    const unsure = need === 'sandbox' ? fit.filter((each) => isMet(each) === undefined) : [];
-    if (!isAvailable && !unsure.some((each) => isLive(each, org))) continue;
+    if (!fit.some((each) => isMet(each) === true && counts(each))) continue;
     for (const each of fit) if (isMet(each) === false) unfit.set(each, NEED_LABELS[need]);
-    if (isAvailable) for (const each of unsure) unfit.set(each, UNANNOUNCED_SANDBOX);
     fit = fit.filter((each) => !unfit.has(each));
   }
-  if (task.writesIssue && fit.some(({ abilities }) => abilities.includes('issues')))
-    for (const each of fit) if (!each.abilities.includes('issues')) unfit.set(each, 'effects.issues');
+  if (task.writesIssue && fit.some((each) => each.writesIssues))
+    for (const each of fit) if (!each.writesIssues) unfit.set(each, 'effects.issues');
   return unfit;
 }

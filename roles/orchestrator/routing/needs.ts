@@ -1,8 +1,6 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
-import type { EventId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
-import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import {
   type GeneralFacts,
   type Need,
@@ -11,18 +9,16 @@ import {
   WORK_NEEDS,
   type WorkKind,
 } from '#protocols/work/capabilities.ts';
-import { isQuestionSubject } from '#protocols/work/question.ts';
 import { isWaiverEvent } from '#protocols/work/waiver.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
 import { asksForProofs } from '../../policy/proof.ts';
-import { canAnswerQuestions } from '../../policy/question.ts';
 import { parseReviewCommand, parseReviewRetry } from '../../policy/review.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { isBackgroundWork } from '../../replica/queries/background-work.ts';
 import { getVerdict, isAboutProposal, matchesWaiver } from '../../replica/queries/proposals.ts';
 import { lookupEventPull } from '../../replica/tables/developed-pulls.ts';
-import type { Ability, Assets } from './assets.ts';
+import type { Assets } from './assets.ts';
 
 /** What a node must have for a task (W13). */
 export interface TaskNeeds {
@@ -33,8 +29,6 @@ export interface TaskNeeds {
   /** Clusters that an alert or a person names. Each does the work with the best node that it has. */
   readonly namedClusters: readonly string[];
   readonly isAlert: boolean;
-  /** No default for repositories applies to the task. */
-  readonly lacksRepository?: boolean;
   /** The event is about an open pull request. */
   readonly isOnPull: boolean;
   readonly isProof: boolean;
@@ -70,7 +64,6 @@ export function deriveNeeds(event: MeshEvent, general: string, context: NeedsCon
     forge: parseForge(event.repository),
     namedClusters,
     isAlert,
-    lacksRepository: isAlert || event.repository === '',
     isOnPull: isOnOpenPull(event),
     isProof,
     proposal: develops && !isProof && isAboutProposal(event, tables) ? deriveProposalNeeds(event, tables) : undefined,
@@ -111,21 +104,4 @@ function deriveProposalNeeds(event: MeshEvent, tables: Tables): ProposalNeeds {
   return {
     isWaivedBy: (node) => text !== undefined && !getVerdict(text, tables) && matchesWaiver(node, text, tables),
   };
-}
-
-/**
- * Returns the ability without which a node cannot read a task. This works before the event has arrived.
- * @param isQuestion the event is a question on a pull request
- */
-export function findNeededAbility(
-  id: EventId,
-  general: string,
-  isQuestion = false,
-  needs?: TaskNeeds,
-): Ability | undefined {
-  if (isQuestionSubject(id)) return 'asking';
-  if (isQuestion && canAnswerQuestions(general)) return 'answers';
-  if (needs?.proposal !== undefined) return 'proposals';
-  if (needs?.isProof) return 'proofs';
-  return parseRequestingOrg(id) === undefined ? undefined : 'lentWork';
 }

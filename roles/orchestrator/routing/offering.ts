@@ -49,10 +49,7 @@ export interface Offering extends Assets {
 export function findUnavailableReason(offering: Offering, org: string): string | undefined {
   if (offering.org !== org) return `in another org: ${offering.org}`;
   if (offering.status === 'inactive') return `inactive: disabled by an operator in ${offering.cluster}`;
-  if (offering.lackedModel !== undefined)
-    return offering.models
-      ? `missing the model ${offering.lackedModel}`
-      : 'running an older version without route variants';
+  if (offering.lackedModel !== undefined) return `missing the model ${offering.lackedModel}`;
   if (offering.missing !== undefined) return `missing ${offering.missing}`;
   switch (offering.state) {
     case 'away':

@@ -47,7 +47,7 @@ export function nameRules(rules: readonly FileRule[], prefix = 'route'): (FileRu
 }
 
 export function toRoute(rule: FileRule & { readonly name: string }): Route {
-  // compat: 0.2.0. Only a route that it would reject follows incidents by default.
+  // Only a route that selects alerts by their labels follows incidents by default.
   const incidents = rule.incidents ?? (rule.match?.alertLabels && 'on');
   return {
     name: rule.name,

@@ -34,8 +34,7 @@ const AT = borrowedName('', '');
 /** Whether some node can turn a question into work. */
 export function canRouteQuestions({ org, members }: Pick<DirectoryFacts, 'org' | 'members'>): boolean {
   return members.some(
-    ({ live, presence: { card } }) =>
-      live && card.org === org && card.knowsAsking === true && card.roles.includes('orchestrator'),
+    ({ live, presence: { card } }) => live && card.org === org && card.roles.includes('orchestrator'),
   );
 }
 
@@ -61,13 +60,16 @@ export function listAddressees({ org, members, cards, isDisabled }: DirectoryFac
     );
   const groups = [...Map.groupBy(offers, ({ key }) => key)].sort(([a], [b]) => compareText(a, b));
   return groups.flatMap(([, group]): Addressee[] => {
-    const able = group.filter(({ card, live }) => live && card.knowsAsking === true);
+    const able = group.filter(({ live }) => live);
     const [first] = [...able, ...group];
     if (first === undefined) return [];
     const { addressee } = first;
     const isOff = able.length > 0 && able.every(({ card }) => isDisabled(card.cluster, addressee.general));
-    const absence = group.some(({ live }) => live) ? 'its nodes run an older version' : 'none of its nodes is live';
-    const obstacle = isOff ? 'an operator has disabled it' : able.length === 0 ? absence : undefined;
+    const obstacle = isOff
+      ? 'an operator has disabled it'
+      : able.length === 0
+        ? 'none of its nodes is live'
+        : undefined;
     if (addressee.partner !== undefined) return [{ ...addressee, tools: [], obstacle }];
     const tools = [...new Set(able.flatMap(({ card }) => card.tools ?? []))];
     // A question waits for a node of its cluster that is down (W13).

@@ -47,7 +47,7 @@ export function readPolicy(text: string, { file, self }: ReadPolicyOptions): Pol
   const declared = buildPolicy(parsed.data);
   const problems = toProblems([...issues, ...runTests(declared)]);
   if (problems.length > 0) return { ok: false, problems };
-  // compat: 0.2.0. Released configurations may have such exclusions, so they and the tests they break only warn.
+  // A rule with an unclear exclusion is dropped, which allows less. So it, and the tests that it breaks, only warn.
   const policy = withoutUnclearRules(declared);
   const failed = runTests(policy);
   const warnings = toProblems([...findUnclearExclusions(declared), ...failed]);

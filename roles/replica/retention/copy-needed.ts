@@ -41,12 +41,10 @@ export interface CopyParts {
 export async function copyNeededRecords(options: CopyOptions, parts: CopyParts): Promise<readonly RetentionHold[]> {
   const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
-  // The writer reports its own log. compat: 0.1.0 does not, so the others report it.
-  const isReported = findCopyBlocker(parts.mesh)?.by === 'older-builds';
   // compat: 0.1.0 has dropped its records of dead letters, and cannot copy them after its upgrade.
   const isOrphaned = ({ record, verdict }: ClassifiedRecord) =>
     verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
-  const isDue = (each: ClassifiedRecord) => (isOurs || isReported ? each.verdict.is === 'needed' : isOrphaned(each));
+  const isDue = (each: ClassifiedRecord) => (isOurs ? each.verdict.is === 'needed' : isOrphaned(each));
   const wouldFree = await canFreeRecords(parts);
   // An idle log would only repeat itself. One that has ended can be forgotten afterwards.
   const hasEnded = log.hasEnded || (log.origin === self && log.epoch !== parts.replica.epoch);
@@ -60,7 +58,7 @@ export async function copyNeededRecords(options: CopyOptions, parts: CopyParts):
         refusal = copy;
         break;
       }
-      if (isOurs || !isReported) copies.push(copy);
+      copies.push(copy);
     }
     await Promise.all(copies.map(({ record, encoded }) => parts.replica.append(record, encoded)));
     if (refusal !== undefined) return wouldFree ? refusal.holds : [];
@@ -95,7 +93,7 @@ function buildCopy(
   const obstacle = findCopyBlocker(mesh);
   // The newest record of a conversation wins wherever it is, so it is simply repeated, which every version can read.
   const isRepeated = !isKeepable(record);
-  const isHarmless = isRepeated && (position.origin === self || obstacle?.by === 'older-builds');
+  const isHarmless = isRepeated && position.origin === self;
   if (obstacle !== undefined && !isHarmless) return refuse((item) => ({ ...obstacle, item }));
   if (item?.kind === 'open-event' && replica.floors.isDisputed(item.eventId)) {
     return refuseWithProblem('one peer reports that the event has ended, but no other peer has confirmed it');

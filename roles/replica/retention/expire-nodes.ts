@@ -60,7 +60,7 @@ function getTtlMs({ card, state, isForgotten }: KnownNode, isReplaced: boolean):
   // Any other may have stored events that no peer has.
   if (isReplaced && (state === 'left' || card.roles.every((role) => role === 'general'))) return REPLACED_TTL_MS;
   // `status` reports the others until an operator forgets them.
-  return isReplaced || state === 'left' || state === 'unknown' ? FORMER_TTL_MS : Number.POSITIVE_INFINITY;
+  return isReplaced || state === 'left' ? FORMER_TTL_MS : Number.POSITIVE_INFINITY;
 }
 
 /**

@@ -19,9 +19,7 @@ export interface MeshState {
 }
 
 /** Why no record that outlives the retention may be written at the moment. */
-export type CopyBlocker =
-  | { readonly by: 'older-builds'; readonly peers: readonly PeerId[] }
-  | { readonly by: 'cut-off' };
+export type CopyBlocker = { readonly by: 'cut-off' };
 
 /** Why old records are not dropped. */
 export type RetentionHold =
@@ -31,14 +29,11 @@ export type RetentionHold =
 
 /**
  * Returns why no copy may be written. A partitioned node may treat an event as open that all others have ended and
- * expired, and its copy would resurrect that event. compat: 0.1.0 cannot read a copy, and would lose the event.
+ * expired, and its copy would resurrect that event.
  */
 export function findCopyBlocker(mesh: MeshState | undefined): CopyBlocker | undefined {
   if (mesh === undefined) return { by: 'cut-off' };
-  const members = mesh.roster.members();
-  const older = members.filter(({ presence }) => presence.card.readsKept !== true);
-  if (older.length > 0) return { by: 'older-builds', peers: older.map(({ peer }) => peer) };
-  const live = members.filter((member) => member.live);
+  const live = mesh.roster.members().filter((member) => member.live);
   const hasOrchestrator = live.some(({ presence }) => presence.card.roles.includes('orchestrator'));
   const isLinked = live.length === 1 ? !mesh.expectsPeers : mesh.sync.stats().live > 0;
   return hasOrchestrator && isLinked && mesh.isReady() ? undefined : { by: 'cut-off' };

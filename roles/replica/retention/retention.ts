@@ -385,7 +385,7 @@ export class Retention {
 
   /**
    * Returns the highest possible floor. The credential that applies to the remaining records must remain too (T2).
-   * compat: 0.2.0. A node that joins here reads it only from the records.
+   * A node that joins at this floor reads it from those records.
    */
   async #findHighestFloor(last: SignedHead, log: ListedLog): Promise<SignedHead | undefined> {
     const { tables, replica, disk } = this.#parts;

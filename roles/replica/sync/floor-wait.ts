@@ -290,7 +290,7 @@ function listAnsweredPeers({ answered }: Gap): Set<PeerId> {
   return new Set([...answered].map(({ peer }) => peer));
 }
 
-/** Lowest first. Among equal floors, one with its credential comes first: older nodes send none. */
+/** Lowest first. Among equal floors, one with its credential comes first. */
 function sortFloors({ floors }: Pick<Gap, 'floors'>): readonly (readonly [PeerId, Floor])[] {
   const position = ({ shown }: Floor) => shown?.seq ?? -1;
   return [...floors].sort(([, a], [, b]) => a.head.length - b.head.length || position(b) - position(a));

@@ -61,10 +61,9 @@ function projectCredential({ record, position }: EntryOf<'card'>, rows: RowReade
 /** The history of the aggregators' lists of polled repositories, from which a lost cursor is recovered (I5). */
 export const POLL_LISTS: Projection = {
   name: 'poll-lists',
-  version: 1,
+  version: 2,
   tables: ['poll_lists'],
   ignoresCopies: true,
-  isRebuiltAfterDowngrade: true,
   project: byType({
     card: ({ record: { card, at }, position }) => {
       const { peer, roles, org, cluster, name, polls = [] } = card;

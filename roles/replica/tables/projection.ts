@@ -45,8 +45,6 @@ export interface Projection {
   readonly project: ProjectFn;
   /** True if records as old as those that `kept` records carry say nothing about these tables any more. */
   readonly ignoresCopies?: true;
-  /** True if its tables are wrong after a release without it has run, which expired events but not these rows. */
-  readonly isRebuiltAfterDowngrade?: true;
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
   /** Deletes old rows. Each sweep calls it before events expire. `EVENT_TABLES` and `TASK_TABLES` need none. */

@@ -20,9 +20,8 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 6,
+  version: 7,
   tables: SUMMARY_TABLES,
-  isRebuiltAfterDowngrade: true,
   project: ({ decoded }, rows) => {
     if (!decoded.ok) return [];
     const eventId = getSummarizedEventId(decoded.record);

@@ -52,7 +52,7 @@ export function attributeUsage(
   const known = rows.get('ids', eventId);
   const line = known && rows.get('events', tableKey(newestFirst(known.at), eventId));
   if (line === undefined) return undefined;
-  // compat: 0.2.0 takes any subject with a `#` for a pull request, and all nodes must use the same key for a sum.
+  // Any subject with a `#` counts as a pull request. Stored sums have these keys, and all nodes must use the same.
   const [repository = '', number] = line.subject.split('#');
   const producedPull = rows.get('code_generations', effectKey(eventId, slot, PULL_REQUEST_EFFECT))?.pr_number;
   const isPull = number !== undefined && !NON_PULL_KINDS.test(line.kind);

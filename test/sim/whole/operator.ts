@@ -1,6 +1,5 @@
 import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
 import {
-  checkFailingGenerals,
   checkPostponedTasks,
   checkUnavailableServices,
 } from '../../../operator/health/concerns/work.ts';
@@ -86,7 +85,7 @@ export class SimOperator {
   /** `status` names a spent budget while a task waits for it, and nothing once the failures are over. */
   #judgeStatus(facts: Pick<ConcernFacts, 'members' | 'waiting'>, tasks: readonly TaskLine[]): void {
     const { now } = this.#world.clock;
-    const checks = [checkUnavailableServices, checkFailingGenerals, checkPostponedTasks];
+    const checks = [checkUnavailableServices, checkPostponedTasks];
     // These checks read no other facts.
     const status = checks.flatMap((check) => check(facts as ConcernFacts).map(({ problem }) => problem)).join('; ');
     const unpaid = tasks.find(({ note }) => note?.includes('budget'));

@@ -117,8 +117,6 @@ export async function renderPrompt(
     languages: conventions.languages.join(', ') || 'no known language',
     tests: `are run by ${formatTestCommands(suites)} and named ${conventions.testPatterns.join(', ') || 'in no particular way'}${TEST_LOCATION_PHRASES[conventions.testsLie ?? 'nowhere']}.`,
     conventions: conventions.lines.map((line) => redact(cleanPlain(line).value)),
-    // compat: 0.2.0 passed the operator's messages here, and custom templates may use the name.
-    words: '',
     issue: fenceUntrusted(
       'ISSUE',
       redact(`${cleanPlain(issue.title).value}\n\n${presentMarkdown(splitIssue(state).text, repository)}`),

@@ -5,7 +5,7 @@ import { parseDiffLines } from '#roles/text/diff/lines.ts';
 
 /**
  * A certain finding about a change, with its location. The title identifies its remark across commits: after rewording
- * one, add the old title to `../legacy.ts`. It must not contain `: `, where older nodes split it.
+ * one, add the old title to `../legacy.ts`. It must not contain `: `, where a posted title ends.
  */
 export type LineFinding = Finding & { readonly where: string; readonly line: number };
 

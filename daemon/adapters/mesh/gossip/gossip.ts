@@ -5,6 +5,7 @@ import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { type PeerId, parsePeerId } from '#protocols/ids.ts';
 import { LIMITS, PROTOCOLS, TOPICS, type Topic } from '#protocols/names.ts';
 import type { NodeCard } from '#protocols/presence.ts';
+import { isTooOld } from '#protocols/presence.ts';
 import { decodeFrame } from '#protocols/wire/frames.ts';
 import { type GossipMessages, type GossipVerdict, validateGossip } from '#protocols/wire/gossip-validation.ts';
 import type { Mesh } from '#roles/ports/mesh/links.ts';
@@ -13,6 +14,7 @@ import type { Admission } from '../admission.ts';
 import { DirectReach } from '../direct-reach.ts';
 import { GRAYLIST_SCORE, setHeartbeat } from '../libp2p-settings.ts';
 import type { PeerOrgs } from '../peer-orgs.ts';
+import type { PeerVersions } from '../peer-versions.ts';
 import { UnknownPeers } from '../unknown-peers.ts';
 import { packGossip, unpackGossip } from './encoding.ts';
 import { PresenceLinks } from './presence-links.ts';
@@ -24,10 +26,12 @@ type TopicVerdict<T extends Topic> = GossipVerdict<GossipMessages[T]>;
 type Validator<T extends Topic> = (json: Uint8Array) => TopicVerdict<T>;
 
 const FOREIGN_VERDICT = { verdict: 'ignore', reason: 'the author belongs to another org' } as const;
+const TOO_OLD_VERDICT = { verdict: 'ignore', reason: 'the version of the author is too old' } as const;
 
 export interface GossipParts {
   readonly admission: Admission;
   readonly orgs: PeerOrgs;
+  readonly versions: PeerVersions;
   readonly isRevoked: (peer: PeerId) => boolean;
   readonly streams: Pick<Mesh, 'open' | 'serve'>;
   readonly runtime: Runtime;
@@ -192,7 +196,7 @@ export class Gossip {
     validate: Validator<T> = (json) => validateGossip(topic, author, json),
   ): TopicVerdict<T> {
     if (author === this.#self) return { verdict: 'ignore', reason: 'own message' };
-    const { admission, orgs, isRevoked } = this.#parts;
+    const { admission, orgs, versions, isRevoked } = this.#parts;
     if (!admission.mayBelong(author)) {
       if (topic === TOPICS.presence && author !== '') this.#unknownPeers.record(parsePeerId(author), bytes);
       return { verdict: 'ignore', reason: 'the author is not a member' };
@@ -200,13 +204,16 @@ export class Gossip {
     if (isRevoked(author as PeerId)) return { verdict: 'ignore', reason: 'the author is revoked' };
     // From a node of another org, only presences are read, in case it has switched to this org.
     if (topic !== TOPICS.presence && !admission.isMember(author)) return FOREIGN_VERDICT;
+    if (topic !== TOPICS.presence && versions.isRefused(author as PeerId)) return TOO_OLD_VERDICT;
     const json = unpackGossip(parsePeerId(author), bytes);
     if (json === undefined) return { verdict: 'reject', reason: 'the message cannot be unpacked' };
     const verdict = validate(json);
     if (verdict.verdict !== 'accept' || !('card' in verdict.message)) return verdict;
-    const { peer, org } = verdict.message.card;
-    orgs.record(peer, org);
-    return orgs.isOwn(org) ? verdict : FOREIGN_VERDICT;
+    const { card } = verdict.message;
+    if (orgs.isOwn(card.org)) versions.record(card);
+    orgs.record(card.peer, card.org);
+    if (!orgs.isOwn(card.org)) return FOREIGN_VERDICT;
+    return isTooOld(card) ? TOO_OLD_VERDICT : verdict;
   }
 
   #deliver<T extends Topic>(topic: T, from: PeerId, message: GossipMessages[T]): void {

@@ -18,11 +18,6 @@ export function hasNodeRecordedModel(peer: PeerId, tables: Pick<Tables, 'get'>):
   return recordsModel(getRow(tables, 'nodes', peer) ?? {});
 }
 
-/** Returns what a node has, according to its card and its log. */
-export function readEquipment(card: NodeCard, tables: Pick<Tables, 'get'>): Equipment {
-  return deriveEquipment(card, card.models === undefined && hasNodeRecordedModel(card.peer, tables));
-}
-
 /** True if an operator has forgotten the node, and its log has no newer card or result of a model. */
 export function isForgotten(peer: PeerId, tables: Pick<Tables, 'get'>): boolean {
   const { model, forgotten } = getRow(tables, 'nodes', peer) ?? {};
@@ -35,15 +30,11 @@ export async function listNodesWithForge(repository: string, tables: Tables): Pr
   return cards.filter((card) => hasForgeAccess(card, repository) && !isForgotten(card.peer, tables));
 }
 
-/**
- * Returns the latest cards of the nodes on which a model may review a pull request, except forgotten ones. A node that
- * is too old to announce what it has counts.
- */
+/** Returns the latest cards of the nodes on which a model may review a pull request, except forgotten ones. */
 export async function listEquippedNodes(subject: string, tables: Tables): Promise<readonly Row<'cards'>[]> {
   const rows = (await rangeRows(tables, 'cards')).map(([, row]) => row);
   return rows.filter(
-    ({ card }) =>
-      mayReviewWithModel(readEquipment(card, tables), parseForge(subject)) && !isForgotten(card.peer, tables),
+    ({ card }) => mayReviewWithModel(deriveEquipment(card), parseForge(subject)) && !isForgotten(card.peer, tables),
   );
 }
 

@@ -15,7 +15,7 @@ export function selectCurrentMembers(members: readonly Member[], tables: Pick<Ta
 /** True if the node has shut down gracefully. It counts as live for some more seconds (W1). */
 export function hasLeft({ peer, presence, live, connected }: Member, tables: Pick<Tables, 'get'>): boolean {
   if (connected) return false;
-  // compat: 0.2.0 records no goodbye. A draining node that is not ready has not promised to stop.
+  // Its goodbye may not have been replicated. A draining node that is not ready has not promised to stop.
   if (!live && presence.draining && presence.ready) return true;
   return getRow(tables, 'nodes', peer)?.goodbye?.epoch === presence.epoch;
 }

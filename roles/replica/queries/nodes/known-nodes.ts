@@ -1,5 +1,5 @@
 import { compareText, type Epoch, type PeerId } from '#protocols/ids.ts';
-import { hasFeature, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import type { Member } from '../../../ports/mesh/roster.ts';
 import { KEY_SEPARATOR, type Tables } from '../../../ports/store/tables.ts';
 import { getRow, type Row, rangeRows } from '../../tables/rows.ts';
@@ -20,9 +20,8 @@ export interface KnownNode {
    * - left: it announced its shutdown
    * - silent: this node saw its heartbeats stop without that
    * - missing: its log has no goodbye, and this node did not see it stop
-   * - unknown: the same for a node that would not have written one. compat: 0.2.0
    */
-  readonly state: Sighting['state'] | 'missing' | 'unknown';
+  readonly state: Sighting['state'] | 'missing';
   /** The last time at which it is known to have run, in milliseconds of its own wall clock. */
   readonly aliveAt: number;
   readonly isForgotten: boolean;
@@ -65,7 +64,7 @@ function describeNode(
     if (isLive) return 'live';
     if (goodbye !== undefined && compareText(goodbye.epoch, epoch) >= 0) return 'left';
     if (sighting !== undefined && sighting.state !== 'live') return sighting.state;
-    return hasFeature(card, 'goodbyes') ? 'missing' : 'unknown';
+    return 'missing';
   };
   const aliveAt = Math.max(logged?.at ?? 0, seen?.at ?? 0, goodbye?.at ?? 0);
   return { card, epoch, state: deriveState(), aliveAt, isForgotten: isForgotten(peer, tables) };

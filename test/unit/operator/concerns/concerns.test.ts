@@ -159,16 +159,6 @@ const cases: readonly Case[] = [
     expected: [['warning', 'gitea', /^off$/]],
   },
   {
-    id: 'an older build holds back the retention of two logs',
-    facts: {
-      retentionHolds: [
-        { by: 'older-builds', peers: [peerNamed('gen')], item: letter },
-        { by: 'older-builds', peers: [peerNamed('gen')], item: { kind: 'conversation', subject: 'acme/app#7' } },
-      ],
-    },
-    expected: [['warning', 'log', /retention.*dead-lettered task.*github:old.* gen \(older version\)/]],
-  },
-  {
     id: 'retention is held back for two causes',
     facts: {
       retentionHolds: [

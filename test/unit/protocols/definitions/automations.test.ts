@@ -12,7 +12,7 @@ test('definitions / campaigns / they read a repository, answer in the chat, and 
     const general = generalOf(`when: { ${trigger}, repositories: ${JSON.stringify(repositories)} }\nwhere: [eu, us]`);
     const { tools, output } = general.manifest;
     assert.ok(tools.includes('read_file') && !tools.some(isNodeTool));
-    assert.deepEqual([output, general.repositories, general.needs?.feature], ['chat', repositories, 'automations']);
+    assert.deepEqual([output, general.repositories], ['chat', repositories]);
     assert.deepEqual(
       [
         general.isManual,

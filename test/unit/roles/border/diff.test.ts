@@ -110,18 +110,6 @@ suite('border / review of a shared diff', () => {
     assert.equal(result.incomplete?.state, 'partial');
   });
 
-  test('a partner of an older build gets the event without it, and its answer is no review', async () => {
-    const { result, prompts } = await review(withDiff([FILE], { readsDiffs: false }));
-    assert.doesNotMatch(prompts, /quince/);
-    assert.partialDeepStrictEqual(result.incomplete, { state: 'not-done', cause: 'diff' });
-    assert.match(result.incomplete?.problem ?? '', /globex.*older version/);
-  });
-
-  test('nor is that of an older node which joined the partner after the offer', async () => {
-    const { result } = await review(withDiff([FILE], { isOlderGeneral: true }));
-    assert.deepEqual(result.incomplete, { state: 'not-done', cause: 'diff' });
-  });
-
   test('nothing of it leaves while the exclusions are unknown', async () => {
     const change: ShareableChange = { cause: 'settings', problem: 'line 3 is no YAML' };
     const { result } = await review(withDiff([], { loadChange: async () => change }));

@@ -62,22 +62,7 @@ test('border / lendable generals / a long list of another org does not outgrow t
   lendable.stop();
 });
 
-test('border / own generals / read diffs only if every orchestrator and each of their nodes does', () => {
-  const member = (name: string, fields: Parameters<typeof cardOf>[1]) => {
-    const presence = presenceOf(cardOf(name, fields));
-    return { peer: peerNamed(name), live: true, quiet: false, connected: true, heardAt: 0, driftMs: 0, presence };
-  };
-  const offers = ['security-general'];
-  const readsDiffsBeside = (older: Parameters<typeof cardOf>[1]) => {
-    const members = [member('new', { offers, readsSharedDiffs: true }), member('old', older)];
-    return summarizeOwnGenerals(members, { org: 'acme', others: [] })[0]?.readsDiffs;
-  };
-  assert.equal(readsDiffsBeside({ roles: ['general'], offers: ['triage-general'] }), true);
-  assert.equal(readsDiffsBeside({ roles: ['general'], offers }), undefined);
-  assert.equal(readsDiffsBeside({ roles: ['orchestrator'], offers: [] }), undefined);
-});
-
-test('border / own generals / sums up each cluster, without what is only passed on, and without older builds', () => {
+test('border / own generals / sums up each cluster, without what is only passed on', () => {
   const member = (name: string, offers: string[], fields = {}) => ({
     peer: peerNamed(name),
     live: true,
@@ -92,9 +77,10 @@ test('border / own generals / sums up each cluster, without what is only passed 
       member('a', ['security-general', 'approval-general', 'triage-general-at-globex']),
       member('b', ['security-general']),
       member('c', ['security-general'], { org: 'initech' }),
-      member('d', ['security-general'], { opensTexts: undefined }),
     ],
     { org: 'acme', others: [{ name: 'globex' }] },
   );
-  assert.deepEqual(generals, [{ name: 'security-general', cluster: 'prod-us', capacity: 20, load: 0 }]);
+  assert.deepEqual(generals, [
+    { name: 'security-general', cluster: 'prod-us', capacity: 20, load: 0, readsDiffs: true },
+  ]);
 });

@@ -44,7 +44,6 @@ suite('border / a quota that does not cover a model call', () => {
       const first = await ask(world, 1);
       assert.ok(first?.type === 'done');
       assert.deepEqual(first.result.incomplete, { state: 'not-done', cause });
-      assert.match(first.result.answer.summary, /^Not done, because .*quota/);
       const second = await ask(world, 2);
       assert.ok(second?.type === 'failed');
       assert.equal(second.code, code);
@@ -72,7 +71,7 @@ suite('border / quota pauses', () => {
     assert.equal(pauses.pauseOf('globex'), undefined);
   });
 
-  test('a partner of an older build, which reports none, is asked again long before midnight', async () => {
+  test('a partner that reports no limits is asked again long before midnight', async () => {
     const runtime = liteRuntime();
     const pauses = new QuotaPauses({ runtime, changed: () => {} });
     pauses.pause('globex', DAY);

@@ -44,10 +44,6 @@ export interface Rules {
   /** What a coding agent of `globex` made. */
   patch?: string;
   loadChange?: ChangeLoader;
-  /** Whether `globex` announces that it reads diffs. Default: yes. */
-  readsDiffs?: boolean;
-  /** The general of `globex` has the card of a build that reads no diffs. */
-  isOlderGeneral?: boolean;
   /** What the model of `globex` throws. */
   refusal?: MeshError;
 }
@@ -83,7 +79,6 @@ export async function borrower(
         {
           ...parts,
           loadChange: rules.loadChange,
-          readsDiffs: () => rules.readsDiffs ?? true,
           credentials: credentials ?? fakeCredentials('acme', card.peer),
         },
       );
@@ -94,8 +89,7 @@ export async function borrower(
 }
 
 async function lender(borders: FakeBorders, rules: Rules) {
-  const build = rules.isOlderGeneral ? {} : { readsSharedDiffs: true as const };
-  const card = cardOf('globex-1', { org: 'globex', offers: [SECURITY, APPROVAL_GENERAL], ...build });
+  const card = cardOf('globex-1', { org: 'globex', offers: [SECURITY, APPROVAL_GENERAL] });
   const model = new ScriptedModel(rules.refusal ?? ANSWER);
   const store = async (event: MeshEvent) => {
     if (getRow(node.disk, 'ids', event.id) !== undefined) return;

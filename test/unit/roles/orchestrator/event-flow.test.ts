@@ -27,7 +27,7 @@ async function reading() {
     retry: () => {},
     wake: () => {},
   });
-  const view = { owners: { all: [peer], ofQuestions: [] }, refresh: () => {}, openings: () => new Map() };
+  const view = { owners: [peer], refresh: () => {}, openings: () => new Map() };
   const clusterView: ClusterView = Object(view);
   const read = Promise.withResolvers<undefined>();
   const advisers = [{ planLoad: () => () => read.promise }];
@@ -61,7 +61,7 @@ test('orchestrator / event flow / not if it has ended meanwhile', async () => {
 
 test('orchestrator / event flow / not if it has got another owner meanwhile', async () => {
   const { flow, view, finish } = await reading();
-  view.owners = { all: [peerNamed('other')], ofQuestions: [] };
+  view.owners = [peerNamed('other')];
   flow.refresh();
   assert.deepEqual(await finish(), []);
 });

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { NODE_LEVEL } from '../../../../protocols/presence.ts';
-import { findOwner, listOrchestrators, listOwners, NO_OWNERS } from '../../../../roles/orchestrator/ownership.ts';
+import { findOwner, listOrchestrators } from '../../../../roles/orchestrator/ownership.ts';
 import { rendezvousOwner } from '../../../../roles/policy/rendezvous.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, peerNamed, presenceOf } from '../../../fakes/cards.ts';
@@ -47,26 +46,18 @@ test('orchestrator / ownership / an orchestrator that leaves hands over only its
   const all = ['a', 'b', 'c'].map(peerNamed);
   const left = all.slice(0, 2);
   for (let i = 0; i < 100; i++) {
-    const before = findOwner(`acme/app#${i}`, { all, ofQuestions: [] });
-    if (before !== all[2]) assert.equal(findOwner(`acme/app#${i}`, { all: left, ofQuestions: [] }), before);
+    const before = findOwner(`acme/app#${i}`, all);
+    if (before !== all[2]) assert.equal(findOwner(`acme/app#${i}`, left), before);
   }
-  assert.equal(findOwner('acme/app#1', NO_OWNERS), undefined);
+  assert.equal(findOwner('acme/app#1', []), undefined);
 });
 
-test('orchestrator / ownership / a question belongs to an orchestrator that can read it', () => {
-  const owners = { all: ['a', 'b', 'c'].map(peerNamed), ofQuestions: [peerNamed('b')] };
-  for (let i = 0; i < 20; i++) assert.equal(findOwner(`question:${i}`, owners), peerNamed('b'));
-});
-
-test('orchestrator / ownership / one orchestrator owns all alert groups, unless an older one may own subjects', () => {
-  const current = ['a', 'b', 'c'].map((name) => member(name, { card: cardOf(name, { level: NODE_LEVEL }) }));
+test('orchestrator / ownership / one orchestrator owns all alert groups', () => {
+  const owners = ['a', 'b', 'c'].map(peerNamed);
   const fingerprints = Array.from({ length: 20 }, (_, i) => String(i).padStart(12, 'a'));
   const groups = fingerprints.flatMap((each) => [`alertmanager/Down/${each}`, `grafana/${each}`]);
   const pulls = fingerprints.map((_, i) => `grafana/loki#${i}`);
-  const countOwners = (subjects: readonly string[], members: readonly Member[]) =>
-    new Set(subjects.map((subject) => findOwner(subject, listOwners('acme', members)))).size;
-  assert.equal(countOwners(groups, [...current, member('old', { live: false })]), 1);
-  assert.equal(countOwners(pulls, current), 3);
-  const mixed = listOwners('acme', [...current, member('old')]);
-  for (const subject of groups) assert.equal(findOwner(subject, mixed), rendezvousOwner(subject, mixed.all));
+  const listOwners = (subjects: readonly string[]) => [...new Set(subjects.map((each) => findOwner(each, owners)))];
+  assert.deepEqual(listOwners(groups), [rendezvousOwner('alerts', owners)]);
+  assert.equal(listOwners(pulls).length, 3);
 });

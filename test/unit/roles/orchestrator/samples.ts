@@ -65,7 +65,6 @@ export function offeringOf(node: string, fields: Partial<Offering> = {}): Offeri
     region: 'us-east',
     org: 'acme',
     specialisations: [],
-    abilities: [],
     state: 'live',
     status: 'active',
     load: 0,

@@ -29,9 +29,9 @@ const idOf = (minute: number) => buildCronEventId('check', timeOf(minute));
 async function startMesh(pick: (owner: string, others: string[]) => string[] = (owner, others) => [owner, ...others]) {
   const mesh = new SimMesh();
   const names = ['orc1', 'orc2', 'orc3'];
-  await mesh.add('agg', { roles: ['aggregator'], knowsAsking: true });
-  await mesh.add('gen', { roles: ['general'], offers: ['triage-general'], knowsAsking: true });
-  for (const name of names) await mesh.add(name, { roles: ['orchestrator'], knowsAsking: true });
+  await mesh.add('agg', { roles: ['aggregator'] });
+  await mesh.add('gen', { roles: ['general'], offers: ['triage-general'] });
+  for (const name of names) await mesh.add(name, { roles: ['orchestrator'] });
   await mesh.advance(3_000);
   const running = new Map<string, Schedules>();
   const fireAt = (name: string) => {
@@ -113,19 +113,6 @@ test('schedules / a time is fired although its owner lacks the route', async () 
   const { mesh, advanceTo } = await startMesh((_owner, others) => others);
   await advanceTo(14, 40_000);
   assert.deepEqual(mesh.executions(idOf(14)), ['gen triage-general']);
-});
-
-test('schedules / older nodes neither own a time nor get it', async () => {
-  const { mesh, advanceTo } = await startMesh();
-  for (const i of [1, 2, 3, 4, 5, 6])
-    await mesh.add(`old${i}`, {
-      roles: ['orchestrator', 'general'],
-      offers: ['triage-general'],
-      knowsAsking: undefined,
-    });
-  await advanceTo(16, 40_000);
-  assert.deepEqual(mesh.executions(), ['gen triage-general', 'gen triage-general']);
-  assert.match(mesh.nameOf((await mesh.story(idOf(14))).distributedBy) ?? '', /^orc/);
 });
 
 test('schedules / after all were down, only a recent time is caught up, and it counts the missed ones', async () => {

@@ -55,7 +55,7 @@ interface Told {
 /** A node beside another live general, after it has heard of events of one repository. */
 async function told({ events, text, files = [changed], world = new OutsideWorld() }: Told) {
   const { peer, replica: journal, disk: tables, runtime } = await startedNode('me');
-  const other = memberOf('other', { roles: ['general'], writes: ['check-run'] });
+  const other = memberOf('other', { roles: ['general'], asksGitHub: true, writes: ['check-run'] });
   const members = [{ ...other, peer }, other];
   const adapters = { 'check-run': world.adapter() };
   const { service } = assembleEffects({ self: peer }, { adapters, journal, tables, runtime, meter: countingMeter() });
