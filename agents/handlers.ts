@@ -143,8 +143,20 @@ function redactAnalysis({ skipped: _, largest: _largest, ...analysis }: Analysis
  * allowlist, so that parts added later are excluded too.
  */
 function withoutAccess(parts: AgentParts): HandlerParts {
-  const { self, model, offline, templates, manifests, customisations, redact } = parts;
+  const { self, model, offline, templates, manifests, customisations, redact, reviewDefaults } = parts;
   const { blobs, journal, tables, runtime, meter } = parts;
   const prompts = { templates, manifests, customisations };
-  return { ...createDefaultParts(self), ...prompts, model, offline, redact, blobs, journal, tables, runtime, meter };
+  return {
+    ...createDefaultParts(self),
+    ...prompts,
+    model,
+    offline,
+    redact,
+    reviewDefaults,
+    blobs,
+    journal,
+    tables,
+    runtime,
+    meter,
+  };
 }

@@ -1,6 +1,7 @@
 import { runWithTimeout } from '#lib/timeout.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { PromptDocument, TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { FileLink } from '#roles/ports/forge/platform.ts';
@@ -53,7 +54,7 @@ export async function loadRunbook(
 ): Promise<Runbook | undefined> {
   const url = event.data.alert?.labels.runbook;
   if (url === undefined) return undefined;
-  const { alerts, forge, self, redact, runtime } = parts;
+  const { alerts, forge, self, redact, runtime, reviewDefaults } = parts;
   const skip = (problem: string) => ({ problem: truncateAtLine(redact(cleanPlain(problem).value), MAX_PROBLEM_CHARS) });
   const link = parts.parseFileUrl?.(url);
   if (link === undefined || !MARKDOWN.test(link.refAndPath))
@@ -66,9 +67,10 @@ export async function loadRunbook(
   if (forge === undefined)
     return skip(`${self.name} has no forge credential. Set github.token, or gitea.url and gitea.token, there.`);
   const limits = { ms: FORGE_TIMEOUT_MS, signal };
-  const file = await runWithTimeout((within) => fetchRunbook(link, forge, within), limits, runtime).catch(
-    (error: unknown) => ({ problem: `cannot read ${repository}: ${errorMessage(error)}` }),
-  );
+  const read = (within: AbortSignal) => fetchRunbook(link, { forge, reviewDefaults }, within);
+  const file = await runWithTimeout(read, limits, runtime).catch((error: unknown) => ({
+    problem: `cannot read ${repository}: ${errorMessage(error)}`,
+  }));
   return 'problem' in file ? skip(file.problem) : { text: formatRunbook(file, link, event, redact) };
 }
 
@@ -79,10 +81,15 @@ export function toRunbookDocument(runbook: Runbook): PromptDocument {
 }
 
 /** @throws MeshError of the forge, `exclusions-unknown` */
-async function fetchRunbook(link: FileLink, forge: Forge, signal: AbortSignal): Promise<RunbookFile> {
+async function fetchRunbook(
+  link: FileLink,
+  { forge, reviewDefaults }: { readonly forge: Forge; readonly reviewDefaults: ReviewDefaults },
+  signal: AbortSignal,
+): Promise<RunbookFile> {
   const { repository } = link;
   // Not from the cache of settings: this timeout would fail the other tasks that wait for the same read.
-  const patterns = requireReviewedPaths(await loadSettingsWithProblems({ repository, forge, signal }), repository);
+  const settings = await loadSettingsWithProblems({ repository, forge, reviewDefaults, signal });
+  const patterns = requireReviewedPaths(settings, repository);
   const read = async (path: string) => {
     const found = await followLinks(
       path,

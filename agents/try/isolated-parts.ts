@@ -26,6 +26,7 @@ export function isolateParts(parts: HandlerParts, onWithheld: OnWithheld): Handl
     runtime: parts.runtime,
     meter: parts.meter,
     forge: parts.forge,
+    reviewDefaults: parts.reviewDefaults,
     search: parts.search,
     git: parts.git,
     syntax: parts.syntax,

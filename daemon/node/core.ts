@@ -8,7 +8,6 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { SOURCES } from '#protocols/names.ts';
 import { CONSTANT_FLAGS, type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
-import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import { withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '#roles/membership/announcer.ts';
 import { MeshRoster } from '#roles/membership/roster.ts';
@@ -55,6 +54,7 @@ import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { describeChannels } from './notice-channels.ts';
+import { OrgReviewDefaults } from './org-review-defaults.ts';
 import { createDefinitionsStep } from './orgs/definitions.ts';
 import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
@@ -84,6 +84,7 @@ export interface Core extends OrgMembership {
   readonly mesh: MeshNode;
   readonly dispatcher: MeshDispatcher;
   readonly roster: MeshRoster;
+  readonly reviewDefaults: OrgReviewDefaults;
   readonly announcer: Announcer;
   readonly orgPeers: OrgPeers;
   readonly revoked: RevokedNodes;
@@ -117,7 +118,6 @@ interface LateBindings {
   health?: () => Health | undefined;
   concerns?: () => Promise<readonly Concern[]>;
   partners?: () => string[] | undefined;
-  reviewDefaults?: () => readonly ReviewLayer[];
 }
 
 /** Opens the identity and the store, and builds everything that depends on them. Nothing listens yet. */
@@ -201,7 +201,6 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const openEvents = () => openCount.value;
   const pressure = new PressureWatch(config.ingest, { room: createDiskGauge(dir), ballast, openEvents, runtime });
   const late: LateBindings = {};
-  if (platform.client) platform.client.forge.reviewDefaults = () => late.reviewDefaults?.() ?? [];
   const dispatcher = createDispatcher({ self: identity.peer }, { mesh, runtime, handler: createDispatchHandler(late) });
   const isRejected = (peer: PeerId) =>
     peer === card.peer
@@ -290,6 +289,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     record,
     orgPeers,
     revoked,
+    reviewDefaults: new OrgReviewDefaults(card.org, { roster, replica, revoked }),
     store,
     stalls,
     replica,

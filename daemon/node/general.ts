@@ -93,6 +93,7 @@ export async function composeGeneral(
     offline: config.effects.offline,
     effects: effects?.service,
     forge: platform.client?.forge,
+    reviewDefaults: core.reviewDefaults.current,
     reads,
     sample: SAMPLE_REPOSITORY,
     addressesOf: (repository) => platform.of(repository).addresses,

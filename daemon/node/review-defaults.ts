@@ -1,19 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
 import { errorMessage } from '#protocols/errors.ts';
-import type { NodeCard } from '#protocols/presence.ts';
 import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
-import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
-import { collectReviewDefaults } from '#roles/replica/queries/nodes/review-defaults.ts';
-import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { announceCard } from './announce-card.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 
-/** Announces the defaults for all repositories on an orchestrator, and lets the node's forge answer with them. */
+/** Announces the defaults for all repositories on an orchestrator, and loads those of the others. */
 export function createReviewDefaultsStep(config: Config, core: Core): LifecycleStep {
-  const { card, definitions, replica, roster, revoked, runtime } = core;
+  const { card, definitions, runtime } = core;
   const announce = async () => {
     const { stamp, definitions: applied } = definitions.current() ?? {};
     const layers: ReviewLayer[] = [
@@ -26,19 +22,12 @@ export function createReviewDefaultsStep(config: Config, core: Core): LifecycleS
     card.reviewDefaults = layers;
     await announceCard(core);
   };
-  const counts = ({ peer }: NodeCard) =>
-    !revoked.has(peer) &&
-    !isForgotten(peer, replica.tables) &&
-    (replica.writers.requirement === undefined || replica.writers.findLastRights(peer)?.roles.includes('orchestrator'));
   let unsubscribe: (() => void) | undefined;
   return {
     name: 'review defaults',
     start: async () => {
       await announce();
-      const stored = (await rangeRows(replica.tables, 'cards')).flatMap(([, row]) =>
-        row.card.reviewDefaults ? row.card : [],
-      );
-      core.late.reviewDefaults = () => collectReviewDefaults(card.org, roster.members(), stored.filter(counts));
+      await core.reviewDefaults.load();
       unsubscribe = definitions.onChange(() => {
         announce().catch((error: unknown) =>
           runtime.log.warn({ problem: errorMessage(error) }, 'cannot record the defaults for reviews'),

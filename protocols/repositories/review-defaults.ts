@@ -36,6 +36,11 @@ export const ReviewLayerSchema = z.object({
 });
 export type ReviewLayer = z.infer<typeof ReviewLayerSchema>;
 
+/** Returns the organisation's defaults for all repositories as they are now. */
+export type ReviewDefaults = () => readonly ReviewLayer[];
+
+export const NO_REVIEW_DEFAULTS: ReviewDefaults = () => [];
+
 export function listExclusions(layers: readonly ReviewLayer[]): string[] {
   return layers.flatMap(({ values: { paths = [] } }) => paths.filter((pattern) => pattern.startsWith('!')));
 }

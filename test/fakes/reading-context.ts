@@ -1,4 +1,5 @@
 import type { ToolContext } from '../../agents/context/task/tool-context.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { createLinkedForge } from './linked-forge.ts';
 
@@ -15,6 +16,7 @@ export function createReadingContext(
     repository: 'acme/app',
     number: 7,
     isPullRequest: true,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
     ref: commits.head,
     branch: 'main',
     baseBranch: 'release',

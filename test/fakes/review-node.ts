@@ -2,6 +2,7 @@ import { ReviewPublisher, type ReviewPublisherParts } from '../../agents/review/
 import { RemarkNoteBodySchema } from '../../protocols/effects/effect-bodies.ts';
 import type { PeerId } from '../../protocols/ids.ts';
 import type { GeneralLoad } from '../../protocols/presence.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import type { Finding } from '../../protocols/work/result.ts';
 import { assembleEffects } from '../../roles/effects/assemble.ts';
 import type { CreationOutcome, EffectAdapters, EffectKind } from '../../roles/ports/effects.ts';
@@ -112,6 +113,7 @@ export async function reviewNode(name: string, options: ReviewNodeOptions) {
       ...parts,
       ...options.checking,
       service,
+      reviewDefaults: NO_REVIEW_DEFAULTS,
       forge: world.forge,
       redact: maskSecrets,
       roster: { members },

@@ -1,6 +1,7 @@
 import { locateEvent, type ToolContext } from '../../agents/context/task/tool-context.ts';
 import { type BuiltInToolName, TOOLS } from '../../agents/runtime/tools/tools.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import { buildRepositoryEvent } from '../../roles/orchestrator/schedules/repository-event.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { meshEvent } from '../fakes/events.ts';
@@ -13,7 +14,15 @@ export function campaignEventOf(repository: string, time = meshEvent({}).time): 
 export function toToolContext(event: MeshEvent, parts: Partial<ToolContext>): ToolContext {
   const by = { general: 'any-general', cluster: 'test' };
   const { signal } = new AbortController();
-  return { ...locateEvent(event), labels: [], by, redact: maskSecrets, signal, ...parts };
+  return {
+    ...locateEvent(event),
+    labels: [],
+    by,
+    redact: maskSecrets,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    signal,
+    ...parts,
+  };
 }
 
 /** Returns a function that calls a read tool in a task for this event, and returns what the model gets. */

@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import type { ToolContext } from '../../agents/context/task/tool-context.ts';
 import { CommitReader } from '../../daemon/adapters/git/reader/commit-reader.ts';
 import { LocalDirectory } from '../../daemon/adapters/git/reader/local-directory.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import type { ChangedFile } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 
@@ -72,6 +73,7 @@ export class Checkout implements Disposable {
       repository: 'acme/app',
       number: 7,
       isPullRequest: true,
+      reviewDefaults: NO_REVIEW_DEFAULTS,
       ref: sha,
       sha,
       since: '2026-01-01T00:00:00Z',

@@ -4,6 +4,7 @@ import { formatPullFeedback } from '../../agents/develop/developer/pull/prompt.t
 import { formatDocuments } from '../../agents/repository/briefing/document.ts';
 import { getDocumentChars } from '../../agents/review/default-workflow/prompt.ts';
 import { limitJobLogs } from '../../daemon/adapters/forges/shared/job-log-limit.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
 import type { CheckRef, Forge } from '../../roles/ports/forge/forge.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
 import { pullRequestEvent } from '../fakes/events.ts';
@@ -29,7 +30,7 @@ export function readFailedJobs(logs: readonly (string | undefined)[], summary?: 
   );
   const context = { event: pullRequestEvent(), signal: new AbortController().signal };
   const at = { repository: 'acme/app', head: { sha: 'a'.repeat(40) } };
-  return readFailedChecks(failed, at, context, { forge, redact: maskSecrets });
+  return readFailedChecks(failed, at, context, { forge, reviewDefaults: NO_REVIEW_DEFAULTS, redact: maskSecrets });
 }
 
 /** Checks the explainer's document for small and large context windows, and the prompt of a repair. */

@@ -10,6 +10,7 @@ import {
   REPOSITORY_SETTINGS_FILES,
   type RepositorySettings,
 } from '#protocols/repositories/repository-settings.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import { type ShareRead, UNSHARED } from '#roles/ports/forge/share-read.ts';
@@ -26,9 +27,14 @@ export interface SettingsSource {
   readonly signal: AbortSignal;
 }
 
-/** Returns a repository's settings, with defaults for everything that is omitted or cannot be read. */
-export async function loadRepositorySettings(source: SettingsSource): Promise<RepositorySettings> {
-  return (await loadSettingsWithProblems(source)).settings;
+/** Adds the organisation's defaults, which the settings of reviews depend on. */
+export interface ReviewSettingsSource extends SettingsSource {
+  readonly reviewDefaults: ReviewDefaults;
+}
+
+/** Returns the settings that only the repository sets, with defaults for all that are omitted or cannot be read. */
+export async function loadRepositorySettings(source: SettingsSource): Promise<Omit<RepositorySettings, 'reviews'>> {
+  return (await loadOwnSettings(source)).settings;
 }
 
 /**
@@ -36,8 +42,8 @@ export async function loadRepositorySettings(source: SettingsSource): Promise<Re
  * Denied access to the file is one of them.
  * @throws MeshError while the forge is unavailable, or the reason of an aborted signal
  */
-export async function loadSettingsWithProblems(source: SettingsSource): Promise<ParsedRepositorySettings> {
-  return withReviewDefaults(await loadOwnSettings(source), source.forge?.reviewDefaults?.());
+export async function loadSettingsWithProblems(source: ReviewSettingsSource): Promise<ParsedRepositorySettings> {
+  return withReviewDefaults(await loadOwnSettings(source), source.reviewDefaults());
 }
 
 async function loadOwnSettings({

@@ -3,6 +3,7 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, type PeerId } from '#protocols/ids.ts';
 import { withReviewDefaults } from '#protocols/repositories/read-repository-settings.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import { HOUR_MS } from '#protocols/time.ts';
 import { StandbyRunner } from '#roles/background/standby-runner.ts';
 import type { QueueRuntime } from '#roles/background/work-queue.ts';
@@ -27,6 +28,7 @@ export interface SettingsChecksParts {
   readonly roster: Roster;
   readonly service: EffectService;
   readonly forge: Forge;
+  readonly reviewDefaults: ReviewDefaults;
   readonly redact: Redact;
   readonly sets?: Pick<AppliedDefinitions, 'current'>;
   readonly runtime: QueueRuntime;
@@ -117,7 +119,7 @@ export class SettingsChecks {
       if (!changesSettings(file, items)) return;
     }
     const effect = { eventId, slot: SLOT, name, kind: 'check-run', target, isStanding: true } as const;
-    const read = withReviewDefaults(file.read, forge.reviewDefaults?.());
+    const read = withReviewDefaults(file.read, this.#parts.reviewDefaults());
     const body = buildSettingsCheck({ ...file, read }, event, sha, this.#parts.redact);
     await service.perform({ ...effect, body, hops: hops + 1, isRepeat: true }, signal);
   }

@@ -1,4 +1,5 @@
 import type { NodeCard } from '#protocols/presence.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { ApproverOptions } from '#roles/policy/approvers.ts';
 import type { AppliedDefinitions, SetHistory } from '#roles/ports/applied-definitions.ts';
 import type { GitReader } from '#roles/ports/code/git-reader.ts';
@@ -36,6 +37,7 @@ export interface AgentParts extends AgentCapabilities {
   readonly customisations: ReadonlyMap<string, Customisation>;
   /** What the fixed rules report about repository events when there is no model. */
   readonly offline: OfflineMode;
+  readonly reviewDefaults: ReviewDefaults;
   /** Decides whose approvals count. */
   readonly approvers: ApproverOptions;
   /** Masks secrets in everything that leaves the node. */

@@ -10,11 +10,7 @@ import type { Forge, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { isApprovedWork, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
-import {
-  loadRepositorySettings,
-  loadSettingsWithProblems,
-  requireReviewedPaths,
-} from '../settings/repository-settings.ts';
+import { loadSettingsWithProblems, requireReviewedPaths } from '../settings/repository-settings.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
 import { listMarkExemptions, listNamingPatterns } from './named-paths.ts';
@@ -34,7 +30,7 @@ export interface StepContext<P extends AgentParts = AgentParts> {
 
 export function createStepContext<P extends AgentParts>(context: TaskContext, parts: P): StepContext<P> {
   const { general, event, signal, assignment, code } = context;
-  const { forge, search, git, redact, reads, tables } = parts;
+  const { forge, search, git, redact, reads, tables, reviewDefaults } = parts;
   const trust = resolveTrust(event, tables);
   const manifest = resolveManifest(general, parts.manifests);
   const by = { general: general.name, cluster: parts.self.cluster };
@@ -45,11 +41,15 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   };
   // For a release, other generals read the default branch.
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
-  const location = { ...place, tag, forge, share: reads?.forEvent(event), signal };
+  const location = { ...place, tag, forge, reviewDefaults, share: reads?.forEvent(event), signal };
   const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
-  const namingPatterns = async () => listNamingPatterns(await loadRepositorySettings(location), manifest);
+  const namingPatterns = async () => listNamingPatterns((await loadSettingsWithProblems(location)).settings, manifest);
   const markExemptions = async () =>
-    listMarkExemptions(await loadRepositorySettings(location), manifest, hasOwnManifest({ manifest, parts }));
+    listMarkExemptions(
+      (await loadSettingsWithProblems(location)).settings,
+      manifest,
+      hasOwnManifest({ manifest, parts }),
+    );
   const paths = { reviewedPaths, namingPatterns, markExemptions };
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }

@@ -1,5 +1,6 @@
 import type { EffectTarget } from '#protocols/effects/effects.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import type { CodeAccess } from '#roles/general/workflow/workflow.ts';
 import { shortTypeOf } from '#roles/policy/forges/forges.ts';
@@ -52,6 +53,7 @@ export interface ToolContext {
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
   readonly forge?: Forge;
+  readonly reviewDefaults: ReviewDefaults;
   /** Shares reads with the other work on this event. */
   readonly share?: ShareRead;
   readonly search?: CodeSearch;

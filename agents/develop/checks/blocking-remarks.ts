@@ -2,7 +2,7 @@ import { isAtLeast } from '#protocols/events/event-constants.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { resolveKnownName } from '#roles/replica/tables/repository-names.ts';
-import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
+import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -25,7 +25,7 @@ export async function loadBlockingRemarks(
   parts: AgentParts,
 ): Promise<BlockingRemarks> {
   const { repository, number, head } = pull;
-  const { forge, effects } = parts;
+  const { forge, effects, reviewDefaults } = parts;
   const subject = `${resolveKnownName(repository, parts.tables)}#${number}`;
   if (await isReviewPending(subject, head.sha, parts)) return { remarks: [], awaits: 'reviews' };
   const { reviews, verdicts, judgements } = await loadPullRecords(subject, parts);
@@ -36,7 +36,7 @@ export async function loadBlockingRemarks(
   const threads = (await unlessRefused(parts.threads?.ours(pull, signal), signal)) ?? [];
   const findThread = (remark: Remark) => threads.find((thread) => hasId(remark, thread.remark));
   const { branch } = locateEvent(event);
-  const settings = await loadRepositorySettings({ repository, branch, forge, signal });
+  const { settings } = await loadSettingsWithProblems({ repository, branch, forge, reviewDefaults, signal });
   const remarks = collectRemarks(reviews, [], withResolvedThreads(verdicts, threads)).filter(
     (remark) => isBlocking(remark) && isAtLeast(remark.severity, settings.reviews.severity),
   );

@@ -18,7 +18,7 @@ import { isMeshCheck } from './check-report.ts';
 import { excerptLog, identifyFailures } from './log-excerpt.ts';
 
 type AtCommit = { readonly repository: string; readonly head: { readonly sha: string } };
-type CheckParts = Pick<AgentParts, 'redact'> & { readonly forge: Forge };
+type CheckParts = Pick<AgentParts, 'redact' | 'reviewDefaults'> & { readonly forge: Forge };
 
 export const FIX_CHECKS_PROMPT =
   'Checks failed on the latest commit. Fix what this pull request broke, without weakening a test or a check. If the cause lies elsewhere, such as in a flaky test or an outage, change nothing and say so.';
@@ -63,11 +63,11 @@ export async function readFailedChecks(
   failed: readonly ForgeCheck[],
   { repository, head }: AtCommit,
   { event, signal }: Pick<TaskContext, 'event' | 'signal'>,
-  { forge, redact }: CheckParts,
+  { forge, redact, reviewDefaults }: CheckParts,
 ): Promise<FailedChecks> {
   if (failed.length === 0) return { text: '', caveats: [], readLog: async () => undefined };
   const { branch } = locateEvent(event);
-  const read = await loadSettingsWithProblems({ repository, branch, forge, signal });
+  const read = await loadSettingsWithProblems({ repository, branch, forge, reviewDefaults, signal });
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
   // Masks before truncating, because a partial secret is not recognised.
   const clean = (text: string) =>

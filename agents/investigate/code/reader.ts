@@ -1,6 +1,7 @@
 import { runWithTimeout } from '#lib/timeout.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { NodeCard } from '#protocols/presence.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import type { SourceReply } from '#protocols/wire/source-frames.ts';
 import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { OwnCommits } from '#roles/ports/code/own-commits.ts';
@@ -20,6 +21,7 @@ import { readVersion } from './tags.ts';
 export interface CodeReaderParts {
   readonly self: NodeCard;
   readonly forge: Forge;
+  readonly reviewDefaults: ReviewDefaults;
   readonly git: GitReader;
   readonly ownCommits: OwnCommits;
   readonly redact: Redact;
@@ -128,11 +130,12 @@ async function createContext(
   repository: string,
   ref: string,
   signal: AbortSignal,
-  { self, forge, git, ownCommits, redact }: CodeReaderParts,
+  { self, forge, git, ownCommits, redact, reviewDefaults }: CodeReaderParts,
 ): Promise<RangeContext> {
-  const patterns = requireReviewedPaths(await loadSettingsWithProblems({ repository, forge, signal }), repository);
+  const settings = await loadSettingsWithProblems({ repository, forge, reviewDefaults, signal });
+  const patterns = requireReviewedPaths(settings, repository);
   // A cause may lie outside the paths that are reviewed, so only the exclusions apply.
   const reviewedPaths = async () => patterns.filter((pattern) => pattern.startsWith('!'));
   const readOnly = { isPullRequest: false, since: '', labels: [], by: { general: '', cluster: self.cluster } };
-  return { ...readOnly, repository, ref, forge, git, ownCommits, redact, reviewedPaths, signal };
+  return { ...readOnly, repository, ref, forge, git, ownCommits, redact, reviewDefaults, reviewedPaths, signal };
 }

@@ -4,6 +4,7 @@ import { parseReviewCommand } from '#roles/policy/review.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { ReviewSettingsSource } from '../../context/settings/repository-settings.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -20,7 +21,7 @@ const REFUSED = { cause: 'diff', problem: 'the forge denied access to the diff' 
  */
 export async function loadShareableChange(
   event: MeshEvent,
-  forge: Forge | undefined,
+  { forge, reviewDefaults }: Pick<ReviewSettingsSource, 'forge' | 'reviewDefaults'>,
   signal: AbortSignal,
 ): Promise<ShareableChange | undefined> {
   const { repository, data } = event;
@@ -29,7 +30,13 @@ export async function loadShareableChange(
   if (forge === undefined) return NO_FORGE;
   const pull = data.pullRequest ?? (await unlessRefused(forge.pullRequest({ repository, number }, signal), signal));
   if (pull === undefined) return REFUSED;
-  const read = await loadSettingsWithProblems({ repository, branch: data.defaultBranch, forge, signal });
+  const read = await loadSettingsWithProblems({
+    repository,
+    branch: data.defaultBranch,
+    forge,
+    reviewDefaults,
+    signal,
+  });
   if (read.lacksExclusions === true) return { cause: 'settings', problem: read.problems.join('; ') };
   const { reviews } = read.settings;
   const isRequested = data.asked !== undefined || parseReviewCommand(event)?.name === 'review';

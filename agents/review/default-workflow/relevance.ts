@@ -1,7 +1,7 @@
 import { hasTrait } from '#protocols/generals.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '#roles/policy/review.ts';
-import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
+import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
@@ -75,7 +75,7 @@ export function isChosenByPerson({ task: { event, general } }: StepContext): boo
 }
 
 async function isRequiredByRepository({ files }: ReviewScope, { task, toolContext }: StepContext): Promise<boolean> {
-  const { specialists } = (await loadRepositorySettings(toolContext)).reviews;
+  const { specialists } = (await loadSettingsWithProblems(toolContext)).settings.reviews;
   return specialists.some(
     ({ general, paths }) => general === task.general.name && files.some((file) => touchesPaths(paths, file)),
   );

@@ -304,6 +304,7 @@ export class MergeChecks {
       repository: event.repository,
       branch: event.data.defaultBranch,
       forge,
+      reviewDefaults: this.#parts.reviewDefaults,
       signal,
     });
     this.#settings.set(key, { read, at });

@@ -102,7 +102,8 @@ export async function loadOpenFindings(
     return { remarks: [], dismissed: [], hiddenSerious: 0, hasUnlisted, isUnreadable, mayGrow, caveats };
   const branch = event.data.defaultBranch;
   const share = parts.reads?.forEvent(event);
-  const { settings } = await loadSettingsWithProblems({ ...at, ...(branch && { branch }), forge, share, signal });
+  const source = { ...at, ...(branch && { branch }), forge, reviewDefaults: parts.reviewDefaults, share, signal };
+  const { settings } = await loadSettingsWithProblems(source);
   const plan = (remarks: readonly RemarkAtForge[]) =>
     planReview({
       remarks,

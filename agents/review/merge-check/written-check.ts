@@ -2,7 +2,6 @@ import type { EffectKey } from '#protocols/effects/effects.ts';
 import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, type EventId } from '#protocols/ids.ts';
-import type { MeshRecord } from '#protocols/records/record.ts';
 import type { Effect } from '#roles/ports/effects.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';

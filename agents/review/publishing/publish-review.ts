@@ -7,6 +7,7 @@ import { hasCategory, hasCode } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { GENERALS } from '#protocols/generals.ts';
 import { computeDigest } from '#protocols/ids.ts';
+import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import type { Effect, EffectResult, EffectService } from '#roles/ports/effects.ts';
@@ -56,6 +57,7 @@ export interface PublishReviewParts extends OutcomeParts, Pick<RecordedCheckPart
   readonly syntax?: Syntax;
   readonly service: EffectService;
   readonly forge: Forge;
+  readonly reviewDefaults: ReviewDefaults;
   readonly threads?: ReviewThreads;
   /** Only for the settings: the pull request and its threads guard the writes. */
   readonly reads?: SharedReads;
@@ -109,7 +111,7 @@ export async function publishReview(
   const {
     settings: { reviews: settings },
     lacksExclusions,
-  } = await loadSettingsWithProblems(settingsSource);
+  } = await loadSettingsWithProblems({ ...settingsSource, reviewDefaults: parts.reviewDefaults });
   const atForge = await readPublished(at, event, parts.threads, signal);
   // A command keeps no records between runs, so it cannot know what it resolved itself.
   const published = options.isStandalone

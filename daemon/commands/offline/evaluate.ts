@@ -10,6 +10,7 @@ import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { resolveGeneralName } from '#protocols/generals.ts';
 import { buildSlotId, parsePeerId } from '#protocols/ids.ts';
 import type { Manifest } from '#protocols/manifest.ts';
+import { NO_REVIEW_DEFAULTS } from '#protocols/repositories/review-defaults.ts';
 import { checkJson, parseJsonObject } from '#protocols/settings/json.ts';
 import { decodeText } from '#protocols/settings/text.ts';
 import { WorkflowRunner } from '#roles/general/workflow/runner.ts';
@@ -86,7 +87,7 @@ function createAnswerer(
     version: '',
   };
   const own = { ...parts, journal: createNoopJournal(parts.runtime), tables: EMPTY_TABLES, meter: NOOP_METER };
-  const handler = createAgentHandler({ ...createDefaultParts(self), ...own });
+  const handler = createAgentHandler({ ...createDefaultParts(self), ...own, reviewDefaults: NO_REVIEW_DEFAULTS });
   const general = { name, specialisations, concurrency: 1, capacity: 1 };
   const runner = new WorkflowRunner(parts);
   return async (event: Parameters<Parameters<typeof evaluate>[1]['answer']>[0]) => {

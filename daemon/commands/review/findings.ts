@@ -46,10 +46,10 @@ export async function collectFindings(
   { pull, event, signal, failOn, onCheck }: FindingsSource,
   parts: HandlerParts & { readonly forge: Forge },
 ): Promise<CollectedFindings> {
-  const { forge, syntax, redact } = parts;
+  const { forge, syntax, redact, reviewDefaults } = parts;
   const { repository, number, base, head } = pull;
   const { subject } = event;
-  const loaded = await loadSettingsWithProblems({ repository, branch: base.ref, forge, signal });
+  const loaded = await loadSettingsWithProblems({ repository, branch: base.ref, forge, reviewDefaults, signal });
   const settings = loaded.settings.reviews;
   const published = await readPublished(pull, event, parts.threads, signal);
   const state = { pull, threads: published.threads, forge, syntax, redact, signal, validatesPosted: true };

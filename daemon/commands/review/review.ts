@@ -125,7 +125,6 @@ async function reviewIn(
     ? await (await import('./proof/prover.ts')).openProver(target, { ...targetParts, signal })
     : undefined;
   const { pull, forge, destination } = target;
-  forge.reviewDefaults = () => [{ source: 'the configuration', values: config.reviews }];
   const { repository, number, base, head } = pull;
   const commits = { base: base.sha, head: head.sha };
   const changed = target.isUnknown
@@ -179,6 +178,7 @@ async function reviewIn(
     findEndpoint: (await composeEndpoints(config)).find,
     offline,
     forge,
+    reviewDefaults: () => [{ source: 'the configuration', values: config.reviews }],
     threads: destination?.threads,
   };
 

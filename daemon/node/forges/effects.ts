@@ -26,7 +26,7 @@ export async function composeEffects(
   const { card, replica, store, runtime, metrics, platform, roster, redact, definitions: sets } = core;
   const { client } = platform;
   if (client === undefined) return undefined;
-  const { forge } = client;
+  const repositories = { forge: client.forge, reviewDefaults: core.reviewDefaults.current };
   const adapters = await client.loadEffects();
   if (Object.keys(adapters).length === 0) return undefined;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
@@ -40,8 +40,19 @@ export async function composeEffects(
     { ...parts, roster, service, redact, isPermitted: (general) => isGeneralPermitted(core, general) },
   );
   const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
-  const settings = new SettingsChecks({ self: card.peer }, { ...parts, roster, service, forge, redact, sets });
-  const publishing = { ...parts, ...reviewing, roster, service, redact, forge, threads: await client.loadThreads() };
+  const settings = new SettingsChecks(
+    { self: card.peer },
+    { ...parts, ...repositories, roster, service, redact, sets },
+  );
+  const publishing = {
+    ...parts,
+    ...reviewing,
+    ...repositories,
+    roster,
+    service,
+    redact,
+    threads: await client.loadThreads(),
+  };
   const publisher = new ReviewPublisher(
     { self: card.peer, verdicts: config.effects.reviews === 'verdicts' },
     publishing,

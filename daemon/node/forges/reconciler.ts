@@ -26,7 +26,8 @@ export function composeReconciler(config: Config, core: Core, poller: Poller | u
       note: core.note,
       forge,
       sets: core.definitions,
-      loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
+      loadSettings: (repository, signal) =>
+        loadSettingsWithProblems({ repository, forge, reviewDefaults: core.reviewDefaults.current, signal }),
     },
   );
 }

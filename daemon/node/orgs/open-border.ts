@@ -33,7 +33,12 @@ export async function openBorder(
     credentials,
     border,
     repository: (name) => grantRepositoryRead(name, core.platform),
-    loadChange: (event, signal) => loadShareableChange(event, core.platform.client?.forge, signal),
+    loadChange: (event, signal) =>
+      loadShareableChange(
+        event,
+        { forge: core.platform.client?.forge, reviewDefaults: core.reviewDefaults.current },
+        signal,
+      ),
   });
   return { ...work, partners: () => border.partners(), releaseRemoved: () => border.releaseRemoved() };
 }

@@ -1,6 +1,5 @@
 import type { FileMode } from '#protocols/repositories/file-mode.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
-import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import type { CommitFilter, DatedCommit, Tag, Thread, ThreadFilter } from './activity.ts';
 
 /**
@@ -8,8 +7,6 @@ import type { CommitFilter, DatedCommit, Tag, Thread, ThreadFilter } from './act
  * (roles/ports/effects.ts). All texts are untrusted. Methods throw a `MeshError` with a category.
  */
 export interface Forge {
-  /** The organisation's defaults for all repositories. They come with the forge, so that no reader can miss them. */
-  reviewDefaults?(): readonly ReviewLayer[];
   pullRequest(ref: IssueRef, signal: AbortSignal): Promise<ForgePullRequest>;
   /**
    * Returns the files that a pull request changes. With `commits` that is the diff `base...head` of exactly those shas,

@@ -8,6 +8,7 @@ import { CloneCache } from '../../../daemon/adapters/git/reader/clone-cache.ts';
 import { CommitReader } from '../../../daemon/adapters/git/reader/commit-reader.ts';
 import { isRepositoryMissing, listCandidates } from '../../../daemon/node/forges/connected.ts';
 import { parseForgeHost } from '../../../protocols/repositories/repository-name.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../protocols/repositories/review-defaults.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { liteRuntime } from '../../fakes/runtime-lite.ts';
@@ -27,6 +28,7 @@ export function openCodeTools({ repository, forge, platforms, dataDir }: ForgeLa
   const access = { credentials: (name: string) => git.credentials(name, 'read'), clock: runtime };
   const host = parseForgeHost(repository);
   const parts = {
+    reviewDefaults: NO_REVIEW_DEFAULTS,
     self: cardOf('home', { servesCode: [repository], ...(host ? { forges: [host] } : { asksGitHub: true }) }),
     git: new CommitReader(new CloneCache({ dir: join(dataDir, 'sources'), siteUrlOf }, access)),
     ownCommits: new GitOwnCommits({ dir: join(dataDir, 'commits'), siteUrlOf }, access),

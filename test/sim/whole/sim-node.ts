@@ -20,6 +20,7 @@ import { withdrawWhileStalled } from '../../../daemon/node/stalls.ts';
 import { errorMessage } from '../../../protocols/errors.ts';
 import { compareText, type Epoch, type LogId, type PeerId } from '../../../protocols/ids.ts';
 import type { GeneralLoad, NodeCard } from '../../../protocols/presence.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { Note, Offer } from '../../../protocols/work/dispatch.ts';
 import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
@@ -325,9 +326,18 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         }),
       )
     : undefined;
+  const reviewDefaults = NO_REVIEW_DEFAULTS;
   const publishing = equipment &&
     forge &&
-    effects && { ...common, ...equipment, forge, roster: view, service: effects.service, redact: maskSecrets };
+    effects && {
+      ...common,
+      ...equipment,
+      forge,
+      reviewDefaults,
+      roster: view,
+      service: effects.service,
+      redact: maskSecrets,
+    };
   const people = { self: card.peer, org: card.org, approvers: office?.approvers };
   const reading = card.asksGitHub && forge && { ...common, forge, threads: equipment?.threads, redact: maskSecrets };
   const permissions =
@@ -355,7 +365,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
         sets,
         note: (ops) => replica.note(ops),
         openFeed: async () => feed,
-        loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, signal }),
+        loadSettings: (repository, signal) => loadSettingsWithProblems({ repository, forge, reviewDefaults, signal }),
       },
     );
   const { branches } = github;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { locateEvent, type NodeAccess, type ToolContext } from '../../../agents/context/task/tool-context.ts';
 import type { TextResult } from '../../../agents/runtime/tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../../../agents/runtime/tools/tools.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../protocols/repositories/review-defaults.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { meshEvent } from '../../fakes/events.ts';
@@ -21,6 +22,7 @@ export async function runTool(
   const outcome = await checked.run({
     ...locateEvent(meshEvent()),
     labels: [],
+    reviewDefaults: NO_REVIEW_DEFAULTS,
     by: { general: 'triage-general', cluster: 'test' },
     redact: maskSecrets,
     signal: new AbortController().signal,

@@ -20,6 +20,7 @@ import type { TestCheckView } from '#protocols/api/test-check.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { DEVELOPER } from '#protocols/generals.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
+import { NO_REVIEW_DEFAULTS } from '#protocols/repositories/review-defaults.ts';
 import type { Workspaces } from '#roles/ports/code/workspace.ts';
 import { OwnSecrets } from '#roles/text/secrets/own-secrets.ts';
 import { createRedactor } from '#roles/text/secrets/redact.ts';
@@ -108,6 +109,7 @@ function createStep({ pull, forge }: TestTarget, { config, runtime, redact, sign
     meter: SILENT_METER,
     redact,
     forge,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
   };
   const general = { name: DEVELOPER, specialisations: [], concurrency: 1, capacity: 1 };
   return pinToHead(createStepContext({ general, event, signal }, parts), { head: pull.head.sha, base: pull.base });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { CodeReaderParts } from '../../../../agents/investigate/code/reader.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../protocols/repositories/review-defaults.ts';
 import type { CommitDifference } from '../../../../roles/ports/code/own-commits.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { MemoryForge } from '../../../fakes/memory-forge.ts';
@@ -12,6 +13,7 @@ export function createReaderParts(difference?: CommitDifference): CodeReaderPart
   const unused = () => assert.fail('not expected');
   return {
     self: HOME,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
     forge: new MemoryForge({ files: { 'a.ts': 'charge();\n' } }),
     git: { grep: unused, readFiles: unused, lineHistory: unused },
     ownCommits: {

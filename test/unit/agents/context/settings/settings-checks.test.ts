@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { SettingsChecks } from '../../../../../agents/context/settings/settings-checks.ts';
 import type { CheckBody } from '../../../../../protocols/effects/effect-bodies.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import { assembleEffects } from '../../../../../roles/effects/assemble.ts';
 import { rendezvousOrder } from '../../../../../roles/policy/rendezvous.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
@@ -61,7 +62,16 @@ async function told({ events, text, files = [changed], world = new OutsideWorld(
   const { service } = assembleEffects({ self: peer }, { adapters, journal, tables, runtime, meter: countingMeter() });
   const forge = new MemoryForge({ ...(text !== undefined && { files: { [FILE]: text } }), changed: files });
   const roster = { members: () => members, onChange: () => {} };
-  const parts = { journal, tables, roster, service, forge, runtime, redact: maskSecrets };
+  const parts = {
+    journal,
+    tables,
+    roster,
+    service,
+    forge,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    runtime,
+    redact: maskSecrets,
+  };
   const checks = new SettingsChecks({ self: peer }, parts);
   const position = rendezvousOrder(
     HEAD,

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadRepositorySettings } from '../../../../../agents/context/settings/repository-settings.ts';
+import { loadSettingsWithProblems } from '../../../../../agents/context/settings/repository-settings.ts';
 import { SharedReads } from '../../../../../agents/context/task/shared-reads.ts';
 import { createStepContext, type StepContext } from '../../../../../agents/context/task/step-context.ts';
 import { readPublished } from '../../../../../agents/review/publishing/published.ts';
 import { isHeadCurrent, startReview } from '../../../../../agents/review/reviewing.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import type { ForgeRead } from '../../../../../roles/ports/forge/share-read.ts';
 import { defaultParts } from '../../../../fakes/agent-parts.ts';
 import { pullRequestEvent, pushEvent } from '../../../../fakes/events.ts';
@@ -71,7 +72,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'a changed settings file': {
     apply: (world) => Object.assign(world.files, { [FILE]: 'reviews: off' }),
     event: pushEvent(),
-    isSeen: async ({ toolContext }) => !(await loadRepositorySettings(toolContext)).reviews.enabled,
+    isSeen: async ({ toolContext }) => !(await loadSettingsWithProblems(toolContext)).settings.reviews.enabled,
   },
   'a resolved thread': {
     apply: (world) => world.threads.fill({ ...THREAD, isResolved: true }),
@@ -142,11 +143,11 @@ for (const repository of ['acme/app', 'acme/renamed']) {
 test('general / shared reads / a denied read of the settings is not kept', async () => {
   const { share } = await startNode();
   const denied = new MeshError('github-forbidden', { request: 'GET', problem: 'no' });
-  const source = { repository: 'acme/app', share, signal };
+  const source = { repository: 'acme/app', share, reviewDefaults: NO_REVIEW_DEFAULTS, signal };
   const forge = Object.assign(new MemoryForge(), { file: () => Promise.reject(denied) });
-  assert.ok((await loadRepositorySettings({ ...source, forge })).reviews.enabled);
+  assert.ok((await loadSettingsWithProblems({ ...source, forge })).settings.reviews.enabled);
   const granted = new MemoryForge({ files: { [FILE]: 'reviews: off' } });
-  assert.equal((await loadRepositorySettings({ ...source, forge: granted })).reviews.enabled, false);
+  assert.equal((await loadSettingsWithProblems({ ...source, forge: granted })).settings.reviews.enabled, false);
 });
 
 /** A read whose requests the test answers. */

@@ -10,6 +10,7 @@ import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
@@ -171,6 +172,7 @@ test('product owner / reviewers get its summary of the current text of a linked 
     by,
     signal,
     redact: String,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
   };
   const forge = world.forge();
   const comments = mock.method(forge, 'comments');

@@ -4,6 +4,7 @@ import { formatDocuments, listTruncated } from '../../../../../agents/repository
 import { loadGuidelines } from '../../../../../agents/repository/briefing/guidelines.ts';
 import { findLinkedIssues, loadLinkedIssues } from '../../../../../agents/repository/briefing/linked-issues.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { createLinkedForge } from '../../../../fakes/linked-forge.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
@@ -43,6 +44,7 @@ test('briefing / linked issues / those that are closed come first, and other rep
 function toToolContext(paths: readonly string[] = []) {
   return {
     reviewedPaths: async () => paths,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
     repository: 'acme/app',
     isPullRequest: true,
     ref: 'b'.repeat(40),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadShareableChange } from '../../../../../agents/repository/diff/shareable-change.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { issueEvent } from '../../../../fakes/events.ts';
 import { MemoryForge } from '../../../../fakes/memory-forge.ts';
@@ -22,7 +23,8 @@ async function loadForComment(isPrivate: boolean, { signal }: { readonly signal:
     changed: CHANGED,
     pullRequest: { labels: ['embargo'], head: { ref: 'topic', sha: HEAD } },
   });
-  const change = await loadShareableChange(event, Object.assign(forge, { isPrivate: async () => isPrivate }), signal);
+  Object.assign(forge, { isPrivate: async () => isPrivate });
+  const change = await loadShareableChange(event, { forge, reviewDefaults: NO_REVIEW_DEFAULTS }, signal);
   return change !== undefined && 'files' in change ? change : assert.fail(JSON.stringify(change));
 }
 

@@ -5,6 +5,7 @@ import { PLAIN } from '../../../../../daemon/commands/cli/output/paint.ts';
 import { renderTask } from '../../../../../daemon/commands/cli/views/task.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
 import { meshEvent, pullRequestEvent } from '../../../../fakes/events.ts';
@@ -124,7 +125,12 @@ test('general / settings / while the forge is unavailable, the task waits for th
       return Promise.reject(new MeshError('github-unavailable', { request: 'GET x', problem: '502' }));
     }
   }
-  const site = { repository: 'acme/app', forge: new Away(), signal: new AbortController().signal };
+  const site = {
+    repository: 'acme/app',
+    forge: new Away(),
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    signal: new AbortController().signal,
+  };
   await assert.rejects(loadSettingsWithProblems(site), { code: 'github-unavailable' });
 });
 

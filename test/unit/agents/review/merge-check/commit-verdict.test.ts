@@ -5,6 +5,7 @@ import { listRemarkIds } from '../../../../../agents/review/remarks/remarks.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import { HOUR_MS } from '../../../../../protocols/time.ts';
 import type { Finding, Result } from '../../../../../protocols/work/result.ts';
 import { assembleEffects } from '../../../../../roles/effects/assemble.ts';
@@ -42,7 +43,14 @@ async function openRepository() {
   const world = new PullWorld();
   const store = { journal, tables, runtime: { ...runtime, wall: () => AT + HOUR_MS } };
   const { service } = assembleEffects({ self: peer }, { ...store, adapters: world.adapters(['comment']), meter });
-  const parts = { ...store, service, forge: world.forge, threads: world.published, redact: maskSecrets };
+  const parts = {
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    ...store,
+    service,
+    forge: world.forge,
+    threads: world.published,
+    redact: maskSecrets,
+  };
   let events = 0;
   const report = ({ number = 7, base = 'main', head = FIRST, how = OPENED }: Outcome) => {
     const state = how === CLOSED ? 'closed' : 'open';

@@ -5,6 +5,7 @@ import { locateEvent, type ToolContext } from '../../../../../agents/context/tas
 import { formatTextResult } from '../../../../../agents/runtime/tools/tool-result.ts';
 import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../agents/runtime/tools/tools.ts';
 import { isActivityTool, isCodeTool, isNodeTool } from '../../../../../protocols/manifest.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import type { ChangedFile, ForgeComment } from '../../../../../roles/ports/forge/forge.ts';
 import { findCommentableLines, parseDiffLines } from '../../../../../roles/text/diff/lines.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
@@ -17,6 +18,7 @@ const SITE: Omit<ToolContext, 'forge'> = {
   repository: 'acme/app',
   number: 7,
   isPullRequest: true,
+  reviewDefaults: NO_REVIEW_DEFAULTS,
   ref: 'b'.repeat(40),
   sha: 'b'.repeat(40),
   since: '2026-01-01T00:00:00Z',

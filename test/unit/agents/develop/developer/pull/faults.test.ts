@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { describeFailedChecks } from '../../../../../../agents/develop/checks/failed-checks.ts';
 import { mergeFiles } from '../../../../../../agents/develop/developer/pull/merge-files.ts';
+import { NO_REVIEW_DEFAULTS } from '../../../../../../protocols/repositories/review-defaults.ts';
 import type { TaskContext } from '../../../../../../roles/general/workflow/workflow.ts';
 import type { BaseFile } from '../../../../../../roles/ports/code/workspace.ts';
 import type { Forge } from '../../../../../../roles/ports/forge/forge.ts';
@@ -59,7 +60,11 @@ test('general / developer / a failed check is described without secrets, colours
   const pull = { repository: 'acme/app', head: { ref: 'topic', sha: 'a'.repeat(40) } };
   const context: Pick<TaskContext, 'event' | 'signal'> = { event, signal: t.signal };
   const failed = [{ name: 'lint', status: 'completed', conclusion: 'failure', summary: '2 problems' }] as const;
-  const text = await describeFailedChecks(failed, pull, context, { forge, redact: maskSecrets });
+  const text = await describeFailedChecks(failed, pull, context, {
+    forge,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    redact: maskSecrets,
+  });
   assert.match(
     text,
     /^=== lint: failure\n2 problems\nsum\.js:1: Unused variable\nLog:\nfirst\nnoise\n\[lines omitted: \d+\]/,
