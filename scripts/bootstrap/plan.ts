@@ -67,8 +67,8 @@ function withManualFields(wanted: Manifest, live: Manifest | undefined): Manifes
 }
 
 /**
- * Finds objects of this org that have no owner label, because they were installed by hand or by a release that set
- * none (compat: 0.1.0). Never returns namespaces, because they may have existed before.
+ * Finds objects of this org that have no owner label, because they were applied by hand. Never returns namespaces,
+ * because they may have existed before.
  */
 function findUnlabelled(wanted: readonly Manifest[], live: readonly Manifest[], folder: OrgFolder): Manifest[] {
   const anchor = findSame(live, coreObject('ConfigMap', folder.layout.namespaces.ops, 'mindmesh-org'));

@@ -5,7 +5,6 @@ import type { ExplainView, GeneralView, TaskView } from '../../protocols/api/ope
 import { GENERALS, resolveGeneralName } from '../../protocols/generals.ts';
 import { PORTS, type RoleName } from '../../protocols/names.ts';
 import { mindmesh } from './kubectl.ts';
-import { parseLegacyCheckCode } from './legacy.ts';
 import { refOf } from './manifest.ts';
 import { hasNoModel } from './summary.ts';
 import type { ConfiguredNode } from './validate.ts';
@@ -47,11 +46,9 @@ export async function smokeTest(nodes: readonly ConfiguredNode[], orchestrator: 
 
   if (!['auto', 'kubernetes'].includes(orchestrator.settings.jobs.host)) return gaps;
   const job = checks.find(({ name }) => name === 'Jobs');
-  // compat: 0.1.0 has no such check.
-  if (job === undefined)
-    return [...gaps, 'The Job test was skipped, because the image is older than this script: pass a newer --image.'];
+  if (job === undefined) return [...gaps, 'No Job was tested, because mindmesh doctor did not report that check.'];
   // A new org has no model yet. The summary reports that.
-  const hasRun = job.state === 'ok' || getCode(job) === 'no-model';
+  const hasRun = job.state === 'ok' || job.code === 'no-model';
   if (!hasRun) {
     const rest = 'Everything else is installed and usable. After the fix, run this script again.';
     throw new Error([`coding agents cannot run: ${job.about}`, job.fix, ...gaps, rest].join('\n'));
@@ -103,11 +100,7 @@ async function runDoctor({ workload }: ConfiguredNode): Promise<CheckView[]> {
 
 /** A Job may have to pull its image, and a node that started before its issuer retries. */
 function isTransient(check: CheckView): boolean {
-  return getCode(check) === 'job-starting' || (check.name === 'credential' && check.state === 'error');
-}
-
-function getCode(check: CheckView): string | undefined {
-  return check.code ?? parseLegacyCheckCode(check);
+  return check.code === 'job-starting' || (check.name === 'credential' && check.state === 'error');
 }
 
 function report({ workload }: ConfiguredNode, checks: readonly CheckView[]): void {

@@ -3,11 +3,13 @@ import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFile
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { OWNER_LABEL } from '../../../scripts/bootstrap/inventory.ts';
 import { AGENT_IMAGE, agentImage } from '../../../scripts/build/images/agent-image.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { NODE } from '../../../scripts/rigs/cluster/cluster.ts';
 import { checkOut } from '../../../scripts/rigs/surface/checkout.ts';
-import { INSTALLED_RELEASE, RELEASED_IMAGE, releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
+import { imageOf, releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
+import { NEWEST_RELEASE } from '../../../scripts/rigs/surface/releases.ts';
 import { exampleWebhooks, postWebhook } from '../../support/github.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
@@ -197,18 +199,22 @@ const ONE_GENERAL = `
     patch: '[{ "op": "add", "path": "/spec/replicas", "value": 1 }]'
 `;
 
-describe(`cluster / installs / script / after that of ${INSTALLED_RELEASE}`, SUITE, () => {
+describe(`cluster / installs / script / after that of ${NEWEST_RELEASE}`, SUITE, () => {
   before(async () => {
     rmSync(folder, { recursive: true, force: true });
-    giveImage(join(await releasedInstall(), 'image.tar'));
+    giveImage(join(await releasedInstall(NEWEST_RELEASE), 'image.tar'));
+    tagImage(AGENT_IMAGE, `docker.io/library/mindmesh-agent:${NEWEST_RELEASE}`);
     const checkout = mkdtempSync(join(dir, 'release-'));
-    await checkOut(INSTALLED_RELEASE, checkout);
+    await checkOut(NEWEST_RELEASE, checkout);
     // Its packages are a link, into which it must not install.
     appendFileSync(join(checkout, '.npmrc'), '\nignore-scripts=true\n');
     await type('node daemon/main.ts org init acme --folder ../acme', 0, checkout);
     edit('kubernetes/base/kustomization.yaml', (text) => text.replace('\n\n# Every', `${ONE_GENERAL}\n# Every`));
     writeFileSync(join(folder, 'keys/github-webhook-secret'), SECRET);
-    await type(`scripts/bootstrap-org.sh acme --environment staging --image ${RELEASED_IMAGE}`, 0, checkout);
+    const layout = '--environment staging --profile full --no-volumes --namespace ops=ops --namespace agents=agents';
+    await type(`scripts/bootstrap-org.sh acme ${layout} --image ${imageOf(NEWEST_RELEASE)}`, 0, checkout);
+    // The script must also adopt objects that were applied by hand.
+    await kubectl(['label', 'configmaps,secrets,deployments', '-A', `--selector=${OWNER_LABEL}`, `${OWNER_LABEL}-`]);
   });
 
   test('the folder keeps its profile and namespaces, and moves to volumes without a loss', async () => {
@@ -242,9 +248,8 @@ describe(`cluster / installs / script / after that of ${INSTALLED_RELEASE}`, SUI
     );
   });
 
-  test('undo.sh leaves the namespaces, of which nobody knows who made them', async () => {
+  test('undo.sh leaves only what others created', async () => {
     assert.match(await type(manual('undo.sh')), /namespace ops was kept/);
-    assert.equal(await kubectl(['get', 'secrets', '-n', 'border', '-oname']), '');
     const left = await kubectl(['get', 'deploy,sts,cm,secrets,pvc,svc,hpa', '-n', 'ops', '-oname']);
     assert.equal(left, 'deployment.apps/of-another-team\nconfigmap/kube-root-ca.crt\nconfigmap/of-another-team\n');
   });
