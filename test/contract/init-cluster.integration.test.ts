@@ -10,6 +10,7 @@ import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { createInitFolder, startEnterprise } from '../support/init-rig.ts';
 
 const TOKEN = { stdin: ACCOUNTS.alice.token };
+const FILE = '--helm acme/values.yaml';
 
 async function setUp(t: TestContext) {
   const rig = createInitFolder(t);
@@ -20,56 +21,39 @@ async function setUp(t: TestContext) {
 }
 
 test('contract / init / a cluster posts what a server posts, and a second run changes nothing', async (t) => {
-  const { init, config, values, read, line, dir } = await setUp(t);
+  const { init, values, read, line, dir } = await setUp(t);
   await init(0, line, TOKEN);
-  const printed = await init(0, `${line} --helm acme`, { ...TOKEN, env: { MINDMESH_CLUSTER: 'of-this-shell' } });
-  assert.match(printed, /helm upgrade --install .* --values acme\/values.yaml --values acme\/keys\/values.yaml/);
-  const { ops, agents } = values().settings;
-  for (const part of [ops, agents]) {
-    for (const key of ['effects', 'routes', 'routing']) assert.deepEqual(part[key], config()[key], key);
-    assert.deepEqual([part.definitions.from, part.node.cluster], [['orchestrators'], 'acme']);
-  }
-  assert.deepEqual([ops.ingest.poll.repositories, agents.ingest, agents.sandbox], [['acme/app'], undefined, undefined]);
-  const { keys, org } = values('keys/values.yaml');
-  assert.deepEqual([keys, JSON.parse(org.issuer).org], [{ 'github-token': ACCOUNTS.alice.token }, 'acme']);
-  assert.equal(statSync(join(dir, 'acme/keys/values.yaml')).mode & 0o777, 0o600);
+  await init(0, `${line} ${FILE}`, { ...TOKEN, env: { MINDMESH_CLUSTER: 'of-this-shell' } });
+  const { settings, org } = values();
+  const { shared } = settings;
+  const written = parse(read(), { version: '1.1' });
+  for (const key of ['effects', 'routes', 'routing']) assert.deepEqual(shared[key], written[key], key);
+  assert.deepEqual([shared.definitions.from, shared.node.cluster, org.name], [['orchestrators'], 'acme', 'acme']);
+  assert.deepEqual([shared.ingest.poll.repositories, shared.sandbox], [['acme/app'], undefined]);
+  assert.equal(read('acme/keys/github-token'), `${ACCOUNTS.alice.token}\n`);
+  assert.equal(statSync(join(dir, 'acme/keys/github-token')).mode & 0o777, 0o600);
   assert.equal(read('acme/keys/.gitignore'), '*\n');
 
-  const files = () => ['mindmesh.yaml', 'values.yaml', 'keys/values.yaml'].map((file) => read(`acme/${file}`));
+  const files = () =>
+    ['values.yaml', 'keys/kustomization.yaml', 'keys/mesh-secret'].map((file) => read(`acme/${file}`));
   const before = files();
   rmSync(join(dir, 'acme/keys/root.json'));
-  assert.match(await init(0, `${line} --helm acme`, TOKEN), /No changes to/);
+  assert.match(await init(0, `${line} ${FILE}`, TOKEN), /No changes to/);
   assert.deepEqual(files(), before);
 });
 
-test('contract / init / later options reach the values, and each secret only the Pods that need it', async (t) => {
-  const { init, values, read, write, line } = await setUp(t);
-  await init(0, `${line} --helm acme`, TOKEN);
-  write(`${read('acme/values.yaml')}image: mine:1 # kept\n`, 'acme/values.yaml');
-  write('xoxb-of-the-bot', 'bot');
-  write('tskey-joins', 'auth');
-  const more = '--chat slack:#ops --chat-token-file bot --tailnet-key auth --headscale https://hs.example.org/';
+test('contract / init / later options reach the values', async (t) => {
+  const { init, values, line } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
   const model = '--model-url http://llm.ai.svc:8000/v1 --model qwen';
-  const line2 = `--helm acme --effects reviews,pullRequests --webhook-url https://hooks.example.org ${more} ${model}`;
-  assert.match(await init(0, line2), /! The model was not tested/);
-  await init(0, line2);
+  const later = `${FILE} --effects reviews,pullRequests --webhook-url https://hooks.example.org ${model}`;
+  assert.match(await init(0, later), /! The model was not tested/);
+  await init(0, later);
 
   const { settings, ingress } = values();
-  assert.match(read('acme/values.yaml'), /^image: mine:1 # kept$/m);
   assert.deepEqual(ingress, { hosts: { webhooks: 'hooks.example.org', orchestrator: 'off' } });
-  assert.deepEqual(settings.ops.notices.channels, [{ slack: '#ops' }]);
-  assert.deepEqual(settings.agents.effects, { reviews: 'on', pullRequests: 'on', comments: 'off', checks: 'off' });
-  assert.deepEqual([settings.agents.sandbox, settings.ops.sandbox], [{ jobs: { enabled: true } }, undefined]);
-  const listKeys = (part: object) =>
-    JSON.stringify(part)
-      .match(/(?<=keys\/)[\w-]+/g)
-      ?.sort();
-  assert.deepEqual(listKeys(settings.agents), ['github-token']);
-  assert.deepEqual(listKeys(settings.ops), Object.keys(values('keys/values.yaml').keys));
-  assert.deepEqual(values('keys/values.yaml').tailnet, {
-    authKey: 'tskey-joins',
-    loginServer: 'https://hs.example.org',
-  });
+  assert.deepEqual(settings.shared.effects, { reviews: true, pullRequests: true, comments: false, checks: false });
+  assert.deepEqual(settings.shared.sandbox, { jobs: { enabled: true } });
 });
 
 test('contract / init / the script’s nodes get mindmesh.yaml only in a directory that init wrote', async (t) => {
@@ -96,8 +80,8 @@ test('contract / init / it replaces neither the settings of an install nor the k
   mkdirSync(join(dir, 'old/keys'));
   write('in use', 'old/keys/mesh-secret');
   write('settings: { ops: {} }', 'old/values.yaml');
-  for (const option of ['--helm', '--bootstrap'])
-    assert.match(await init(1, `${line} ${option} old`, TOKEN), /an install that init did not write/);
+  for (const install of ['--helm old/values.yaml', '--bootstrap old'])
+    assert.match(await init(1, `${line} ${install}`, TOKEN), /an install that init did not write/);
   assert.deepEqual(
     [read('old/values.yaml'), existsSync(join(dir, 'old/mindmesh.yaml'))],
     ['settings: { ops: {} }', false],
@@ -108,25 +92,18 @@ test('contract / init / it replaces neither the settings of an install nor the k
   assert.match(await init(1, `${line} --bootstrap acme`, TOKEN), /did not create a root key for acme/);
 });
 
-test('contract / init / a directory with mindmesh.yaml names what it removes, and needs no keys', async (t) => {
-  const { init, values, read, write, line, dir } = await setUp(t);
-  await init(0, `${line} --helm acme`, TOKEN);
-  rmSync(join(dir, 'acme/keys'), { recursive: true });
-  write(read('acme/values.yaml').replace('  ops:\n', '$&    jobs: { host: "off" }\n'), 'acme/values.yaml');
-  const printed = await init(0, '--helm acme --poll-interval 47s');
-  assert.match(printed, /removed settings\.ops\.jobs\.host.*add it to that file/s);
-  assert.doesNotMatch(printed, /No changes|keys\/values\.yaml/);
-  assert.deepEqual([values().settings.ops.ingest.poll.interval, existsSync(join(dir, 'acme/keys'))], ['47s', false]);
+test('contract / init / --helm refuses a directory, and changes nothing', async (t) => {
+  const { init, read, write, dir } = createInitFolder(t);
+  assert.match(await init(2, '--helm acme'), /not a directory: pass --helm acme\/values\.yaml/);
+  assert.deepEqual(readdirSync(dir), []);
 
-  await init(0, '--helm acme --token-file -', TOKEN);
-  assert.deepEqual(values('keys/values.yaml'), {
-    org: {},
-    keys: { 'github-token': ACCOUNTS.alice.token },
-    tailnet: {},
-  });
+  mkdirSync(join(dir, 'acme'));
+  const copy = '# Values of the chart. `mindmesh init` writes `settings` from mindmesh.yaml\nsettings: { ops: {} }\n';
+  write(copy, 'acme/values.yaml');
+  for (const install of ['--helm acme', FILE])
+    assert.match(await init(1, install), /1\. In acme\/values\.yaml.*`shared:`.*kubectl apply -k acme\/keys/s);
+  assert.deepEqual([readdirSync(join(dir, 'acme')), read('acme/values.yaml')], [['values.yaml'], copy]);
 });
-
-const FILE = '--helm acme/values.yaml';
 
 /** Returns the Secrets of the kustomization, as `NAMESPACE FILE`. */
 function listSecrets({ secretGenerator }: { secretGenerator: { namespace: string; files: string[] }[] }): string[] {
@@ -142,7 +119,7 @@ test('contract / init / one file has every setting, keeps what people wrote, and
   assert.deepEqual(readdirSync(join(dir, 'acme')), ['keys', 'values.yaml']);
   const mine = `${read('acme/values.yaml').replace('  ops:\n', '$&    jobs: { host: off } # mine\n')}replicas: { generals: 2 }\n`;
   write(mine, 'acme/values.yaml');
-  assert.match(await init(0, '--helm acme'), /No changes to/);
+  assert.match(await init(0, FILE), /No changes to/);
   assert.equal(read('acme/values.yaml'), mine);
 
   write('xoxb-of-the-bot', 'bot');

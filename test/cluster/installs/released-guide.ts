@@ -1,4 +1,6 @@
-// The Helm install as the manual of 0.3.0 had it, with values that are written by hand. They must keep working.
+// A Helm install without `mindmesh init`: the values are written by hand, and the keys are passed as values.
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parse } from 'yaml';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import type { Forge } from '../clusters/forge.ts';
@@ -13,7 +15,7 @@ helm install mindmesh mindmesh-chart-0.6.0.tgz --values values.yaml --wait \\
 export const RELEASED_UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.6.0.tgz --values values.yaml --wait';
 export const RELEASED_EXPOSE = `${RELEASED_UPGRADE} --set expose.address=${NODE_ADDRESS} --set expose.type=NodePort`;
 
-/** The values for Argo CD and Flux, up to 0.4.0. */
+/** Values for Argo CD and Flux, without `settings.shared`. */
 export const RELEASED_GITOPS = `
 image: registry.example.org/mindmesh:0.6.0
 profile: small
@@ -49,7 +51,7 @@ settings:
     effects: { pullRequests: 'on', comments: 'on', labels: 'on' }
 `;
 
-/** Returns the values of its guides for the install and for tests, with these servers. */
+/** Returns values that also enable the developer's tests, with these servers. */
 export function toReleasedValues({ settings, keys }: Forge, modelUrl: string) {
   const values = parse(VALUES);
   // Both parts share this object.
@@ -57,4 +59,14 @@ export function toReleasedValues({ settings, keys }: Forge, modelUrl: string) {
   Object.assign(values.settings.ops, settings.ops);
   values.settings.agents.gitea = settings.agents.gitea;
   return { ...values, keys: { ...keys, anthropic: 'the-key-of-the-model' } };
+}
+
+/** Follows the steps that `init` prints for a directory with a `mindmesh.yaml`, up to the commands. */
+export function moveToOneFile(dir: string, added: object = {}): void {
+  const read = (file: string) => readFileSync(join(dir, file), 'utf8');
+  const shared = read('mindmesh.yaml').replaceAll(/^(?=.)/gm, '    ');
+  const moved = read('values.yaml').replace(/^settings:.*\n( .*\n)*/m, () => `settings:\n  shared:\n${shared}`);
+  const more = Object.entries(added).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
+  writeFileSync(join(dir, 'values.yaml'), moved + more.join(''));
+  for (const file of ['mindmesh.yaml', 'keys/values.yaml']) rmSync(join(dir, file));
 }

@@ -4,8 +4,8 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { parse, stringify } from 'yaml';
-import { deriveNamespaces } from '../../../daemon/commands/cli/commands/org/layout.ts';
+import { parse } from 'yaml';
+import { deriveNamespaces, SHIPPED_LAYOUT } from '../../../daemon/commands/cli/commands/org/layout.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
@@ -20,8 +20,8 @@ import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
 import { MODEL_KEY, startKeyedModel } from './keyed-model.ts';
-import { awaitImage, manual, mindmesh, ROOT, shell, whileWebhooksArrive } from './operator.ts';
-import { RELEASED_UPGRADE } from './released-guide.ts';
+import { awaitImage, manual, ROOT, shell, whileWebhooksArrive } from './operator.ts';
+import { moveToOneFile, RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-upgrade-'));
@@ -106,57 +106,45 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     assert.doesNotMatch(atob(kept), new RegExp(`${SECRET}|${MODEL_KEY}|PRIVATE KEY`));
   });
 
-  test('a directory of its init keeps its namespaces and its commands, also in a clone, and moves to one file', async (t) => {
+  test('a directory of its init keeps its namespaces, and then moves to one file with its keys and its events', async (t) => {
     const forge = await startForge();
     t.after(forge.stop);
     await forge.create('shop', { 'README.md': '# Shop\n' });
     writeFileSync(join(dir, 'forge-token'), forge.keys['gitea-token']);
     const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
-    const [init, helm] = manual('--values acme/keys/values.yaml', 'reference/kubernetes').trim().split('\n');
-    const upgrade = `${helm} --namespace team`;
+    const upgrade = 'helm upgrade --install mindmesh mindmesh-chart-0.6.0.tgz --wait -n team --values acme/values.yaml';
+    const withKeys = `${upgrade} --values acme/keys/values.yaml`;
     await type(`helm uninstall mindmesh --wait
       mkdir -p -m 700 acme/keys && cp webhook-secret acme/keys/github-webhook-secret
       ${command} ${args.join(' ')} init ${forge.url}/acme/shop --helm acme --token-file forge-token \\
         --provider anthropic --model-url ${model.url} --model-key-file anthropic
-      ${upgrade.replace('mindmesh-chart-0.6.0.tgz', 'released.tgz')} --create-namespace`);
-    await assertUpgrades('team', `${init}\n${upgrade}`);
+      ${withKeys.replace('mindmesh-chart-0.6.0.tgz', 'released.tgz')} --create-namespace`);
+    await assertUpgrades('team', withKeys);
 
-    const readKeys = () => kubectl(['get', 'secrets', '-n', 'team', '-l!owner', '-ojsonpath={.items[*].data}']);
-    const keys = await readKeys();
-    await type(`mkdir -p clone/acme && cp acme/*.yaml clone/acme && cp mindmesh-chart-0.6.0.tgz clone && cd clone
-      sed -i 's/^node:/&\\n  region: north/' acme/mindmesh.yaml
-      ${init}
-      ${upgrade.replace(' --values acme/keys/values.yaml', '')}`);
-    assert.equal(JSON.parse(await mindmesh('team', 'status', '--output=json')).region, 'north');
-    assert.equal(await readKeys(), keys);
-
-    // As the reference says for the move to one file.
-    const shared = parse(await type('cat acme/mindmesh.yaml'));
-    const moved = {
-      ...parse(await type('cat acme/values.yaml')),
-      namespaces: deriveNamespaces('team'),
-      settings: { shared },
-    };
-    writeFileSync(join(dir, 'acme/values.yaml'), stringify(moved));
+    const listVolumes = async () => (await listObjects()).filter((line) => line.startsWith('PersistentVolumeClaim'));
+    const volumes = await listVolumes();
+    moveToOneFile(join(dir, 'acme'), { namespaces: deriveNamespaces('team') });
     await whileWebhooksArrive('team', SECRET, () =>
-      type(`rm acme/mindmesh.yaml acme/keys/values.yaml
-        mindmesh init --helm acme/values.yaml
+      type(`mindmesh init --helm acme/values.yaml
         kubectl apply -k acme/keys
-        ${upgrade.replace(' --values acme/keys/values.yaml', '')}`),
+        ${upgrade}`),
     );
+    assert.deepEqual(await listVolumes(), volumes);
   });
 
   test('an install by helm template and kubectl apply keeps its objects and its events', async () => {
     await type('helm uninstall mindmesh --namespace team --wait');
-    // Without a cluster, the chart renders the full profile, whose twenty Pods do not fit on a small machine.
+    // Without a cluster, the released chart renders the full profile, whose twenty Pods do not fit on a small machine.
     const generals = Object.fromEntries(GENERALS.map(({ name }) => [name, 0]));
-    writeValues({
+    const given = {
       secret: 'the secret of the mesh, which is long enough',
       replicas: { ...generals, 'general-purpose-general': 1, 'mindos-orchestrator': 1, 'gitlens-aggregator': 1 },
       settings: { agents },
-    });
+    };
+    writeValues(given);
     const apply = (chart: string) => `set -o pipefail; helm template mindmesh ${chart} ${values} | kubectl apply -f -`;
     await type(apply('released.tgz'));
+    writeValues({ ...given, profile: 'full', volumes: { enabled: false }, namespaces: SHIPPED_LAYOUT.namespaces });
     await assertUpgrades('ops', apply('mindmesh-chart-0.6.0.tgz'));
   });
 });

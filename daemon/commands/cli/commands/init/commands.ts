@@ -77,7 +77,7 @@ export const INIT_COMMANDS: CommandTable = [
         name: 'helm',
         type: 'text',
         value: 'FILE',
-        help: 'set up Kubernetes: edit this file of Helm values, and write keys/ beside it; a directory gets mindmesh.yaml and a copy for Helm',
+        help: 'set up Kubernetes: edit this file of Helm values, and write keys/ beside it',
       },
       {
         name: 'bootstrap',

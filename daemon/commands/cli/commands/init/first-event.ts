@@ -37,13 +37,7 @@ export async function checkNode({ files, terminal }: InitContext): Promise<StepS
     const needsRestart = stale.filter((key) => key !== RELOADED_KEY);
     if (needsRestart.length > 0)
       return { blockers: [`Restart the node to apply ${needsRestart.join(', ')}: ${restart}`] };
-    if (stale.length > 0)
-      return {
-        blockers: [
-          'The node picks up the new repositories within seconds.',
-          `If it runs an older version, restart it: ${restart}`,
-        ],
-      };
+    if (stale.length > 0) return { blockers: ['The node picks up the new repositories within seconds.'] };
     const { name, ready } = await client.status();
     return ready
       ? { done: `Node "${name}" is running with this configuration` }

@@ -203,7 +203,7 @@ async function setUpAppWebhook(
   const { events } = await setup.app();
   for (const { problem, fix } of findWebhookGaps('The App', events, polls))
     checklist.warn(problem, fix, `Its events are at ${page}/permissions`);
-  // compat: 0.2.0 creates Apps without that event, so it is only a warning.
+  // Reviews work without the event of threads, so its absence is only one of the warnings above.
   const missing = WEBHOOK_EVENTS.filter((event) => event !== THREAD_EVENT && !events.includes(event));
   if (missing.length > 0)
     checklist.fail(

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { access, chown, constants, lchown, realpath, stat } from 'node:fs/promises';
-import { dirname, join, parse } from 'node:path';
+import { basename, dirname, join, parse } from 'node:path';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
@@ -42,7 +42,7 @@ export class NodeFiles {
   readonly file: string;
   readonly service: Service | undefined;
   readonly cluster: ClusterTarget | undefined;
-  /** Keys of a one-file install that this run has saved. They reach the cluster without Helm. */
+  /** Keys of a Helm install that this run has saved. They reach the cluster without Helm. */
   readonly newKeys: string[] = [];
   readonly #environment: ConfigTarget['environment'];
   readonly #chosenKeys = new Set<string>();
@@ -56,7 +56,7 @@ export class NodeFiles {
   }
 
   static forCluster(cluster: ClusterTarget): NodeFiles {
-    const args = cluster.isOneFile ? { config: cluster.valuesName } : {};
+    const args = cluster.installer === 'helm' ? { config: basename(cluster.path) } : {};
     return new NodeFiles({ args, environment: { cwd: cluster.dir, env: POD_VARIABLES } }, cluster);
   }
 
@@ -80,17 +80,21 @@ export class NodeFiles {
     return this.#hasChanged;
   }
 
+  /** Whether the file is Helm's values, of which the settings are a part. */
+  get isHelm(): boolean {
+    return this.cluster?.installer === 'helm';
+  }
+
   /** The start of a command line that changes this setup. */
   get command(): string {
     if (this.cluster === undefined) return 'mindmesh init';
-    const { installer, given, valuesName, isOneFile } = this.cluster;
-    return joinShellWords(['mindmesh', 'init', `--${installer}`, isOneFile ? join(given, valuesName) : given]);
+    return joinShellWords(['mindmesh', 'init', `--${this.cluster.installer}`, this.cluster.path]);
   }
 
   /** Loads the settings as they would be with these changes. @throws MeshError `config-invalid` */
   async load(changes: Changes = {}): Promise<LoadedSettings> {
     const edited = editYaml(await this.#readText(), changes, this.#root);
-    const text = this.cluster?.isOneFile ? selectShared(edited) : edited;
+    const text = this.isHelm ? selectShared(edited) : edited;
     const hidden = this.listOverrides([...this.#chosenKeys, ...Object.keys(changes)]);
     const env = { ...this.#environment.env, ...Object.fromEntries(hidden.map(({ name }) => [name, undefined])) };
     const read = async (path: string) => (path === this.file ? Buffer.from(text) : REAL_FILE_SYSTEM.read(path));
@@ -146,7 +150,7 @@ export class NodeFiles {
     // Written even if unchanged, which repairs its owner and mode.
     await writeFileAtomic(path, content, { owner });
     if (old !== undefined && content.equals(old)) return this.secretRef(name);
-    if (this.cluster?.isOneFile) this.newKeys.push(name);
+    if (this.isHelm) this.newKeys.push(name);
     else this.#hasChanged = true;
     return this.secretRef(name);
   }
@@ -176,7 +180,7 @@ export class NodeFiles {
 
   /** The path of the settings in the file. */
   get #root(): readonly string[] {
-    return this.cluster?.isOneFile ? SHARED : [];
+    return this.isHelm ? SHARED : [];
   }
 
   /** Returns the user who runs the node, if root is setting it up. */

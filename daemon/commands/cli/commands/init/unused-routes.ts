@@ -35,7 +35,7 @@ export function replanRoutes({ routes }: Pick<Settings, 'routes'>, before: Switc
   const off = listDisabledRoutes({ routes });
   if (off.length === 0) return {};
   const [old, now] = [listUnused(before), listUnused(after)];
-  // Only the loss of an effect disables a route, so one that an older `init` or the user has enabled stays enabled.
+  // Only the loss of an effect disables a route, so one that is already enabled without that effect stays enabled.
   const isLost = (effect: string) => before[effect] !== 'off' && after[effect] === 'off';
   return toChanges(
     OPTIONAL_ROUTES.filter(({ name, effects }) => effects?.some(isLost) && !off.includes(name)).map(({ name }) => name),

@@ -11,7 +11,7 @@ import { REAL_FILE_SYSTEM } from '../../../../../node/config/files.ts';
 /** The path of the configuration of all nodes. */
 export const SHARED = ['settings', 'shared'] as const;
 /** Helm reads YAML 1.1, in which `on` is not a text. */
-export const FOR_HELM = { schema: 'yaml-1.1', lineWidth: 0 } as const;
+const FOR_HELM = { schema: 'yaml-1.1', lineWidth: 0 } as const;
 
 export interface HelmValues {
   readonly text: string;

@@ -13,8 +13,6 @@ import type { InitContext } from '../context.ts';
 import { type ForgePlan, listConnectedForges } from '../forge-plan.ts';
 import { writeSecrets } from './helm-secrets.ts';
 import { listChanges, readValues } from './helm-values.ts';
-import { VALUES_FILE, writeSecretValues, writeValues } from './legacy.ts';
-import { splitSettings } from './split-settings.ts';
 import type { ClusterTarget } from './target.ts';
 
 /** Writes what the installer reads besides the settings. Writes nothing until a forge is connected. */
@@ -45,22 +43,19 @@ export async function writeInstallFiles(
 
 async function writeHelmFiles(
   { files, checklist }: InitContext,
-  { dir, given, valuesName, values, isOneFile, hasOrg }: ClusterTarget,
+  { dir, path, values, hasOrg }: ClusterTarget,
   webhookHost: string | undefined,
 ): Promise<void> {
-  const [file, keysDir] = [join(dir, valuesName), join(dir, 'keys')];
-  for (const name of hasOrg ? [] : ['mesh-secret', ...(isOneFile ? ['admin-token'] : [])])
+  const keysDir = join(dir, 'keys');
+  // Nodes whose values do not name this key have generated their own first token.
+  const needsToken = values === undefined || values.text.includes('keys/admin-token');
+  for (const name of hasOrg ? [] : ['mesh-secret', ...(needsToken ? ['admin-token'] : [])])
     await createFileAtomic(join(keysDir, name), `${randomBytes(32).toString('hex')}\n`);
-  if (!isOneFile) {
-    if (await exists(keysDir)) await writeSecretValues(keysDir);
-    await writeValues(file, splitSettings((await files.load()).text ?? '', files.file), webhookHost);
-  } else if (webhookHost !== undefined) await files.saveValues({ 'ingress.hosts.webhooks': webhookHost });
-  if (isOneFile && (await exists(keysDir))) await writeSecrets(keysDir, files);
+  if (webhookHost !== undefined) await files.saveValues({ 'ingress.hosts.webhooks': webhookHost });
+  if (await exists(keysDir)) await writeSecrets(keysDir, files);
 
-  const changes = values ? listChanges(values.at(), (await readValues(file))?.at()) : [];
-  if (!isOneFile && changes.some((line) => line.startsWith('removed')))
-    changes.push('The settings there are a copy of mindmesh.yaml. To keep a removed one, add it to that file.');
-  if (changes.length > 0) checklist.tickChange(`Changed ${join(given, valuesName)}:`, ...changes);
+  const changes = values ? listChanges(values.at(), (await readValues(files.file))?.at()) : [];
+  if (changes.length > 0) checklist.tickChange(`Changed ${path}:`, ...changes);
 }
 
 /** An IP address or a port cannot be the host of an Ingress, and leads to the Service in another way. */
@@ -69,26 +64,15 @@ function findIngressHost(plans: readonly ForgePlan[]): string | undefined {
   return urls.find(({ hostname, port }) => port === '' && isIP(hostname.replace(/^\[|\]$/g, '')) === 0)?.hostname;
 }
 
-export async function listInstallSteps({
-  installer,
-  dir,
-  given,
-  org,
-  valuesName,
-  values,
-  isOneFile,
-}: ClusterTarget): Promise<string[]> {
+export async function listInstallSteps({ installer, dir, given, org, path, values }: ClusterTarget): Promise<string[]> {
   const [keys, hasKeys] = [join(given, 'keys'), await exists(join(dir, 'keys'))];
   const helm = ['helm', 'upgrade', '--install', 'mindmesh', `mindmesh-chart-${VERSION}.tgz`, '--wait'];
-  if (isOneFile) helm.push('--namespace', String(values?.at('namespaces', 'ops') ?? DEFAULT_LAYOUT.namespaces.ops));
-  helm.push(
-    '--values',
-    join(given, valuesName),
-    ...(hasKeys && !isOneFile ? ['--values', join(keys, VALUES_FILE)] : []),
-  );
+  // If the values name no namespace, the release may be in any, and a guess would start a second release.
+  const namespace = values ? values.at('namespaces', 'ops') : DEFAULT_LAYOUT.namespaces.ops;
+  helm.push(...(namespace ? ['--namespace', String(namespace)] : []), '--values', path);
   const script = `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir])} --image IMAGE`;
   return [
-    ...(hasKeys && isOneFile
+    ...(hasKeys && installer === 'helm'
       ? [`Store new or changed keys in the cluster: ${joinShellWords(['kubectl', 'apply', '-k', keys])}`]
       : []),
     `Install or update the cluster: ${installer === 'helm' ? joinShellWords(helm) : script}`,

@@ -25,7 +25,7 @@ export async function setUpTailnet(
       throw usageError('expected a URL like https://headscale.example.com, or none');
     },
   });
-  if (server !== undefined && files.cluster?.isOneFile) await files.saveValues({ 'tailnet.loginServer': server });
+  if (server !== undefined && files.isHelm) await files.saveValues({ 'tailnet.loginServer': server });
   else if (server !== undefined) await files.saveSecret('tailnet-options', `--login-server=${server}`);
   if (key === undefined) return;
   await files.saveSecret(KEY_OPTION, key.reveal());

@@ -2,14 +2,13 @@ import { basename, dirname, join } from 'node:path';
 import { MeshError } from '#protocols/errors.ts';
 import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
-import { isDirectory } from '../../../../../node/config/definition-files.ts';
 import { exists } from '../../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../../node/config/paths.ts';
 import { type Args, getString, usageError } from '../../../args.ts';
 import type { Terminal } from '../../../terminal.ts';
 import { isOrgFolder, readFolderInfo } from '../../org/folder.ts';
-import { formatNewValues, type HelmValues, readValues, SHARED } from './helm-values.ts';
-import { MARK, VALUES_FILE } from './legacy.ts';
+import { formatNewValues, type HelmValues, SHARED } from './helm-values.ts';
+import { openValuesFile } from './values-file.ts';
 
 /** The directory from which a Kubernetes cluster is installed. */
 export interface ClusterTarget {
@@ -19,17 +18,16 @@ export interface ClusterTarget {
   /** The directory as the user wrote it. */
   readonly given: string;
   readonly org: string;
-  /** The name of Helm's values in the directory, and their content before this run. */
-  readonly valuesName: string;
+  /** What the option names, as the user wrote it: Helm's values, or the script's directory. */
+  readonly path: string;
+  /** Helm's values before this run. */
   readonly values: HelmValues | undefined;
-  /** The settings are a part of Helm's values, and the directory has no `mindmesh.yaml`. */
-  readonly isOneFile: boolean;
   /** The organisation has keys, although a clone does not have them. New ones would make another organisation. */
   readonly hasOrg: boolean;
 }
 
 /**
- * Returns the directory that `--helm` or `--bootstrap` names, if `init` may write to it.
+ * Returns the install that `--helm` or `--bootstrap` names, if `init` may write to it.
  * @throws MeshError `usage`, `setup-failed`, `org-exists`
  */
 export async function findClusterTarget(args: Args, terminal: Terminal): Promise<ClusterTarget | undefined> {
@@ -41,27 +39,23 @@ export async function findClusterTarget(args: Args, terminal: Terminal): Promise
   }
   if (['helm', 'bootstrap', 'config'].filter((option) => args[option] !== undefined).length > 1)
     throw usageError('use only one of --helm, --bootstrap and --config');
-  const namesFile = installer === 'helm' && /\.ya?ml$/i.test(path) && !isDirectory(resolveArgPath(path, terminal));
-  const [given, valuesName] = namesFile ? [dirname(path), basename(path)] : [path, VALUES_FILE];
+  const values = installer === 'helm' ? await openValuesFile(path, terminal) : undefined;
+  const given = installer === 'helm' ? dirname(path) : path;
   const dir = resolveArgPath(given, terminal);
-  const values = installer === 'helm' ? await readValues(join(dir, valuesName)) : undefined;
-  const isOneFile = values === undefined ? namesFile : values.at(...SHARED) !== undefined;
   const issuer = await readIssuer(join(dir, 'keys', ORG_FILES.issuer));
   const org = issuer?.org ?? getString(args, 'org') ?? basename(dir);
-  const hasOrg =
-    values !== undefined && (!isOneFile || (values.at('org', 'name') ?? values.at('org', 'issuer')) !== undefined);
-  if (!hasOrg && !OrgNameSchema.safeParse(org).success)
-    throw usageError(`${org} is not a valid name for an org: pass --org with lowercase letters, digits and -`);
-
-  if (values ? !isOneFile && !values.text.includes(MARK) : installer === 'bootstrap' && (await isByHand(dir))) {
+  if (values ? values.at(...SHARED) === undefined : installer === 'bootstrap' && (await isByHand(dir))) {
     const problem = `${given} has an install that init did not write, whose settings and secrets it would replace`;
     const fix = 'Change that install in its own files (docs/kubernetes.md#settings), or name a new directory.';
     throw new MeshError('setup-failed', { problem, fix });
   }
+  const hasOrg = (values?.at('org', 'name') ?? values?.at('org', 'issuer')) !== undefined;
+  if (!hasOrg && !OrgNameSchema.safeParse(org).success)
+    throw usageError(`${org} is not a valid name for an org: pass --org with lowercase letters, digits and -`);
   // The script installs the keys with the settings, so it cannot run in a clone.
   if (installer === 'bootstrap' && issuer === undefined && (await isOrgFolder(dir)))
     throw new MeshError('org-exists', { org, sign: `the folder ${dir}` });
-  return { installer, dir, given, org, valuesName, values, isOneFile, hasOrg };
+  return { installer, dir, given, org, path, values, hasOrg };
 }
 
 async function isByHand(dir: string): Promise<boolean> {
@@ -71,7 +65,7 @@ async function isByHand(dir: string): Promise<boolean> {
 }
 
 /** Returns the start of a new file with the settings. */
-export function formatNewSettings({ installer, org, isOneFile }: ClusterTarget): string {
+export function formatNewSettings({ installer, org }: ClusterTarget): string {
   const settings = `node:
   cluster: ${org} # should be the label \`cluster\` of your alerts
 org:
@@ -79,9 +73,8 @@ org:
 definitions:
   from: [orchestrators] # lets you add generals and automations
 `;
-  if (isOneFile) return formatNewValues(settings);
-  const command = installer === 'helm' ? '`mindmesh init --helm DIR` and `helm upgrade`' : 'bootstrap-org.sh';
-  return `# The configuration of all nodes. After a change, run ${command} again.
+  if (installer === 'helm') return formatNewValues(settings);
+  return `# The configuration of all nodes. After a change, run bootstrap-org.sh again.
 # \`mindmesh config docs\` lists all keys. \`mindmesh init\` keeps what you add.
 
 ${settings}`;
