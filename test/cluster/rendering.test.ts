@@ -46,6 +46,9 @@ const KEYS = {
 const MODEL = { provider: 'anthropic', apiKey: { file: 'keys/anthropic' } };
 const GENERALS = { 'billing-general': scaffoldGeneral('billing-general') };
 
+/** The values that `helm template` requires, with the layout of deploy/. */
+const SHIPPED = { profile: 'full', volumes: { enabled: false }, namespaces: SHIPPED_LAYOUT.namespaces };
+
 function template(values: object, helm = helm4): Manifest[] {
   return parseObjects(
     runProgram(helm, ['template', 'mindmesh', chart, '--values=-'], { input: JSON.stringify(values) }),
@@ -117,11 +120,11 @@ function assertSame(actual: Record<string, unknown>, expected: Record<string, un
   for (const ref of Object.keys(expected)) assert.deepEqual({ [ref]: actual[ref] }, { [ref]: expected[ref] });
 }
 
-test('cluster / rendering / a chart that sees no cluster has the objects of install.yaml', () => {
+test('cluster / rendering / the chart can render the objects of install.yaml', () => {
   const expected = normalize(parseObjects(installManifest('mindmesh:0.6.0')));
   const images = { image: 'mindmesh-agent:0.6.0', editor: { image: 'mindmesh-editor:0.6.0' } };
   Object.assign(expected['configmap/mindmesh -n ops'].data['mindmesh.yaml'].jobs, images);
-  assertSame(normalize(template({})), expected);
+  assertSame(normalize(template(SHIPPED)), expected);
 });
 
 test('cluster / rendering / the groups of custom resources extend the role that reads, the core group never', async () => {
@@ -139,12 +142,12 @@ test('cluster / rendering / the groups of custom resources extend the role that 
       ],
     }),
   });
-  const charts = [settings, configure('argoproj.io')].map((agents) => template({ settings: { agents } }));
+  const charts = [settings, configure('argoproj.io')].map((agents) => template({ ...SHIPPED, settings: { agents } }));
   for (const installed of [objects, ...charts]) {
     const { rules } = normalize(installed)['clusterrole.rbac.authorization.k8s.io/mindmesh-cluster-reader'];
     assert.deepEqual(rules.at(-1), { apiGroups: ['argoproj.io'], resources: ['*'], verbs: ['get', 'list'] });
   }
-  assert.throws(() => template({ settings: { agents: configure(['']) } }), /must be an API group/);
+  assert.throws(() => template({ ...SHIPPED, settings: { agents: configure(['']) } }), /must be an API group/);
 });
 
 test('cluster / rendering / only once it is switched on, generals get a token and a role that reads', async () => {
@@ -155,7 +158,12 @@ test('cluster / rendering / only once it is switched on, generals get a token an
     }),
   });
   const tools = { kubernetes: { enabled: true } };
-  const values = { profile: 'small', namespaces: DEFAULT_LAYOUT.namespaces, settings: { agents: { tools } } };
+  const values = {
+    ...SHIPPED,
+    profile: 'small',
+    namespaces: DEFAULT_LAYOUT.namespaces,
+    settings: { agents: { tools } },
+  };
   for (const installed of [objects, template(values)]) {
     const withToken = installed
       .filter(isWorkload)
@@ -175,7 +183,7 @@ test('cluster / rendering / only once it is switched on, generals get a token an
     readers.map(({ settings }) => settings.node.roles),
     [['general']],
   );
-  assert.doesNotMatch(JSON.stringify(template({})), /cluster-reader|"automountServiceAccountToken":true/);
+  assert.doesNotMatch(JSON.stringify(template(SHIPPED)), /cluster-reader|"automountServiceAccountToken":true/);
 });
 
 const LAYOUTS: readonly Layout[] = [
@@ -256,6 +264,7 @@ for (const [expose, port] of [
     const { renderEnvironment, issuer } = await renderPlain({ expose }, { 'mesh-secret': SECRET }, edit);
     const objects = await renderEnvironment('production');
     const values = {
+      ...SHIPPED,
       profile: 'small',
       namespaces: DEFAULT_LAYOUT.namespaces,
       secret: SECRET,
@@ -345,7 +354,7 @@ test('cluster / rendering / the Pods run applied sets only if the values opt in'
   assert.deepEqual(await listWriters(joined), new Set(['']));
   assert.deepEqual(await listWriters({ ...joined, settings: { agents: { definitions } } }), new Set(['orchestrators']));
   const settings = { ops: { definitions }, agents: { definitions } };
-  assert.deepEqual(await listWriters({ secret: SECRET, settings }), new Set(['orchestrators']));
+  assert.deepEqual(await listWriters({ ...SHIPPED, secret: SECRET, settings }), new Set(['orchestrators']));
 });
 
 test('cluster / rendering / staging of a new folder has its own cluster name', async () => {
@@ -405,7 +414,7 @@ test('cluster / rendering / off and empty values expose and install nothing', as
   const file = join(dir, 'home.json');
   writeFileSync(
     file,
-    JSON.stringify({ profile: 'small', secret: SECRET, org: { issuer }, settings: { ops: REQUIRED } }),
+    JSON.stringify({ ...SHIPPED, profile: 'small', secret: SECRET, org: { issuer }, settings: { ops: REQUIRED } }),
   );
   for (const helm of [helm3, helm4]) {
     const run = (args: string[], input = '') =>
@@ -443,15 +452,18 @@ test('cluster / rendering / off and empty values expose and install nothing', as
       [1, 1, 2, 1, 1],
     );
     const blank = { settings: { agents: { tools: { kubernetes: { enabled: true, namespaces: null } } } } };
-    await validateAll(template({ ...blank, profile: 'small', secret: SECRET }, helm));
+    await validateAll(template({ ...SHIPPED, ...blank, profile: 'small', secret: SECRET }, helm));
   }
 });
 
 test('cluster / rendering / mistakes in values are named', () => {
   assert.throws(() => template({ profile: 'tiny' }), /profile/);
   assert.throws(() => template({ volumes: { class: 'fast' } }), /class/);
-  assert.throws(() => template({ replicas: { generals: 2 } }), /profile full has no workload generals/);
-  assert.throws(() => template({ tailnet: { authKey: 'joins' } }), /require org\.issuer/);
-  assert.throws(() => template({ settings: { agents: { model: MODEL } } }), /--set-file keys\.anthropic=FILE/);
-  assert.throws(() => template({ namespaces: { jobs: 'ops' } }), /must all differ/);
+  assert.throws(() => template({ ...SHIPPED, replicas: { generals: 2 } }), /profile full has no workload generals/);
+  assert.throws(() => template({ ...SHIPPED, tailnet: { authKey: 'joins' } }), /require org\.issuer/);
+  assert.throws(
+    () => template({ ...SHIPPED, settings: { agents: { model: MODEL } } }),
+    /--set-file keys\.anthropic=FILE/,
+  );
+  assert.throws(() => template({ ...SHIPPED, namespaces: { ...SHIPPED.namespaces, jobs: 'ops' } }), /must all differ/);
 });

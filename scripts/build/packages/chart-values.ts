@@ -11,6 +11,8 @@ declare module 'zod' {
   }
 }
 
+const REQUIRED = '`helm template` requires it.';
+
 const text = z.string();
 /** Helm reads `off` and `no` in a file as false. */
 const off = z.literal(false).nullable();
@@ -73,25 +75,25 @@ export const ChartValuesSchema = z
       'Image of the nodes. With `settings.shared`, an image without a tag gets the version of the chart. Coding agents use `NAME-agent:TAG`, unless `settings.ops.jobs.image` is set.',
     ),
     profile: LayoutSchema.shape.profile.nullable().meta({
-      description: '`small`: two Pods. `full`: Pods for each role and general, with autoscalers.',
-      fallback: '`small`; `full` with `helm template`',
+      description: `\`small\`: two Pods. \`full\`: Pods for each role and general, with autoscalers. ${REQUIRED}`,
+      fallback: '`small`',
     }),
     namespaces: z
       .strictObject({
-        ops: namespace('orchestrators and aggregators', '`NAME`; `ops` with `helm template`'),
-        agents: namespace('generals', '`NAME-agents`; `agents` with `helm template`'),
-        jobs: namespace('coding agents', '`NAME-jobs`; `claude-jobs` with `helm template`'),
-        border: namespace('the Pod on a tailnet', '`NAME-border`; `border` with `helm template`'),
+        ops: namespace('orchestrators and aggregators', '`NAME`'),
+        agents: namespace('generals', '`NAME-agents`'),
+        jobs: namespace('coding agents', '`NAME-jobs`'),
+        border: namespace('the Pod on a tailnet', '`NAME-border`'),
       })
       .partial()
       .describe(
-        '`NAME` is the namespace of the release, or `mindmesh` instead of `default`. `helm install` neither labels nor deletes an existing namespace. The output of `helm template` includes every namespace, so applying it sets their labels and Pod security level, and deleting it deletes them.',
+        '`NAME` is the namespace of the release, or `mindmesh` instead of `default`. `helm template` requires all four. `helm install` neither labels nor deletes an existing namespace. The output of `helm template` includes every namespace, so applying it sets their labels and Pod security level, and deleting it deletes them.',
       ),
     volumes: z
       .strictObject({
         enabled: z.boolean().meta({
-          description: 'Whether each node keeps its store on a volume.',
-          fallback: '`true`; `false` with `helm template`',
+          description: `Whether each node keeps its store on a volume. ${REQUIRED}`,
+          fallback: '`true`',
         }),
         size: text.meta({ description: 'Size of each volume.', fallback: '`10Gi`' }),
         storageClass: text.meta({ description: 'StorageClass of the volumes.', fallback: 'the cluster’s default' }),
@@ -216,7 +218,7 @@ export const ChartValuesSchema = z
   })
   .partial();
 
-/** compat: 0.2.0 accepted every type for these, so values.schema.json must not check them. */
+/** values.schema.json does not check these, because the templates convert a value of another type, or report it. */
 export const UNCHECKED_VALUES: readonly string[] = ['secret', 'settings', ...Object.keys(PLATFORM_VALUES)];
 
 /** The content of values.yaml. A value that upgrades keep must be empty here, or its default would replace the kept one. */

@@ -20,7 +20,7 @@ import { validateNode } from '../../../scripts/bootstrap/validate.ts';
 import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { fillIn, readExamples, readSection } from '../../journeys/manual.ts';
 import { RELEASED_GITOPS } from '../installs/released-guide.ts';
-import { CHART, dir, HELM_3, HELM_4, parseObjects, readWarnings, render, renderText } from './render.ts';
+import { CHART, dir, HELM_3, HELM_4, parseObjects, render, renderText, SHIPPED } from './render.ts';
 
 const acme = await createOrg(join(dir, 'acme'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
 const [homeYaml] = readExamples('docs/reference/kubernetes.md', '## Existing Secrets').yaml;
@@ -193,22 +193,12 @@ test('cluster / existing secrets / an issuing key that contradicts the values st
 });
 
 test('cluster / existing secrets / they change no layout, and a missing mesh secret is explained', () => {
-  const bare = renderText({});
+  const bare = renderText(SHIPPED);
   assert.deepEqual(listRequired(bare), ['agents/mindmesh secret', 'ops/mindmesh secret']);
   for (const { spec } of parseObjects(bare).filter(isWorkload))
     assert.match(spec.template.metadata.annotations?.['mindmesh.dev/requires'] ?? '', /existingSecrets\.secret/);
-  const named = render({ existingSecrets: { secret: { name: 'mindmesh', key: 'secret' } } });
+  const named = render({ ...SHIPPED, existingSecrets: { secret: { name: 'mindmesh', key: 'secret' } } });
   assert.deepEqual(named.map(refOf), parseObjects(bare).map(refOf));
-});
-
-test('cluster / existing secrets / the fallback to nodes without volumes is reported, but not the choice', () => {
-  const { volumes, ...rest } = HOME;
-  assert.match(
-    readWarnings(render({ ...rest, volume: volumes })) ?? '',
-    /^volumes\.enabled is not set, so the nodes get no volumes.* Did you mean volumes\?$/,
-  );
-  for (const values of [{ ...HOME, volumes: { enabled: false } }, {}])
-    assert.equal(readWarnings(render(values)), undefined);
 });
 
 test('cluster / existing secrets / a key that nothing uses is reported', () => {
@@ -223,7 +213,7 @@ test('cluster / existing secrets / a key that nothing uses is reported', () => {
 test('cluster / existing secrets / the reference lists the Secrets that Pods read without being told', () => {
   const section = readSection('docs/reference/kubernetes.md', '### Secrets with fixed names');
   const rows = section.split('\n').filter((line) => line.startsWith('| `'));
-  const variables = render({})
+  const variables = render(SHIPPED)
     .filter(isWorkload)
     .flatMap((workload) => containerOf(workload).env ?? []);
   const optional = variables.flatMap(({ valueFrom }) => valueFrom?.secretKeyRef ?? []).filter((each) => each.optional);

@@ -1,10 +1,12 @@
 // Renders the chart of this checkout without a cluster.
+import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after } from 'node:test';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { openOrg } from '../../../daemon/adapters/credentials/org-folder.ts';
+import { SHIPPED_LAYOUT } from '../../../daemon/commands/cli/commands/org/layout.ts';
 import type { Manifest } from '../../../scripts/bootstrap/manifest.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm, installHelm3 } from '../../../scripts/build/packages/programs.ts';
@@ -23,10 +25,14 @@ export const INVITE = `http://mesh.example.org:30947/enrol#${'t'.repeat(43)}.${'
 export const PARTNERS = 'orgs: { globex: {} }';
 export const TAILNET = { authKey: 'joins', loginServer: 'https://hs.example.org' };
 
+/** The values that `helm template` requires, with the layout of deploy/. */
+export const SHIPPED = { profile: 'full', volumes: { enabled: false }, namespaces: SHIPPED_LAYOUT.namespaces };
+
 /** Values of a home cluster that may be exposed. */
 export const HOME = {
   profile: 'small',
   volumes: { enabled: true },
+  namespaces: SHIPPED.namespaces,
   secret: 's'.repeat(32),
   org: { issuer: ISSUER },
   settings: { ops: { org: { requireCredentials: true } } },
@@ -48,6 +54,17 @@ export function render(values: object, call?: Call): Manifest[] {
 
 export function parseObjects(yaml: string): Manifest[] {
   return parseAllDocuments(yaml).flatMap((document) => document.toJS() ?? []);
+}
+
+/** Returns the two sets of values that the chart recommends when it is rendered without any. */
+export function readAdvice() {
+  try {
+    renderText({});
+  } catch (error) {
+    const [forNewInstall, forExistingInstall] = String(error).match(/^ {2}profile: .*(\n {2}.*)+/gm) ?? [];
+    return { forNewInstall: parse(forNewInstall ?? ''), forExistingInstall: parse(forExistingInstall ?? '') };
+  }
+  return assert.fail('the chart renders without values');
 }
 
 /** Returns the annotation with the chart's warnings. */

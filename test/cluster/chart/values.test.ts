@@ -4,10 +4,22 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { parseInvite } from '../../../daemon/adapters/credentials/pasted-invite.ts';
-import { isWorkload } from '../../../scripts/bootstrap/manifest.ts';
+import { isWorkload, refOf } from '../../../scripts/bootstrap/manifest.ts';
 import { ChartValuesSchema, DEFAULT_VALUES } from '../../../scripts/build/packages/chart-values.ts';
 import { runProgram } from '../../../scripts/shared/run-program.ts';
-import { CHART, dir, HELM_3, HELM_4, HOME, INVITE, readWarnings, render, renderText } from './render.ts';
+import {
+  CHART,
+  dir,
+  HELM_3,
+  HELM_4,
+  HOME,
+  INVITE,
+  readAdvice,
+  readWarnings,
+  render,
+  renderText,
+  SHIPPED,
+} from './render.ts';
 
 const show = (what: string) => runProgram(HELM_4, ['show', what, CHART]);
 
@@ -58,13 +70,35 @@ test('chart / values / a misspelt setting is named at any depth, but not a key t
   };
   const settings = { ops: { model, tools: { prometheus: { headers: { 'X-Scope': 'a' } } }, log: 'debug', mesh: {} } };
   for (const helm of [HELM_3, HELM_4]) {
-    assert.deepEqual(renderText({ settings }, { helm }).match(/(?<=^# WARNING: settings\.ops\.model\.).*/gm), [
-      'nmae is an unknown value, so nodes will not start. Did you mean settings.ops.model.name?',
-      'budgets.generals.my-general.token is an unknown value, so nodes will not start. Did you mean settings.ops.model.budgets.generals.my-general.tokens?',
-      'providers[1].baseURL is an unknown value, so nodes will not start. Did you mean settings.ops.model.providers[1].baseUrl?',
-    ]);
+    assert.deepEqual(
+      renderText({ ...SHIPPED, settings }, { helm }).match(/(?<=^# WARNING: settings\.ops\.model\.).*/gm),
+      [
+        'nmae is an unknown value, so nodes will not start. Did you mean settings.ops.model.name?',
+        'budgets.generals.my-general.token is an unknown value, so nodes will not start. Did you mean settings.ops.model.budgets.generals.my-general.tokens?',
+        'providers[1].baseURL is an unknown value, so nodes will not start. Did you mean settings.ops.model.providers[1].baseUrl?',
+      ],
+    );
   }
-  assert.equal(readWarnings(render({ settings: { ops: { ...settings.ops, model: {} } } })), undefined);
+  assert.equal(readWarnings(render({ ...SHIPPED, settings: { ops: { ...settings.ops, model: {} } } })), undefined);
+});
+
+test('chart / values / without a cluster, each value that places the data is required', () => {
+  const { border, ...others } = HOME.namespaces;
+  const cases = [
+    [{}, 'profile, volumes.enabled, namespaces.ops, namespaces.agents, namespaces.jobs, namespaces.border'],
+    [{ ...HOME, profile: null }, 'profile'],
+    [{ ...HOME, volumes: { size: '20Gi' } }, 'volumes.enabled'],
+    [{ ...HOME, namespaces: others }, 'namespaces.border'],
+  ] as const;
+  for (const helm of [HELM_3, HELM_4]) {
+    for (const [values, missing] of cases)
+      assert.throws(() => render(values, { helm }), new RegExp(`the values do not set ${missing}\\. `));
+  }
+  const workloads = render(readAdvice().forNewInstall).filter(isWorkload);
+  assert.deepEqual(workloads.map(refOf).sort(), [
+    'statefulset.apps/generals -n mindmesh-agents',
+    'statefulset.apps/mindos-orchestrator -n mindmesh',
+  ]);
 });
 
 test('chart / values / a line break in an unknown key stays in its comment', () => {

@@ -7,8 +7,8 @@ import { GENERALS } from '../../../protocols/generals.ts';
 import { DAEMON_IMAGE } from '../../../scripts/build/images/daemon-image.ts';
 import { writeChart } from '../../../scripts/build/packages/kubernetes.ts';
 import { installHelm, installHelm3 } from '../../../scripts/build/packages/programs.ts';
-import { NODE } from '../../../scripts/rigs/cluster/cluster.ts';
-import { INSTALLED_RELEASE, releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
+import { releasedInstall } from '../../../scripts/rigs/surface/released-install.ts';
+import { NEWEST_RELEASE } from '../../../scripts/rigs/surface/releases.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { giveDaemonImage } from '../daemon-pods.ts';
 import { kubectl } from '../kubectl.ts';
@@ -118,7 +118,7 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
   });
 });
 
-describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE, () => {
+describe(`cluster / installs / Helm / a release of ${NEWEST_RELEASE} without volumes`, SUITE, () => {
   const column = () =>
     kubectl(['get', 'crd/coderuns.mindmesh.dev', '-ojsonpath={.spec.versions[0].additionalPrinterColumns[0].name}']);
   const ageCrd = () => {
@@ -128,19 +128,16 @@ describe(`cluster / installs / Helm / a release of ${INSTALLED_RELEASE}`, SUITE,
 
   before(async () => {
     useHelm(await installHelm3());
-    const release = await releasedInstall();
+    const release = await releasedInstall(NEWEST_RELEASE);
     giveImage(join(release, 'image.tar'));
     // Twenty Pods do not fit on a small machine.
     writeValues({
       replicas: { ...Object.fromEntries(GENERALS.map(({ name }) => [name, 0])), 'general-purpose-general': 1 },
     });
     await type(`kubectl delete crd --all
-      kubectl cordon ${NODE}
-      helm install mindmesh ${release}/chart.tgz --set secret=$(openssl rand -hex 32) --set=settings.{ops,agents}.node.org=acme
-      kubectl create secret generic github -n ops --from-file=webhook-secret
-      kubectl scale deployment --all -n agents --replicas=0
-      kubectl scale deployment general-purpose-general -n agents --replicas=1
-      kubectl uncordon ${NODE}`);
+      helm install mindmesh ${release}/chart.tgz --values values.yaml --wait --set=settings.{ops,agents}.node.org=acme \\
+        --set profile=full,volumes.enabled=false,namespaces.ops=ops,namespaces.agents=agents \\
+        --set-file keys.github-webhook-secret=webhook-secret`);
   });
 
   test('an upgrade with Helm 3 keeps Secrets, org, profile and namespaces, brings the CRDs, and loses no event', async () => {

@@ -15,9 +15,9 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $v "warnings" list }}
   {{- include "mindmesh.resolvePlatform" . }}
   {{- include "mindmesh.resolveReferences" . }}
-  {{- /* compat: 0.4.0 has no `settings.shared`. Values without it keep the objects and the image that they had. */}}
+  {{- /* Values that are written by hand may have only `settings.ops` and `settings.agents`. */}}
   {{- $_ = set $v "hasShared" (and (kindIs "map" $v.settings) (hasKey $v.settings "shared")) }}
-  {{- /* Such values need nothing from an earlier upgrade, so they render the same with and without a cluster. */}}
+  {{- /* With shared settings and named Secrets, values render the same with and without a cluster. */}}
   {{- $_ = set $v "isComplete" (and $v.hasShared $v.namesSecrets) }}
   {{- include "mindmesh.resolveImage" . }}
   {{- include "mindmesh.resolveKept" . }}
@@ -54,6 +54,29 @@ only once, so that all templates see the same random secret.
   {{- end }}
 {{- end }}
 
+{{/* Fails unless the values say where the data is. For a running install, a wrong default would move or drop it. */}}
+{{- define "mindmesh.requireLayout" }}
+  {{- $v := .Values.resolved }}
+  {{- $missing := list }}
+  {{- if not $v.profile }}{{ $missing = append $missing "profile" }}{{ end }}
+  {{- if not (hasKey $v.volumes "enabled") }}{{ $missing = append $missing "volumes.enabled" }}{{ end }}
+  {{- range $part := list "ops" "agents" "jobs" "border" }}
+    {{- if not (get $v.namespaces $part) }}{{ $missing = append $missing (print "namespaces." $part) }}{{ end }}
+  {{- end }}
+  {{- if $missing }}
+    {{- fail (printf `the values do not set %s. The chart cannot see what is installed, and a default could move or erase the data.
+For a new install, add:
+  profile: small
+  volumes: { enabled: true }
+  namespaces: { ops: mindmesh, agents: mindmesh-agents, jobs: mindmesh-jobs, border: mindmesh-border }
+For an existing install, set what it has. If it was rendered without these values, add the missing ones of:
+  profile: full
+  volumes: { enabled: false }
+  namespaces: { ops: ops, agents: agents, jobs: claude-jobs, border: border }
+Without volumes, a node drain can erase all events: see docs/kubernetes.md#move-to-volumes` (join ", " $missing)) }}
+  {{- end }}
+{{- end }}
+
 {{/* An upgrade that sets any value resets all others. Values whose loss would lose data are kept in a Secret. */}}
 {{- define "mindmesh.resolveKept" }}
   {{- $v := .Values.resolved }}
@@ -63,26 +86,21 @@ only once, so that all templates see the same random secret.
   {{- /* Keeps the last invite. Without one, a cluster that has joined would get orchestrators and an Ingress. */}}
   {{- if include "mindmesh.isOff" (list . (get $v.org "invite")) }}{{ $_ = unset $v.org "invite" }}{{ end }}
   {{- $stored := lookup "v1" "Secret" .Release.Namespace (print .Release.Name "-kept-values") }}
+  {{- /* compat: 0.1.0 stored no such Secret, and its nodes are in the namespaces of deploy/. */}}
   {{- $isInOps := include "mindmesh.owns" (list . (lookup "v1" "ConfigMap" "ops" "mindmesh")) }}
   {{- if $stored }}
     {{- $kept = $stored.data.values | b64dec | fromJson }}
   {{- else if or $isInOps (not (or $v.seesCluster $v.org.invite)) }}
-    {{- /* compat: 0.1.0, whose chart had none of these values. Without cluster access, assume such a release. */}}
-    {{- $_ = set $kept "profile" "full" }}
-    {{- $_ = set $kept "namespaces" (deepCopy $v.shipped.namespaces) }}
-    {{- $_ = set $kept.volumes "enabled" false }}
-    {{- if and $v.namesSecrets (not $v.seesCluster) (not (hasKey $v.volumes "enabled")) }}
-      {{- include "mindmesh.warn" (list . "volumes.enabled is not set, so the nodes get no volumes, and a node drain can erase all events. Set it to true in a new install. For an existing one, see docs/kubernetes.md#move-to-volumes.") }}
-    {{- end }}
+    {{- include "mindmesh.requireLayout" . }}
   {{- end }}
   {{- range $part := list "ops" "agents" "jobs" }}
-    {{- $before := get $kept.namespaces $part }}
+    {{- $before := get (empty $stored | ternary $v.shipped.namespaces $kept.namespaces) $part }}
     {{- if and (or $stored $isInOps) (ne (get $v.namespaces $part | default $before) $before) }}
       {{- fail (printf "namespaces.%s must stay %s, because the data in that namespace cannot be moved. To start over, uninstall first" $part $before) }}
     {{- end }}
   {{- end }}
   {{- $_ = set $kept "profile" ($v.profile | default $kept.profile) }}
-  {{- /* compat: 0.2.0 kept no such value. */}}
+  {{- /* compat: 0.2.0 stored the Secret without this section. */}}
   {{- $_ = set $kept "expose" ($kept.expose | default dict) }}
   {{- /* Setting its annotations must not drop its source ranges. */}}
   {{- range $key, $value := $kept.org.partnerService }}

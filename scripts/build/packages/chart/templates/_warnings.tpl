@@ -5,7 +5,7 @@
   {{- $_ := regexReplaceAll `[\p{C}\p{Z}]` (last .) " " | append $v.warnings | set $v "warnings" }}
 {{- end }}
 
-{{/* Reports the unknown keys that values.schema.json allows, because released installations may have them. */}}
+{{/* Reports the unknown keys that values.schema.json allows, such as a misspelt one. */}}
 {{- define "mindmesh.reportUnknown" }}
   {{- $v := .Values.resolved }}
   {{- $ofParentCharts := list "global" "enabled" "tags" "exports" }}
@@ -52,7 +52,7 @@
   {{- end }}
 {{- end }}
 
-{{/* Reports empty values that Kubernetes reads as "any". compat: 0.2.0 renders them, so they are not errors. */}}
+{{/* Reports empty values that Kubernetes reads as "any". They may be intended, so they are not errors. */}}
 {{- define "mindmesh.reportEmpty" }}
   {{- $v := .Values.resolved }}
   {{- if regexMatch `:(null|"")|"(to|ports)":\[\]` (toJson ($v.agentEgress | default list)) }}

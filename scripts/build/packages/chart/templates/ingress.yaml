@@ -3,7 +3,7 @@
 {{- /* Helm deletes a key that is set to null. */}}
 {{- $given := .Values.ingress | default dict }}
 {{- if not (hasKey .Values "resources") }}
-  {{- /* compat: 0.1.0. With --reuse-values, the defaults are those of its chart, which has neither key. */}}
+  {{- /* compat: 0.1.0 stored its defaults, which have neither key, in the release. Each --reuse-values passes them on. */}}
   {{- $given = mergeOverwrite (.Files.Get "files/defaults.yaml" | fromYaml).ingress $given }}
 {{- end }}
 {{- if and $given.enabled (not $v.org.invite) }}
