@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { test } from 'node:test';
+import { RELEASES } from '../../../scripts/rigs/surface/releases.ts';
 import { npmScriptsIn } from '../../host/readme-text.ts';
 import { blocksOf } from '../../journeys/manual.ts';
 import { PAGES, ROOT, read } from './pages.ts';
@@ -13,6 +14,8 @@ const PATH = /`((?:protocols|roles|agents|operator|daemon|templates|scripts|test
 const CUT_ROWS = /^(?:(?!\|).*)?\n(\|.*\|)\n(?!\| ?-)/gm;
 /** zsh, the shell of macOS, passes a remark behind a typed command on to it. */
 const REMARK = /^[a-z].* # .*$/gm;
+/** Takes all parts of a number, so that the end of an IP address is not a version. */
+const VERSION_OR_COMMIT = /\d+(?:\.\d+){2,}|\b[\da-f]{7,}\b/g;
 
 for (const page of PAGES) {
   test(`docs / paths / every path that ${page} names exists`, () => {
@@ -49,6 +52,18 @@ test('docs / index / it lists every page once', () => {
   );
   const pages = PAGES.filter((page) => /^docs\/(?!index\.md|.*template\.md)/.test(page));
   assert.deepEqual(listed.sort(), pages.sort());
+});
+
+test('docs / versions / only the promise and the decisions name an earlier version', () => {
+  const { version } = JSON.parse(read('package.json'));
+  const versions = read('CHANGELOG.md').match(/(?<=^## )\d+\.\d+\.\d+$/gm) ?? [];
+  assert.equal(versions[0], version, 'CHANGELOG.md must start with the version of package.json');
+  const earlier = new Set([...versions.slice(1), ...RELEASES]);
+  const pages = PAGES.filter((page) => !/^docs\/(compatibility\.md|decisions\/)/.test(page));
+  const found = pages.flatMap((page) =>
+    (read(page).match(VERSION_OR_COMMIT) ?? []).filter((word) => earlier.has(word)).map((word) => `${page}: ${word}`),
+  );
+  assert.deepEqual(found, [], 'Describe the current version, and put upgrade steps into CHANGELOG.md.');
 });
 
 test('docs / README / its workflow is that of the guide, which the tests of the Action run', () => {
