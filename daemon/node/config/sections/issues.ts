@@ -7,7 +7,7 @@ const schema = z
       .enum(['comments', 'mentions'])
       .default('comments')
       .describe(
-        'What makes the product owner read a ready issue again, besides an edit. `comments`: every comment. `mentions`, which `mindmesh init` writes: only a comment that addresses the account of mindmesh. Set it on the nodes of the product owner.',
+        'What makes the product owner read a ready issue again, besides an edit. `comments`: every comment. `mentions`: only a comment that addresses the account of mindmesh. Set it on the nodes of the product owner.',
       ),
   })
   .prefault({});

@@ -5,7 +5,7 @@ export const reviewsSection = {
   name: 'reviews',
   about: 'Defaults for all repositories. Used by orchestrators, which tell the other nodes.',
   schema: ReviewDefaultsSchema.prefault({}).describe(
-    'The keys of `reviews` in `.mindmesh.yaml` (docs/reference/repository-settings.md). `mindmesh init` writes `drafts: false`.',
+    'The keys of `reviews` in `.mindmesh.yaml` (docs/reference/repository-settings.md).',
   ),
   variables: [],
   flags: [],

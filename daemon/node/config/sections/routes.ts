@@ -29,7 +29,7 @@ const routingSchema = z
       .enum(REVIEWER_MODES)
       .optional()
       .describe(
-        'Who reads a pull request. `one`: the code reviewer, joined by specialists on a signal or on request. `all`: all five reviewers. Default: `all` on a node, `one` in `mindmesh review`. `mindmesh init` writes `one`.',
+        'Who reads a pull request. `one`: the code reviewer, joined by specialists on a signal or on request. `all`: all five reviewers. Default: `all` on a node, `one` in `mindmesh review`.',
       ),
     nearFirst: z
       .boolean()
