@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { EffectKeySchema } from '../effects/effects.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 /**
  * Records about the work of agents: their costs, actions, conversations and code, and people's approvals and orders.

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 /** A task asks another general. Generals write no events, so an orchestrator turns this into the event `child` (W11). */
 export const AskedRecordSchema = z.object({

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 export const LESSON_LIMITS = { textChars: 500, paths: 5, pathChars: 200, perRepository: 100 } as const;
 export const LESSON_ID_DIGITS = 8;

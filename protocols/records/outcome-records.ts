@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
 import { ExposureSchema } from './experiment-records.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 /**
  * Possible outcomes of a remark. Each occurs at most once, and they are not exclusive. `rejected`: dropped by the

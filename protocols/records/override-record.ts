@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema } from '../ids.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 export const OVERRIDE_LIMITS = { reasonChars: 300, perPullRequest: 200 } as const;
 

@@ -26,7 +26,7 @@ import {
   RunEndedRecordSchema,
   RunRequestedRecordSchema,
 } from './run-records.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 /**
  * Records that nodes write into their logs. Replication treats them as opaque bytes. Projections and roles decode them,

@@ -3,7 +3,7 @@ import { BlobNameSchema } from '../blob.ts';
 import { TrustSchema } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
 import { LastPrSchema, RUN_KINDS, RUN_OUTCOMES, RunTaskSchema } from '../work/run.ts';
-import { RecordVersionSchema } from './version.ts';
+import { RecordVersionSchema } from './version-schema.ts';
 
 /**
  * Fields of every record about a run. Event and slot identify the run (`deriveRunId`); `attempt` numbers its jobs, and

@@ -1,9 +1,5 @@
-import * as z from 'zod';
-
 /** Version of every record. It is stored for good, so unlike the wire format it does not change with the protocol. */
 export const RECORD_VERSION = 1;
-
-export const RecordVersionSchema = z.literal(RECORD_VERSION);
 
 export function withVersion<R extends object>(record: R): { readonly v: typeof RECORD_VERSION } & R {
   return { v: RECORD_VERSION, ...record };
