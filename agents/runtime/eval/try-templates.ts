@@ -29,7 +29,6 @@ export const WORKFLOW_VARIABLES: Readonly<Record<string, readonly string[]>> = {
     'languages',
     'tests',
     'conventions',
-    'words',
     'issue',
     'said',
     'code',
@@ -38,17 +37,7 @@ export const WORKFLOW_VARIABLES: Readonly<Record<string, readonly string[]>> = {
     'feedback',
     'task',
   ],
-  'product-owner-general': [
-    'issue',
-    'leftOut',
-    'asked',
-    'draft',
-    'status',
-    'words',
-    'codeTools',
-    'maxParts',
-    'proposed',
-  ],
+  'product-owner-general': ['issue', 'leftOut', 'asked', 'draft', 'status', 'codeTools', 'maxParts', 'proposed'],
 };
 
 /** Templates that a general's module can replace. */
