@@ -16,10 +16,10 @@ const NodeRolloutSchema = z.object({
   cluster: z.string(),
   roles: z.array(z.enum(ROLES)),
   /**
-   * pending: the node accepts the set, and has not reported it yet · older: its version cannot read sets · refusing: it
-   * has opted in, but does not trust the writer, cannot parse the set, or runs one that outranks it
+   * pending: the node accepts the set, and has not reported it yet · refusing: it has opted in, but does not trust
+   * the writer, cannot parse the set, or runs one that outranks it
    */
-  state: z.enum(['running', 'pending', 'down', 'older', 'not-opted-in', 'refusing']),
+  state: z.enum(['running', 'pending', 'down', 'not-opted-in', 'refusing']),
   /** Why the node does not run the set, or a part of it. */
   issues: z.array(IssueSchema),
 });

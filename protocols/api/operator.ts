@@ -175,9 +175,9 @@ export const StatusViewSchema = z.object({
   assumedContexts: z.array(AssumedContextSchema).optional(),
   /** What built-in generals would post, but the effects do not allow. No concern: that may be intended. */
   unposted: z.array(IssueSchema).optional(),
-  /** Names of live nodes that do not report their concerns. Absent if there are none. */
+  /** Names of live nodes that are starting, and have not reported their concerns yet. Absent if there are none. */
   unreported: z.array(z.string()).optional(),
-  /** Names of live nodes whose version lacks features of this one. Absent if there are none. */
+  /** Names of the live nodes that run the older version, while versions differ. */
   olderNodes: z.array(z.string()).optional(),
 });
 export type StatusView = z.infer<typeof StatusViewSchema>;

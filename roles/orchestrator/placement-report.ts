@@ -229,5 +229,5 @@ function explainOmission(
   if (forge !== GITHUB && meetsNeed(offering, 'forge', forge) === false) return `missing ${NEED_LABELS.forge}`;
   const hasEquippedPeer = candidates.some((each) => each.cluster === offering.cluster && hasClusterTools(each));
   if (mayUseNodeTools(event) && hasEquippedPeer && !hasClusterTools(offering)) return `missing ${NEED_LABELS.tools}`;
-  return 'joined after the decision, or too old for this task';
+  return 'joined after the decision, or could not take this task then';
 }

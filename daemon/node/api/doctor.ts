@@ -94,7 +94,7 @@ function isFirstMention({ name, about }: CheckView, _: number, all: readonly Che
   return name !== HEALTH || !all.some((row) => row.name !== HEALTH && row.state !== 'ok' && about.includes(row.about));
 }
 
-/** Adds what the nodes have noticed during their work, including nodes that are too old to be checked. */
+/** Adds what the nodes have noticed during their work, including nodes that are refused as too old. */
 async function checkHealth(parts: HealthParts): Promise<string> {
   const { concerns } = await loadOrgHealth(parts);
   const toFailure = ({ nodes, problem, fix }: Concern) =>

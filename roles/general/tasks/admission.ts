@@ -47,7 +47,7 @@ export function admit(
     // After a start, a node offers generals of another org again once that org has answered.
     return { type: 'refuse', reason, final: !isBorrowedName(offer.general) };
   }
-  // An older orchestrator may lend it, or another node may run a general of this name with a model (T14).
+  // Another node may run a general of this name with a model (T14).
   if (!getGeneralAnswerer(general).isLendable && isFromOtherOrg(offer.event))
     return refuse(`${offer.general} uses a service, which is never lent`);
   if (generalOfSlot(offer.slot) !== offer.general)

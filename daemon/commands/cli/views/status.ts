@@ -118,7 +118,7 @@ export function renderNotes(topic: string, notes: readonly Issue[] | undefined, 
 /** Not a problem, because every rolling upgrade passes through this state. */
 function renderOlderNodes({ olderNodes }: StatusView, display: Display): string {
   if (olderNodes === undefined) return '';
-  const text = `An older version runs on ${formatNodeNames(olderNodes, display)}. Until you upgrade it, the mesh may behave like that version: see CHANGELOG.md.`;
+  const text = `Versions differ: an older one runs on ${formatNodeNames(olderNodes, display)}. Finish the upgrade before you rely on a new feature. CHANGELOG.md has the steps.`;
   return renderParagraph(sanitize(text), display);
 }
 

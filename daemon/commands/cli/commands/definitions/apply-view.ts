@@ -70,7 +70,6 @@ function listNodeColumns({ isComplete }: ApplyReport): Column<NodeRollout>[] {
     running: 'runs it',
     pending: isComplete === undefined ? 'would run it' : 'not confirmed',
     down: 'down',
-    older: 'older version',
     'not-opted-in': 'not opted in',
     refusing: 'refuses it',
   };

@@ -142,7 +142,7 @@ test('cli / status / older nodes are named, and are no problem', () => {
     { ...WELL, olderNodes: ['a', 'b'] },
     { paint: PLAIN, wide: false, width: undefined, now: NOW },
   );
-  assert.match(text, /\nAn older version runs on a, b\. Until you upgrade it, .*\n\nNo problems found/);
+  assert.match(text, /\nVersions differ: an older one runs on a, b\. Finish the upgrade .*\n\nNo problems found/);
 });
 
 const CRASH = {
