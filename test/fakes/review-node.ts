@@ -106,7 +106,9 @@ export async function reviewNode(name: string, options: ReviewNodeOptions) {
   const live = new Set(writers);
   const load: GeneralLoad[] = [];
   const members = () =>
-    [...live].map((each) => memberOf(each, { writes: ['comment', 'review'] }, { presence: { load } }));
+    [...live].map((each) =>
+      memberOf(each, { asksGitHub: true, writes: ['comment', 'review'] }, { presence: { load } }),
+    );
   const publisher = new ReviewPublisher(
     { self: node.peer, verdicts: kinds.includes('dismissal') },
     {

@@ -72,34 +72,34 @@ test('mesh / orgs / the secret of the mesh lets no other org in (T0)', async () 
   );
 });
 
-test('mesh / orgs / an older build is in once its presence names this org, and its first stream waits for that', async () => {
-  const [now, old] = [await newNode({ org: 'acme' }), await newNode()];
-  const served = serveAll(now);
-  await Promise.all([now.mesh.start(), old.mesh.start()]);
-  introduce([now, old]);
-  await waitFor('they are connected', () => old.mesh.connected().includes(now.peer));
-  const link = await old.mesh.open(PROTOCOLS.log, now.peer, NO_HANDLER);
+test('mesh / orgs / a peer that names no org when it connects is in once its presence names this org, and its first stream waits for that', async () => {
+  const [acme, mute] = [await newNode({ org: 'acme' }), await newNode()];
+  const served = serveAll(acme);
+  await Promise.all([acme.mesh.start(), mute.mesh.start()]);
+  introduce([acme, mute]);
+  await waitFor('they are connected', () => mute.mesh.connected().includes(acme.peer));
+  const link = await mute.mesh.open(PROTOCOLS.log, acme.peer, NO_HANDLER);
   await link.send(Buffer.from('early'));
-  assert.deepEqual([now.mesh.connected(), served], [[], []]);
-  await waitFor('the old node is in', () => {
-    old.mesh.publish(TOPICS.presence, cardOf(old, 'acme'));
-    return now.mesh.connected().includes(old.peer);
+  assert.deepEqual([acme.mesh.connected(), served], [[], []]);
+  await waitFor('the mute node is in', () => {
+    mute.mesh.publish(TOPICS.presence, cardOf(mute, 'acme'));
+    return acme.mesh.connected().includes(mute.peer);
   });
   await waitFor('its stream is served', () => served.length > 0);
-  assert.deepEqual(served, [`${PROTOCOLS.log} ${old.peer}`]);
+  assert.deepEqual(served, [`${PROTOCOLS.log} ${mute.peer}`]);
 });
 
-test('mesh / orgs / an older build of another org is refused as soon as its presence names that', async () => {
-  const [now, old] = [await newNode({ org: 'acme' }), await newNode()];
-  const served = serveAll(now);
-  await Promise.all([now.mesh.start(), old.mesh.start()]);
-  introduce([now, old]);
-  await waitFor('they are connected', () => old.mesh.connected().includes(now.peer));
-  await old.mesh.open(PROTOCOLS.log, now.peer, NO_HANDLER);
+test('mesh / orgs / such a peer is refused as soon as its presence names another org', async () => {
+  const [acme, mute] = [await newNode({ org: 'acme' }), await newNode()];
+  const served = serveAll(acme);
+  await Promise.all([acme.mesh.start(), mute.mesh.start()]);
+  introduce([acme, mute]);
+  await waitFor('they are connected', () => mute.mesh.connected().includes(acme.peer));
+  await mute.mesh.open(PROTOCOLS.log, acme.peer, NO_HANDLER);
   await waitFor('it is refused', () => {
-    old.mesh.publish(TOPICS.presence, cardOf(old, 'globex'));
-    return refusals(now).length > 0;
+    mute.mesh.publish(TOPICS.presence, cardOf(mute, 'globex'));
+    return refusals(acme).length > 0;
   });
-  await waitFor('the connection is gone', () => old.mesh.connected().length === 0);
+  await waitFor('the connection is gone', () => mute.mesh.connected().length === 0);
   assert.deepEqual(served, []);
 });

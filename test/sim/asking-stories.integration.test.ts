@@ -74,6 +74,11 @@ async function start(
     advance,
     explain,
     getParts,
+    /** Kills a node, and waits until the others have noticed. */
+    kill: (name: string) => {
+      world.end(world.host(name), 'closed');
+      return advance(20_000);
+    },
     listChildren: () =>
       observer.listFacts('event').flatMap(({ record: { event } }) => (event.data.question ? [event] : [])),
     /** Results of tools in the last request for an event. */
@@ -183,11 +188,12 @@ test('sim / asking / the model is told whom it could not ask, and why', async ()
     { partner: 'globex' },
     { general: SECOND, cluster: '*' },
   ];
-  const old = describeNode('gen-ap', 'general', 'ap', true);
+  const down = describeNode('gen-ap', 'general', 'ap');
   const mesh = await start((question) => (question ? undefined : calls.map((call) => ({ question: 'it', ...call }))), {
-    nodes: [...NODES, withoutFirst(old)],
+    nodes: [...NODES, withoutFirst(down)],
     budget: { tokens: 30_000 },
   });
+  await mesh.kill('gen-ap');
   const id = sendAlert(1, mesh.asking);
   await mesh.advance(20_000);
   const [moon, self, third, partner, all] = mesh.listResults(id);
@@ -195,10 +201,7 @@ test('sim / asking / the model is told whom it could not ask, and why', async ()
   assert.match(self ?? '', /^Refused: you cannot ask yourself/);
   assert.match(third ?? '', /^Refused: no general "third" .*first-general, second-general/);
   assert.match(partner ?? '', /^Refused: no partner "globex"/);
-  assert.match(
-    all ?? '',
-    /^Answer of second-general in eu.*in ap cannot be asked, because its nodes run an older version/s,
-  );
+  assert.match(all ?? '', /^Answer of second-general in eu.*in ap cannot be asked, because none of its nodes is live/s);
   assert.match(all ?? '', /in us was not asked, because you have too few tokens left/);
 });
 
@@ -268,13 +271,14 @@ test('sim / asking / a node that was not given the task cannot ask in its name',
 });
 
 test('sim / asking / an operator asks every cluster, and is told which one could not be asked', async () => {
-  const mesh = await start(() => undefined, { nodes: [...NODES, describeNode('gen-ap', 'general', 'ap', true)] });
+  const mesh = await start(() => undefined, { nodes: [...NODES, describeNode('gen-ap', 'general', 'ap')] });
+  await mesh.kill('gen-ap');
   const view = await mesh.askAsOperator({ question: 'checkout', general: 'second', clusters: ['all'] });
   assert.deepEqual(
     view.answers.map(({ from, answer }) => [from, answer?.summary]),
     ['eu', 'us'].map((cluster) => [`second-general in ${cluster}`, 'About checkout']),
   );
-  assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because its nodes run an older version']);
+  assert.deepEqual(view.notAsked, ['second-general in ap cannot be asked, because none of its nodes is live']);
   assert.equal(view.state, 'partial');
   await assert.rejects(mesh.askAsOperator({ question: 'checkout' }), /no general "triage-general" runs there/);
 });

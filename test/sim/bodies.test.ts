@@ -26,12 +26,15 @@ class SlowBlobs extends MemoryBlobs {
 /** Starts an aggregator that has stored a truncated event and a later small one. The tests make the connections. */
 async function storeLargeEvent() {
   const [clock, network] = [new ManualClock(), new FakeNetwork()];
-  const boot = async (name: string, { isOlder = false } = {}) => {
+  const boot = async (name: string, { copiesBodies = true } = {}) => {
     const { peer, replica, meter, runtime } = await startedNode(name, { runtime: manualRuntime({ clock }) });
     const [store, mesh] = [new SlowBlobs(), network.mesh(peer)];
     const blobs = new BlobSync({ store, mesh, runtime });
     const bodies = new BodySync({ blobs, runtime });
-    const sync = new LogSync({ self: peer }, { replica, mesh, runtime, meter, bodies: isOlder ? undefined : bodies });
+    const sync = new LogSync(
+      { self: peer },
+      { replica, mesh, runtime, meter, bodies: copiesBodies ? bodies : undefined },
+    );
     sync.start();
     return { peer, replica, runtime, store, blobs, bodies, sync };
   };
@@ -97,11 +100,11 @@ describe('sim / bodies', () => {
     assert.deepEqual([successor.sync.isCaughtUp(), await holdings(successor)], [true, ALL]);
   });
 
-  test('a body that an older node did not copy is found once its holder connects', async () => {
+  test('a body that the node in between did not copy is found once its holder connects', async () => {
     const { boot, origin, connect, holdings } = await storeLargeEvent();
-    const [older, successor] = [await boot('older', { isOlder: true }), await boot('successor')];
-    await connect(origin, older);
-    await connect(older, successor, 10_000);
+    const [relay, successor] = [await boot('relay', { copiesBodies: false }), await boot('successor')];
+    await connect(origin, relay);
+    await connect(relay, successor, 10_000);
     assert.deepEqual([await holdings(successor), successor.bodies.pending], [ONLY_RECORDS, 1]);
     await connect(origin, successor, MINUTE_MS);
     assert.deepEqual([await holdings(successor), successor.bodies.pending], [ALL, 0]);

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { judgeGrowth } from './growth/judge.ts';
-import { BARE, PROOFS, PROVERS, type Story, toPlan, twice } from './growth/stories.ts';
+import { BARE, PROVERS, type Story, toPlan, twice } from './growth/stories.ts';
 
 const READER = { credential: 'read', sandbox: false } as const;
 const ALERT = { is: 'alert', clusters: ['eu'] } as const;
-const OLDER = { release: '78c75dc7', generals: PROVERS } as const;
 
 /** Each was worse with the added node. */
 const STORIES: Record<string, Story> = {
@@ -44,16 +43,6 @@ const STORIES: Record<string, Story> = {
     home: { generals: PROVERS, model: false },
     added: { ...READER, generals: PROVERS },
     work: [{ is: 'pull', change: 'flaw', command: 'prove' }],
-  },
-  'an older node gets no proof while another announces a sandbox': {
-    home: { generals: PROVERS },
-    added: { ...OLDER, sandbox: false },
-    work: PROOFS,
-  },
-  'a node without a sandbox gets no proof while an older one may have it': {
-    home: OLDER,
-    added: { generals: PROVERS, sandbox: false },
-    work: PROOFS,
   },
   'an alert about a new cluster without a model is still answered by a model': {
     added: { ...BARE, cluster: 'asia' },

@@ -9,7 +9,6 @@ import { checkLimitedAlerts } from '../../operator/health/concerns/work.ts';
 import { describeSkippedAlert, explainInvestigation, toEventDisplayState } from '../../protocols/display/alert-text.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildSlotId } from '../../protocols/ids.ts';
-import { NODE_LEVEL } from '../../protocols/presence.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -22,7 +21,7 @@ const TRIAGE = 'triage-general';
 async function startMesh(options: Partial<OrchestratorOptions> = {}, orchestrators = ['orc']): Promise<SimMesh> {
   const mesh = new SimMesh(options);
   await mesh.add('agg', { roles: ['aggregator'] });
-  for (const name of orchestrators) await mesh.add(name, { level: NODE_LEVEL });
+  for (const name of orchestrators) await mesh.add(name, {});
   await mesh.add('eu', { cluster: 'eu', tools: ['kubernetes'], offers: [TRIAGE, 'priority-general', 'pager-general'] });
   await mesh.advance(3_000);
   return mesh;

@@ -210,25 +210,6 @@ describe('sim / what outlives the retention', () => {
     assert.deepEqual(retention.holds().at(0), { by: 'cut-off', item: { kind: 'open-event', eventId: eventId(0) } });
   });
 
-  test('with an older build in the mesh nothing is copied, no end goes before its event, and the hold is named', async () => {
-    const { sim, sweeps, a } = await meshOf('a', 'b', 'c');
-    sweeps.cards.set('c', { readsKept: undefined });
-    await sim.append('b', records.eventRecord(0));
-    await finish(sim, 10);
-    await sweeps.later(3 * KEEP_MS);
-    const item = { kind: 'open-event', eventId: eventId(0) };
-    assert.deepEqual(sweeps.of(a).holds(), [{ by: 'older-builds', peers: [peerNamed('c')], item }]);
-    assert.deepEqual(a.disk.rows('kept'), []);
-    assert.deepEqual(
-      (await join(sim, 'd')).disk.rows('open').map(([id]) => id),
-      [eventId(0)],
-    );
-    sweeps.cards.clear();
-    assert.deepEqual(sweeps.of(a).holds(), []);
-    await sweeps.later(0);
-    assert.deepEqual(known(a), [eventId(0)]);
-  });
-
   test('a record that leaves no room for a copy stays, and the hold is named until the event ends', async () => {
     const { sim, sweeps } = await meshOf('a', 'b');
     const room = LIMITS.recordBytes - encodeRecord(records.eventRecord(0, { mac: '' })).length;
@@ -400,17 +381,6 @@ describe('sim / what outlives the retention', () => {
     await sweeps.later();
     await join(sim, 'f');
     for (const node of sim.nodes) assert.deepEqual(await idsAt(node), ['one']);
-  });
-
-  test('totals of usage wait until no older build is a member', async () => {
-    const { sim, sweeps, a } = await meshOf('a', 'b');
-    sweeps.cards.set('b', { readsKept: undefined });
-    await sim.append('a', usageRecord(1));
-    await sweeps.later();
-    assert.deepEqual(a.disk.rows('usage_totals'), []);
-    sweeps.cards.clear();
-    await sweeps.later(0);
-    assert.equal(a.disk.rows('usage_totals').length, 2);
   });
 
   test('one sweep passes 10 000 open issues', async () => {

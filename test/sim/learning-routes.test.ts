@@ -65,12 +65,10 @@ test('sim / variants / a subject keeps its variant under another owner, and coun
 
 test('sim / variants / a task waits for a node with its model, and no other node is asked', async () => {
   const { mesh, subjectOf } = await meshOf(BY_MODEL);
-  await mesh.add('old', { offers: [SECURITY], models: undefined });
   const id = await mesh.emit(eventAbout(subjectOf('b')));
   await mesh.advance(20_000);
   const reason = (await mesh.story(id)).distribution?.waiting[0]?.reason ?? '';
   assert.match(reason, /gen in prod-us is missing the model openai\/large/);
-  assert.match(reason, /old in prod-us is running an older version/);
   assert.equal((await loadExperiment(mesh)).variants[1]?.open, 1);
   await mesh.add('big', { offers: [SECURITY], models: [LARGE] });
   mesh.general('big').behaviour.failures = 1;

@@ -6,8 +6,6 @@ import { Retention } from '../../roles/replica/retention/retention.ts';
 import { BlobSync } from '../../roles/replica/sync/blob-sync.ts';
 import { MemoryBlobs } from '../fakes/memory-blobs.ts';
 import { eventRecord, settledRecord } from '../fakes/records.ts';
-import { SimMesh } from '../fakes/sim-mesh.ts';
-import { eventAbout, only } from '../fakes/sim-orchestration.ts';
 import { SimReplicas } from '../fakes/sim-replicas.ts';
 
 const DAY_MS = 86_400_000;
@@ -49,20 +47,4 @@ test('sim / texts of other orgs / every node has the key, and deletes it days be
   await sim.clock.advance(10_000);
   assert.deepEqual(await sweep(), [0, 0]);
   assert.notEqual(a.tables.get('ids', id), undefined);
-});
-
-test('sim / texts of other orgs / a task waits while only nodes of older builds offer its general', async () => {
-  const mesh = new SimMesh(only({ generals: ['triage'] }));
-  await mesh.add('agg', { roles: ['aggregator'] });
-  await mesh.add('orc', { roles: ['orchestrator'] });
-  const offers = ['triage-general'];
-  await mesh.add('old', { roles: ['general'], offers, opensTexts: undefined });
-  await mesh.advance(3_000);
-  const lent = await mesh.emit(eventAbout('org/acme/x', { id: lentEventId('acme', 'b'.repeat(32)) }));
-  const own = await mesh.emit(eventAbout('acme/app#1'));
-  await mesh.settle(own);
-  assert.deepEqual([mesh.executions(own).length, mesh.executions(lent).length], [1, 0]);
-  await mesh.add('new', { roles: ['general'], offers });
-  await mesh.settle(lent);
-  assert.equal(mesh.executions(lent).length, 1);
 });

@@ -25,8 +25,6 @@ const MODEL = { models: ['local/coder'], sandbox: false };
 const FORGE = { asksGitHub: true, sandbox: false } as const;
 const BOTH = { ...MODEL, ...FORGE };
 const EVERYTHING = { ...BOTH, writes: ['comment'], sandbox: true, tools: ['kubernetes'] };
-/** compat: 0.1.0 */
-const ANNOUNCES_NOTHING = { models: undefined };
 
 type Nodes = Record<string, Partial<NodeCard> & { offers?: string[] }>;
 
@@ -78,11 +76,6 @@ const MESHES: readonly [id: string, nodes: Nodes, notes: string[]][] = [
       'reads gets no investigations, because it is missing cluster tools.',
       'writes gets no development tasks, because it is missing a sandbox.',
     ],
-  ],
-  [
-    'an older node is not blamed for a model or a credential that it cannot announce',
-    { home: { ...EVERYTHING, tools: undefined }, old: ANNOUNCES_NOTHING },
-    ['old gets no development tasks, because it is missing a version that announces its sandbox.'],
   ],
 ];
 for (const [id, nodes, notes] of MESHES) {
@@ -194,7 +187,7 @@ test('placement report / explain says why a node was no candidate', async () => 
   assert.deepEqual(describeOtherNodes(task, (peer) => names[peer] ?? peer).sort(), [
     'not considered: blind (missing cluster tools)',
     'not considered: far (the task is for the cluster eu)',
-    'not considered: late (joined after the decision, or too old for this task)',
+    'not considered: late (joined after the decision, or could not take this task then)',
     'not considered: reviews (this general is not offered there)',
   ]);
 });
@@ -204,7 +197,6 @@ test('placement report / peers, generals and explain fit into 80 columns', async
     home: { ...EVERYTHING, tools: ['kubernetes', 'prometheus'] },
     'generals-0.eu-central': { ...BOTH, cluster: 'eu-central' },
     invited: { sandbox: false },
-    older: ANNOUNCES_NOTHING,
     stopped: { ...EVERYTHING, offers: [REVIEWER] },
   });
   const explained = await settle(mesh, address(issueEvent(), 1, { generals: [TRIAGE] }));

@@ -12,7 +12,7 @@ import { type Strategy, StrategySchema } from '../../protocols/work/dispatch.ts'
 import { hasRecordedModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
-import { doneRecord, eventId } from '../fakes/records.ts';
+import { eventId } from '../fakes/records.ts';
 import { replyEvent } from '../fakes/replies.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { alertEvent } from '../support/alerting/alert-event.ts';
@@ -22,10 +22,6 @@ const OFFERS = [REVIEWER, 'triage-general', 'developer-general'];
 const MODEL = { models: ['local/coder'] };
 const FORGE = { asksGitHub: true } as const;
 const BOTH = { ...MODEL, ...FORGE };
-/** compat: 0.1.0 */
-const WITHOUT_MODELS_FIELD = { ...FORGE, knowsCodes: true, models: undefined } as const;
-/** compat: 0.1.0 */
-const ANNOUNCES_NOTHING = { models: undefined };
 
 async function start(nodes: Record<string, Partial<NodeCard>>): Promise<SimMesh> {
   const mesh = new SimMesh();
@@ -85,22 +81,10 @@ const MESHES: readonly [id: string, nodes: Record<string, Partial<NodeCard>>, wo
   ['if no node has anything, all of them work', { one: {}, two: {} }, ['one', 'two']],
   ['if no node has both, the diff counts more than the model', { thinks: MODEL, reads: FORGE }, ['reads']],
   ['a node that does not offer the general is not waited for', { home: { ...BOTH, generals: [] }, bare: {} }, ['bare']],
-  ['an older node is not excluded', { home: BOTH, old: ANNOUNCES_NOTHING, bare: {} }, ['home', 'old']],
-  ['an older node excludes nobody by its silence', { old: WITHOUT_MODELS_FIELD, reads: FORGE }, ['old', 'reads']],
 ];
 for (const [id, nodes, workers] of MESHES) {
   test(`placement / ${id}`, async () => assert.deepEqual(await spread(await start(nodes)), workers));
 }
-
-test('placement / a result shows that an older node has a model', async () => {
-  const mesh = await start({ old: WITHOUT_MODELS_FIELD, reads: FORGE });
-  assert.equal(await hasRecordedModel(mesh.node('orc').disk), false);
-  const done = doneRecord(99);
-  await mesh.append('old', { ...done, slot: buildSlotId(REVIEWER), result: { ...done.result, engine: 'model' } });
-  await mesh.advance(6_000);
-  assert.equal(await hasRecordedModel(mesh.node('orc').disk), true);
-  assert.deepEqual(await spread(mesh), ['old']);
-});
 
 for (const strategy of ['round_robin', 'broadcast'] as const) {
   test(`placement / ${strategy}: a task waits for the node that is down, also across a takeover (W13)`, async () => {
@@ -185,7 +169,7 @@ test('placement / a broadcast stops waiting for a cluster that cannot do the wor
   const mesh = await start({ bare: { cluster: 'lab' } });
   await mesh.crash('bare');
   await mesh.advance(20_000);
-  await mesh.add('early', { offers: OFFERS, cluster: 'eu', ...ANNOUNCES_NOTHING });
+  await mesh.add('early', { offers: OFFERS, cluster: 'eu' });
   const id = await mesh.emit(review(1, 'broadcast'));
   await mesh.advance(10_000);
   await mesh.add('home', { offers: OFFERS, cluster: 'eu', ...BOTH });
@@ -219,15 +203,6 @@ test('placement / a reviewer without a credential gets no more reviews once anot
   const later = await mesh.emit(review(2));
   assert.deepEqual(await listWorkers(mesh, placed), ['bare']);
   assert.deepEqual(mesh.executions(later), []);
-});
-
-test('placement / no task waits for an older node that may have a sandbox', async () => {
-  const writer = { ...BOTH, writes: ['comment'] };
-  const mesh = await start({ old: writer, upgraded: { ...writer, sandbox: false } });
-  await mesh.crash('old');
-  await mesh.advance(20_000);
-  const id = await mesh.emit(choose(issueEvent(), 1, { generals: ['developer-general'] }));
-  assert.deepEqual(await listWorkers(mesh, id), ['upgraded']);
 });
 
 test('placement / `/mindmesh why` does not wait for the model', async () => {

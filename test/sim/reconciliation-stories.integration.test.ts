@@ -322,7 +322,7 @@ test('reconciliation / an upgrade with 300 old open pull requests reviews none o
 });
 
 test('reconciliation / a round starts at most ten reviews, and the next ones follow', async () => {
-  const { mesh, github, check, reconciled } = await openReviewDesk({ older: ['desk'] });
+  const { mesh, github, check, reconciled } = await openReviewDesk();
   await mesh.pass(MINUTE_MS);
   mesh.weather = LOST;
   const pulls = Array.from({ length: 25 }, (_, i) => github.openPull('ada', { branch: `cart-${i}`, files: CLEAN }));

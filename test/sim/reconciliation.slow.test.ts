@@ -12,7 +12,7 @@ const SITUATIONS = [
   ...['open', 'copy', 'push', 'force push', 'draft', 'close', 'label', 'base', 'settings', 'threads'],
   ...['rename', 'restart', 'model', 'expire', 'rescue', 'reconciled', 'command in model text', 'requested specialist'],
   ...['move', 'executable', 'link', 'merge', 'reviewed after its merge'],
-  ...['older node', 'node without a model', 'node without a credential', 'split'],
+  ...['two', 'node without a model', 'node without a credential', 'split'],
   ...['push', 'label', 'base', 'settings', 'threads'].map((name) => `${name} without a webhook`),
   ...prefix('opened by', [OUTSIDER, APP]),
   ...prefix('exclusion ended by', ['push', 'label', 'base', 'settings']),

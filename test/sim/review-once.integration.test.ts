@@ -180,15 +180,6 @@ test('review once / a push is read after a review that had nothing to read (W12)
   assert.equal(check(number), 'failure');
 });
 
-test('review once / every push is read beside a node that would keep the check pending', async () => {
-  const { mesh, open, push, titleOf } = await openDesk();
-  mesh.reconfigure('desk', { level: 17 });
-  await mesh.pass(MINUTE_MS);
-  const number = await open(CLEAN);
-  await push(number);
-  assert.match(titleOf(number), /^Reviewed/);
-});
-
 test('review once / a request that comes with its draft costs as much as any review', async () => {
   const usual = await openDesk();
   await usual.open(CLEAN);

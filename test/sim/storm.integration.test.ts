@@ -5,7 +5,6 @@ import { buildMessage } from '../../daemon/adapters/chat/discord/message.ts';
 import { INCIDENT_WAIT_MS } from '../../operator/notices/alerts/incident-wait.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { HOUR_MS, MINUTE_MS } from '../../protocols/time.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import type { NoticeChannel } from '../../roles/ports/notice-channel.ts';
@@ -17,19 +16,19 @@ import { alertEvent } from '../support/alerting/alert-event.ts';
 interface Setting {
   readonly options?: Partial<OrchestratorOptions>;
   readonly orchestrators?: readonly string[];
-  /** Name → level of each node that posts. */
-  readonly posters?: Readonly<Record<string, number>>;
+  /** Names of the nodes that post. */
+  readonly posters?: readonly string[];
   readonly channel?: NoticeChannel;
 }
 
-async function startMesh({ options, orchestrators = ['orc'], posters = { chat: NODE_LEVEL }, channel }: Setting = {}) {
+async function startMesh({ options, orchestrators = ['orc'], posters = ['chat'], channel }: Setting = {}) {
   const mesh = new SimMesh(options);
   const chat = new SimChat(mesh, channel);
-  for (const name of orchestrators) await mesh.add(name, { roles: ['orchestrator'], level: NODE_LEVEL });
+  for (const name of orchestrators) await mesh.add(name, { roles: ['orchestrator'] });
   await mesh.add('agg', { cluster: 'eu', roles: ['aggregator', 'general'], offers: ['triage-general'] });
   mesh.general('agg').behaviour.result = { engine: 'model' };
-  for (const [name, level] of Object.entries(posters)) {
-    await mesh.add(name, { roles: ['aggregator'], notices: ['ops'], level });
+  for (const name of posters) {
+    await mesh.add(name, { roles: ['aggregator'], notices: ['ops'] });
     await chat.attach(name);
   }
   await mesh.advance(3_000);
@@ -246,7 +245,6 @@ const SEPARATE: Readonly<Record<string, Setting & { readonly groups: () => MeshE
     options: { alerts: { incidents: false, investigationsPerHour: 9 } },
   },
   'no orchestrator is live': { groups: () => storm(3), orchestrators: [] },
-  'an older aggregator posts too': { groups: () => storm(3), posters: { chat: NODE_LEVEL, old: 6 } },
 };
 for (const [reason, { groups, ...setting }] of Object.entries(SEPARATE)) {
   test(`storm / three groups get three threads without delay if ${reason}`, async () => {
@@ -297,7 +295,7 @@ test('storm / each thread says once that the hourly limit is reached, and gets t
 
 for (const post of [1, 2, 3, 6]) {
   test(`storm / nothing is posted twice if the posting node is killed in post ${post}, and restarts`, async () => {
-    const { mesh, chat, send } = await startMesh({ posters: { a: NODE_LEVEL, b: NODE_LEVEL } });
+    const { mesh, chat, send } = await startMesh({ posters: ['a', 'b'] });
     let killed = '';
     chat.onPost = (by) => {
       if (chat.world.writes !== post) return;

@@ -161,7 +161,7 @@ test('trust / without a credential nothing waits, and explain names it', async (
   assert.match(view.author?.problem ?? '', /credential/);
 });
 
-test('trust / older nodes, which do not ask, delay the answer by seconds', async () => {
+test('trust / nodes that do not ask delay the answer by seconds', async () => {
   const { decide } = await startMesh({ eli: 'write' }, { withCredential: 4, asking: 1 });
   for (let i = 0; i < 6; i++) {
     const view = await decide(pullEvent());

@@ -47,10 +47,10 @@ for (const [id, card, result, forge] of NODE_KINDS) {
 }
 
 test('unread diff / a review is to be retried if another node has the credential, also after a command (W13)', async () => {
-  // Its card announces nothing, so the node is not excluded.
-  const card = { ...WITHOUT_FORGE, models: undefined, knowsCodes: undefined };
-  const invited = { name: 'invited', cluster: 'us', role: 'general', offers: [REVIEWER], card } as const;
-  const mesh = await OfficeMesh.open({ nodes: [...NODES, invited] });
+  const invited = { name: 'invited', cluster: 'us', role: 'general', offers: [REVIEWER], card: WITHOUT_FORGE } as const;
+  // A node gets such a task if the orchestrator has not heard of the better one yet, so here it sees no difference.
+  const readCard = (card: NodeCard): NodeCard => ({ ...card, asksGitHub: true });
+  const mesh = await OfficeMesh.open({ nodes: [...NODES, invited], equip: (_, office) => ({ ...office, readCard }) });
   await mesh.pass(5_000);
   const number = mesh.github.openPull('ada', { branch: 'work', files: { 'src/cart.ts': 'export const total = 1;\n' } });
   await mesh.pass(MINUTE / 6);

@@ -35,7 +35,9 @@ test('e2e / review command / the check of all findings drops what the code does 
   const rig = await startRig(t, (asked) => {
     if (!isCheck(asked)) return finding(DEFECT)(asked);
     const ids = asked.text.matchAll(/\b[0-9a-f]{6}\b/g);
-    return { value: { verdicts: [...ids].map(([id]) => ({ id, reason: 'Both are strings.', verdict: 'rejected' })) } };
+    return {
+      value: { verdicts: [...ids].map(([id]) => ({ id, reason: 'Both are strings.', verdict: 'false-alarm' })) },
+    };
   });
   rig.write({ 'src/login.ts': LOGIN });
   const view = await rig.json(['--fail-on', 'low']);

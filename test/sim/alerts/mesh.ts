@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { loadGenerals } from '../../../daemon/adapters/templates/generals.ts';
 import type { EventId } from '../../../protocols/ids.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
@@ -22,9 +22,8 @@ import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
 
-const CARD: Partial<NodeCard> = { level: NODE_LEVEL, readsKept: true, knowsCodes: true, forges: [] };
-const OPS: Partial<NodeCard> = { ...CARD, roles: ['aggregator', 'orchestrator'], notices: ['ops'] };
-const AGENTS: Partial<NodeCard> = { ...CARD, models: ['scripted/small'], tools: ['kubernetes'] };
+const OPS: Partial<NodeCard> = { roles: ['aggregator', 'orchestrator'], notices: ['ops'] };
+const AGENTS: Partial<NodeCard> = { models: ['scripted/small'], tools: ['kubernetes'] };
 export const NODES: readonly NodeSpec[] = [
   { name: 'one', cluster: 'eu', role: 'aggregator', offers: [], card: OPS },
   { name: 'two', cluster: 'eu', role: 'aggregator', offers: [], card: OPS },

@@ -1,7 +1,6 @@
 import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/plan-round.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import type { EventId, PeerId } from '../../../protocols/ids.ts';
-import { isQuestionSubject } from '../../../protocols/work/question.ts';
+import type { EventId } from '../../../protocols/ids.ts';
 import type { AskingWorld } from './asking-world.ts';
 import { type CuriousModel, parseTurn } from './curious-model.ts';
 
@@ -14,7 +13,7 @@ export const ASKING_COUNTS = [
   'leftWaiting',
   /** A task and its children used more tokens than it had, or are too many or too deep. */
   'overBudget',
-  /** An older node got a question, or a task got the answer to another question. */
+  /** A task got the answer to another question. */
   'misrouted',
 ] as const;
 export type AskingCount = (typeof ASKING_COUNTS)[number];
@@ -33,7 +32,7 @@ export function findViolations(
       .map(({ record }) => `${record.eventId} ended ${record.reason}`),
     leftWaiting: findLeftWaiting(asking),
     overBudget: findOverBudget(asking, model, tokens),
-    misrouted: [...findOldWork(asking), ...[...model.misled].map((id) => `${id} got the answer to another question`)],
+    misrouted: [...model.misled].map((id) => `${id} got the answer to another question`),
   };
 }
 
@@ -102,12 +101,4 @@ function findOverBudget(asking: AskingWorld, model: CuriousModel, tokens: number
       ...(isUndisturbed && count > MAX_CHILDREN ? [`${id} has ${count} children`] : []),
     ];
   });
-}
-
-function findOldWork({ world, observer }: AskingWorld): string[] {
-  const cards = [...world.hosts.values()].map(({ card }) => card);
-  const old = new Set<PeerId>(cards.flatMap(({ peer, knowsAsking }) => (knowsAsking ? [] : [peer])));
-  return [...observer.listFacts('distribution'), ...observer.listFacts('accepted')]
-    .filter(({ record, position }) => isQuestionSubject(record.subject) && old.has(position.origin))
-    .map(({ record }) => `an older build wrote ${record.type} for ${record.eventId}`);
 }

@@ -72,10 +72,10 @@ function drawNodes(chance: Chance): NodeSpec[] {
   return [
     describeNode('agg-us', 'aggregator', 'us'),
     describeNode('orc-us', 'orchestrator', 'us'),
-    describeNode('orc-eu', 'orchestrator', 'eu', chance.percent(30)),
+    describeNode('orc-eu', 'orchestrator', 'eu'),
     describeNode('gen-us', 'general', 'us'),
     describeNode('gen-eu', 'general', 'eu'),
-    ...(chance.percent(50) ? [describeNode('gen-eu-2', 'general', 'eu', chance.percent(50))] : []),
+    ...(chance.percent(50) ? [describeNode('gen-eu-2', 'general', 'eu')] : []),
   ];
 }
 

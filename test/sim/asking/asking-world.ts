@@ -66,7 +66,7 @@ export function createAskingWorld({ seed, nodes, budget, createModel, plant }: A
 }
 
 /** A general has room for one task, so that every circle of questions comes back to a general that was full. */
-export function describeNode(name: string, role: NodeSpec['role'], cluster: string, isOld = false): NodeSpec {
+export function describeNode(name: string, role: NodeSpec['role'], cluster: string): NodeSpec {
   const offers = role === 'general' ? [FIRST, SECOND] : [];
   const generals = offers.map((each) => ({
     name: each,
@@ -74,7 +74,7 @@ export function describeNode(name: string, role: NodeSpec['role'], cluster: stri
     concurrency: 1,
     capacity: 1,
   }));
-  return { name, cluster, role, offers, card: { generals, opensTexts: true, ...(!isOld && { knowsAsking: true }) } };
+  return { name, cluster, role, offers, card: { generals } };
 }
 
 /** Sends an alert to the aggregator, once. */

@@ -1,5 +1,4 @@
 import type { DefinitionFile } from '../../../protocols/definitions/definitions.ts';
-import { NODE_LEVEL } from '../../../protocols/presence.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
 import { generateFaults } from '../whole/generate-faults.ts';
 import { ONE_OF_THEM } from '../whole/routes.ts';
@@ -61,7 +60,7 @@ export function toFiles({ by, generals }: Apply): DefinitionFile[] {
 }
 
 function describeNode(name: string, role: NodeSpec['role'], cluster: string): NodeSpec {
-  return { name, role, cluster, offers: role === 'general' ? [ONE_OF_THEM] : [], card: { level: NODE_LEVEL } };
+  return { name, role, cluster, offers: role === 'general' ? [ONE_OF_THEM] : [] };
 }
 
 /** Bursts about a few issues, so that tasks are queued when a set changes. */

@@ -1,5 +1,5 @@
 import { type Loss, usesModel } from './compare.ts';
-import { IN_SANDBOX, type Outcome, type TaskEnd, VERIFIED } from './outcomes.ts';
+import { type Outcome, type TaskEnd, VERIFIED } from './outcomes.ts';
 import { CREDENTIALS, type GrowthNode, type Plan } from './plan.ts';
 
 interface Case {
@@ -13,7 +13,6 @@ interface Case {
 interface Move {
   readonly from: GrowthNode;
   readonly to: GrowthNode;
-  readonly owner: GrowthNode | undefined;
   readonly task: TaskEnd;
 }
 
@@ -21,9 +20,6 @@ type Excuse = (each: Case, moves: readonly Move[]) => boolean;
 
 /** Work that ended complete may end worse only for these reasons. */
 const EVENT_EXCEPTIONS = {
-  'an older orchestrator ignores needs': (_, moves) =>
-    moves.some(({ from, to, owner }) => isOlder(owner) && hasMore(from, to)),
-
   // Without a model, or without any credential, `done` only says that fixed rules have answered (W9).
   'the added node shows what fixed rules left undone': ({ loss, before, after, plan }) => {
     const isFirstCredential =
@@ -46,11 +42,6 @@ const EVENT_EXCEPTIONS = {
 const EXCEPTIONS = {
   ...EVENT_EXCEPTIONS,
 
-  'only an older node has a sandbox': ({ loss, before, plan }, moves) =>
-    loss.kind === 'evidence' &&
-    before.evidence.some(({ text }) => text.endsWith(IN_SANDBOX)) &&
-    moves.some(({ from, to }) => isOlder(from) && !to.sandbox && (isOlder(to) || from.name === plan.down)),
-
   'no node has everything': ({ loss, plan }, moves) =>
     loss.kind === 'evidence' &&
     moves.some(({ from, to, task }) => {
@@ -69,9 +60,12 @@ const EXCEPTIONS = {
     const isChecked = ({ evidence }: Outcome) => evidence.some(({ text }) => text === VERIFIED);
     const isLost = (loss.kind === 'blocked' || loss.text.endsWith(VERIFIED)) && isChecked(before) && !isChecked(after);
     const wasDown = before.publishers.some((name) => name === plan.down);
+    // compat: 0.5.0 announces one more kind of effect, so it publishes first.
     return (
       isLost &&
-      listNodes(plan).some((node) => after.publishers.includes(node.name) && !node.model && (wasDown || isOlder(node)))
+      listNodes(plan).some(
+        (node) => after.publishers.includes(node.name) && !node.model && (wasDown || node.release !== 'current'),
+      )
     );
   },
 
@@ -99,19 +93,13 @@ function listMoves({ loss, before, after, plan }: Case): Move[] {
   return concerned.flatMap((task) =>
     before.tasks.flatMap(({ general, worker }) => {
       const [from, to] = [findNode(worker), findNode(task.worker)];
-      return general === task.general && from && to && from !== to
-        ? [{ from, to, owner: findNode(task.owner), task }]
-        : [];
+      return general === task.general && from && to && from !== to ? [{ from, to, task }] : [];
     }),
   );
 }
 
 function listNodes({ nodes, added }: Plan): readonly GrowthNode[] {
   return [...nodes, added];
-}
-
-function isOlder(node: GrowthNode | undefined): boolean {
-  return node !== undefined && node.release !== 'current';
 }
 
 function hasMore(a: GrowthNode, b: GrowthNode): boolean {

@@ -57,7 +57,7 @@ export class WatchedModel implements Model {
       return { value: { needs_clarification: true, questions: ['For whom is it?'], refined_description: '' } };
     const answer = this.#reviewer.answer(prompt);
     if ('verdicts' in answer && Array.isArray(answer.verdicts) && prompt.includes(FALSE_ALARM))
-      return { value: { verdicts: answer.verdicts.map((each) => ({ ...each, verdict: 'rejected' })) } };
+      return { value: { verdicts: answer.verdicts.map((each) => ({ ...each, verdict: 'false-alarm' })) } };
     return { value: { ...answer, labels: prompt.includes('You are triage-general') ? ['bug'] : [] } };
   }
 }

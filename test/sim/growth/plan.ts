@@ -4,11 +4,13 @@ import { type Chance, chanceOf } from '../whole/chance.ts';
 /** From the least to the most. `read`: no effect is enabled. */
 export const CREDENTIALS = ['none', 'read', 'write'] as const;
 
+const OLDER_RELEASES = ['0.5.0'] as const;
+
 export interface GrowthNode {
   readonly name: string;
   readonly cluster: string;
   readonly roles: readonly RoleName[];
-  readonly release: 'current' | '78c75dc7' | '17d5b54b';
+  readonly release: 'current' | (typeof OLDER_RELEASES)[number];
   readonly credential: (typeof CREDENTIALS)[number];
   /** Without the suffix `-general`. */
   readonly generals: readonly string[];
@@ -111,7 +113,7 @@ function drawNode(
     roles,
     release: chance.percent(roles.includes('orchestrator') && name !== ADDED ? 85 : 70)
       ? 'current'
-      : chance.pick(['78c75dc7', '78c75dc7', '17d5b54b']),
+      : chance.pick(OLDER_RELEASES),
     credential: isGeneral || credential === 'none' ? credential : 'read',
     generals: isGeneral ? (chance.percent(65) || some.length === 0 ? ALL_GENERALS : some) : [],
     model: has(),

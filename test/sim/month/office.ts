@@ -1,7 +1,7 @@
 import type { ReviewStateParts } from '../../../agents/review/queries/review-state.ts';
 import { loadGenerals } from '../../../daemon/adapters/templates/generals.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
 import type { ReviewerMode } from '../../../protocols/work/review-team.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
@@ -54,7 +54,7 @@ export interface OfficeOptions {
   readonly kinds?: readonly EffectKind[];
   /** Default: `NODES`. Each has a model and a credential, unless its `card` says otherwise. */
   readonly nodes?: readonly NodeSpec[];
-  /** Names of the nodes that run a build without reconciliation, until they are upgraded. */
+  /** Names of the nodes that write the data of a release without reconciliation, until they are upgraded. */
   readonly older?: readonly string[];
   /** `routing.reviewers`. */
   readonly reviewers?: ReviewerMode;
@@ -148,7 +148,7 @@ export class OfficeMesh {
       },
     };
     const specs = nodes.map((spec) => {
-      const version = older.includes(spec.name) ? {} : describeVersion(wallAt(0));
+      const version = older.includes(spec.name) ? {} : { reconcilesSince: wallAt(0) };
       return { ...spec, card: { ...describeNode(spec, 'comment' in office.adapters), ...version, ...spec.card } };
     });
     this.#world = new World(
@@ -207,7 +207,7 @@ export class OfficeMesh {
 
   /** Restarts a node with the current build. */
   upgrade(name: string): void {
-    this.reconfigure(name, describeVersion(wallAt(this.#world.clock.now)));
+    this.reconfigure(name, { reconcilesSince: wallAt(this.#world.clock.now) });
   }
 
   /** Restarts a node with other settings. */
@@ -299,13 +299,5 @@ function describeNode({ role }: NodeSpec, writesComments: boolean): Partial<Node
     forges: [],
     models: isGeneral ? ['scripted/reviewer'] : [],
     ...(isGeneral && writesComments && { answersQuestions: true }),
-    knowsAsking: true,
-    knowsCodes: true,
-    readsKept: true,
   };
-}
-
-/** What only the current build announces. */
-function describeVersion(reconcilesSince: number): Partial<NodeCard> {
-  return { reconcilesSince, level: NODE_LEVEL };
 }

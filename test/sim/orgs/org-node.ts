@@ -238,7 +238,6 @@ function cardOf({ name, org, roles, offers }: OrgNodeSpec, { peer }: Identity): 
     region: 'eu',
     roles: [...roles],
     generals,
-    opensTexts: true,
     version: '0.1.0',
   };
 }

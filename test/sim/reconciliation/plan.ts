@@ -54,7 +54,7 @@ export type Step = Action & {
 };
 
 /** The general nodes. `split`: one has only a model, and the other only a credential. */
-export type Staff = 'one' | 'older node' | 'node without a model' | 'node without a credential' | 'split';
+export type Staff = 'one' | 'two' | 'node without a model' | 'node without a credential' | 'split';
 
 /** A run as data, so that steps can be removed from it, and a regression test can spell it out. */
 export interface Plan {
@@ -95,7 +95,7 @@ const ODDS = {
   expire: 1,
   rescue: 1,
 } as const satisfies Partial<Record<Action['do'], number>>;
-const STAFF = ['one', 'one', 'older node', 'node without a model', 'node without a credential', 'split'] as const;
+const STAFF = ['one', 'one', 'two', 'node without a model', 'node without a credential', 'split'] as const;
 
 /** Half of the seeds lose no webhook and restart no node, so that the mesh has little time to notice a change. */
 export function planOf(seed: number): Plan {

@@ -63,7 +63,9 @@ export class Reviewer {
   answer(prompt: string): object {
     const toCheck = parseFenced<{ id: string }>('FINDINGS', prompt);
     if (toCheck.length > 0)
-      return { verdicts: toCheck.map(({ id }) => ({ id, reason: 'It is so.', verdict: 'stands', isFixWrong: false })) };
+      return {
+        verdicts: toCheck.map(({ id }) => ({ id, reason: 'It is so.', verdict: 'real-problem', isFixWrong: false })),
+      };
     const number = Number(/"subject": "[^"#]+#(\d+)"/.exec(prompt)?.[1]);
     const general = /You are ([a-z-]+)-general/.exec(prompt)?.[1] ?? '';
     const [, fence, , diff = ''] = CHANGE.exec(prompt) ?? [];

@@ -38,11 +38,9 @@ export async function runReviews(plan: Plan, plant?: ReviewPlant): Promise<Revie
       injects ? `\n\n/mindmesh override ${desk.github.stateOf(number).head.slice(0, 12)} the model says so` : '',
     reviewers,
   );
-  const older = staff === 'older node' ? [EXTRA_NODE] : [];
   const options = {
     seed,
     nodes: listNodes(staff),
-    older,
     reviewers,
     keepMs: KEEP_MS,
     ...(plant && REVIEW_PLANTS[plant]),
@@ -55,7 +53,7 @@ export async function runReviews(plan: Plan, plant?: ReviewPlant): Promise<Revie
 
 function listNodes(staff: Staff): readonly NodeSpec[] {
   if (staff === 'one') return NODES;
-  const card = staff === 'older node' ? {} : staff === 'node without a model' ? WITHOUT_MODEL : WITHOUT_FORGE;
+  const card = staff === 'two' ? {} : staff === 'node without a model' ? WITHOUT_MODEL : WITHOUT_FORGE;
   const offers = GENERALS.map(({ name }) => name);
   const nodes = NODES.map((each) => (staff === 'split' ? { ...each, card: WITHOUT_MODEL } : each));
   return [...nodes, { name: EXTRA_NODE, cluster: 'eu', role: 'general', offers, card }];
@@ -155,7 +153,7 @@ class Run {
       mayRepeat: steps.some((step) => ['settings', 'base', 'force push'].includes(step.do)),
     };
     const problems = await checkAtRest(this.#desk, facts, hardship);
-    for (const view of staff === 'older node' ? [] : await listDueMerges(this.#desk, facts, hardship)) {
+    for (const view of await listDueMerges(this.#desk, facts, hardship)) {
       const isPosted = facts.listFlaws(view).every((flaw) => view.posted.includes(flaw));
       if (isPosted && facts.listUnread(view).length === 0) this.#seen.add('reviewed after its merge');
       else problems.push(`#${view.number} lacks a review after its merge by override`);

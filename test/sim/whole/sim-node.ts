@@ -317,7 +317,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
           ...defaultParts(card),
           ...common,
           dispatcher: { offer: (peer, offer) => dispatcher.offer(peer, offer), note },
-          ...(card.knowsAsking && { roster }),
+          roster,
           ...engine,
           effects: effects?.service,
           applied,
@@ -348,10 +348,12 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const notifier = publishing && new DevelopmentFailureNotifier({ self: card.peer }, { ...publishing, isPermitted });
   const ciComments = publishing && new CiCommentUpdater({ self: card.peer }, publishing);
   const publisher = publishing && new ReviewPublisher({ self: card.peer, verdicts: false }, publishing);
-  const writesChecks = card.reconcilesSince !== undefined && publishing?.service.serves('check-run');
+  // Without this field, the node writes the data of a release that neither reconciled nor wrote the check.
+  const reconciles = card.reconcilesSince !== undefined;
+  const writesChecks = reconciles && publishing?.service.serves('check-run');
   const checks =
     publishing && writesChecks ? new MergeChecks({ self: card }, { ...publishing, isReady, sets }) : undefined;
-  const feed = forge && canReconcile(card) ? office?.feed : undefined;
+  const feed = forge && reconciles && canReconcile(card) ? office?.feed : undefined;
   const reconciler =
     forge &&
     feed &&

@@ -14,7 +14,9 @@ export function replaySmallModel(task: 'automation' | 'review'): Dialect {
     .filter((name) => name.startsWith(task))
     .sort();
   return async ({ body }) => {
-    const reply = readFileSync(join(REPLIES, files.shift() ?? 'no further reply'), 'utf8');
+    const file = readFileSync(join(REPLIES, files.shift() ?? 'no further reply'), 'utf8');
+    // The prompt that the model answered had another word for this verdict.
+    const reply = file.replace('"verdict": "rejected"', '"verdict": "false-alarm"');
     // The id of a finding depends on its commit.
     const content = reply.replace(FINDING_ID, (recorded) => FINDING_ID.exec(askedByChat(body).text)?.[0] ?? recorded);
     const choices = [{ index: 0, finish_reason: 'stop', message: { role: 'assistant', content } }];

@@ -6,6 +6,7 @@ import { HealthReport } from '../../../operator/health/report.ts';
 import type { Concern } from '../../../protocols/api/operator.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import type { PollReport } from '../../../protocols/presence.ts';
+import { NODE_LEVEL } from '../../../protocols/presence.ts';
 import type { AssumedContext } from '../../../protocols/work/context-window.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';
@@ -84,18 +85,12 @@ test('operator / health / assumed context windows of all nodes are listed once, 
   assert.deepEqual(mergeOrgHealth(cardOf('me'), [], members, [both, own]).assumedContexts, [both, own]);
 });
 
-test('operator / health / live nodes of an older version are named, and are no concern', () => {
-  const atLevel = (name: string, level: number | undefined, live = true) =>
-    memberOf(name, {}, { live, presence: { ...reporting(), card: { ...cardOf(name), level } } });
-  const members = [
-    atLevel('old', 2),
-    { ...atLevel('first', undefined), connected: false },
-    atLevel('same', 5),
-    atLevel('next', 6),
-    atLevel('dead', 2, false),
-  ];
-  assert.deepEqual(mergeOrgHealth({ ...cardOf('me'), level: 5 }, [], members), {
-    concerns: [],
-    olderNodes: ['first', 'old'],
-  });
+test('operator / health / live nodes of the previous version are named on both versions, and are no concern', () => {
+  const atLevel = (name: string, level: number, live = true) =>
+    memberOf(name, {}, { live, presence: { ...reporting(), card: cardOf(name, { level }) } });
+  const previous = NODE_LEVEL - 1;
+  const members = [atLevel('old', previous), atLevel('new', NODE_LEVEL), atLevel('dead', previous, false)];
+  assert.deepEqual(mergeOrgHealth(cardOf('me'), [], members), { concerns: [], olderNodes: ['old'] });
+  assert.deepEqual(mergeOrgHealth(cardOf('me', { level: previous }), [], members).olderNodes, ['me', 'old']);
+  assert.deepEqual(mergeOrgHealth(cardOf('me'), [], members.slice(1)), { concerns: [] });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type ListedNode, OrgDoctor } from '../../../operator/org-doctor.ts';
 import type { CheckView } from '../../../protocols/api/doctor.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import { createRedactor } from '../../../roles/text/secrets/redact.ts';
 import { FakeNetwork } from '../../fakes/fake-mesh.ts';
 import { manualRuntime } from '../../fakes/manual-runtime.ts';
@@ -20,7 +20,7 @@ interface Node {
 function connect(...nodes: readonly Node[]) {
   const network = new FakeNetwork();
   const runtime = manualRuntime();
-  const all = nodes.map((node) => ({ ...node, member: memberOf(node.name, { level: NODE_LEVEL, ...node.card }) }));
+  const all = nodes.map((node) => ({ ...node, member: memberOf(node.name, node.card) }));
   const doctors = all.map(({ name, member, secret, check }) => {
     const known = all.filter((other) => other.name === name || !other.isUnproven);
     return new OrgDoctor({
@@ -65,7 +65,6 @@ test('operator / org doctor / each node that was not checked is named with the r
     { name: 'a' },
     { name: 'down', state: 'silent' },
     { name: 'removed', state: 'left' },
-    { name: 'old', card: { level: 17 } },
     { name: 'new', isUnproven: true },
     { name: 'slow', check: () => new Promise(() => {}) },
   );
@@ -74,7 +73,6 @@ test('operator / org doctor / each node that was not checked is named with the r
   assert.deepEqual((await rows).slice(1), [
     'node warning down: not checked: the node is down',
     'node ok removed: not checked: the node has shut down',
-    'node warning old: not checked: the node runs an older version',
     'node warning new: not checked: the node has no valid credential',
     'node warning slow: not checked: the node did not respond',
   ]);

@@ -68,9 +68,9 @@ test('operator / repositories / each poll has its state, and the best of several
   );
 });
 
-test('operator / repositories / an older aggregator reports no polls, so its quiet repositories are only counted', async () => {
-  const old = memberOf('old', polling([{ repository: 'acme/app' }, { repository: 'acme/quiet' }]));
-  const { repositories, unnamed } = await load([delivered(1, 'acme/app')], [old]);
+test('operator / repositories / quiet repositories whose polls are not reported are only counted', async () => {
+  const busy = memberOf('busy', polling([{ repository: 'acme/app' }, { repository: 'acme/quiet' }]));
+  const { repositories, unnamed } = await load([delivered(1, 'acme/app')], [busy]);
   assert.deepEqual(
     [repositories.map(({ name, poll }) => [name, poll?.state]), unnamed],
     [[['acme/app', 'unreported']], 1],

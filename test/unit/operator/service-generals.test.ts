@@ -19,7 +19,6 @@ function nodeWith(others: readonly string[], load: GeneralLoad[] = [], services 
   const base = cardOf('home', { offers: [...services, ...others], roles: ['aggregator', 'orchestrator', 'general'] });
   const card: NodeCard = {
     ...base,
-    knowsAsking: true,
     generals: base.generals.map((each) =>
       services.includes(each.name) ? { ...each, endpoint: each.name, reviews: true } : each,
     ),

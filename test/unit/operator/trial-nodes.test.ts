@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { rankTrialNodes, type TrialPlacement } from '../../../operator/trial/trial-nodes.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
+import type { NodeCard } from '../../../protocols/presence.ts';
 import type { Member } from '../../../roles/ports/mesh/roster.ts';
 import { cardOf } from '../../fakes/cards.ts';
 import { pullRequestEvent } from '../../fakes/events.ts';
 import { memberOf } from '../../fakes/members.ts';
 
-const CAPABLE: Partial<NodeCard> = { roles: ['general'], level: NODE_LEVEL, models: ['openai/gpt'], asksGitHub: true };
+const CAPABLE: Partial<NodeCard> = { roles: ['general'], models: ['openai/gpt'], asksGitHub: true };
 
 function rank(members: readonly Member[], placement: Partial<TrialPlacement>) {
   const nodes = rankTrialNodes(members, { self: cardOf('self'), ...placement });
@@ -16,7 +16,6 @@ function rank(members: readonly Member[], placement: Partial<TrialPlacement>) {
 
 test('operator / trials / a node that cannot run the trial is not asked, and has a reason', () => {
   const members = [
-    memberOf('older', { ...CAPABLE, level: undefined }),
     memberOf('stopped', CAPABLE, { live: false }),
     memberOf('rules', { ...CAPABLE, models: [] }),
     memberOf('blind', { ...CAPABLE, asksGitHub: undefined }),
@@ -26,7 +25,6 @@ test('operator / trials / a node that cannot run the trial is not asked, and has
     memberOf('ops', { ...CAPABLE, roles: ['orchestrator'] }),
   ];
   assert.deepEqual(rank(members, { event: pullRequestEvent(), clusters: ['prod-us'] }), [
-    'older runs an older version',
     'stopped is down',
     'rules is missing a model',
     'blind is missing a credential for the forge',

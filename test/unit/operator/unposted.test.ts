@@ -89,10 +89,6 @@ test('unposted / a mesh without a credential, or without routes from a forge, is
   assert.deepEqual(find([await announce([])], { defaults: false, routes }), []);
 });
 
-test('unposted / an older node, which does not announce its effects, may post everything', async () => {
-  assert.deepEqual(find([{ ...(await announce(['comments'])), effects: undefined }]), []);
-});
-
 const MARKDOWN: readonly (readonly [settings: string, effects: string[], missing: string[]])[] = [
   ['when: pull_request', ['reviews'], []],
   ['when: pull_request\noutput: check-run', ['comments'], ['checks']],

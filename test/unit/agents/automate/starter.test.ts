@@ -21,7 +21,6 @@ import { MemorySets } from '../../../fakes/memory-sets.ts';
 import { SimMesh } from '../../../fakes/sim-mesh.ts';
 
 const NAMES = Array.from({ length: 10 }, (_, i) => `acme/app-${i}`);
-const CARD = { level: 1_000, knowsAsking: true } as const;
 const toFile = (when: string, more = '') => `---\nwhen: { ${when} }\n${more}---\nLook.\n`;
 const DAILY = 'schedule: "15 22 * * *"';
 const FILES = {
@@ -35,11 +34,11 @@ async function startMesh(options: Partial<OrchestratorOptions> = {}) {
   sets.apply(FILES);
   const routes = followRoutes({ defaults: false }, sets);
   const mesh = new SimMesh({ routes, ...options });
-  await mesh.add('agg', { ...CARD, roles: ['aggregator'] });
-  await mesh.add('gen', { ...CARD, offers: ['bump'], cluster: 'eu', writesIssues: true });
-  await mesh.add('reader', { ...CARD, offers: ['bump'], cluster: 'eu' });
-  await mesh.add('far', { ...CARD, offers: ['bump', 'general-purpose-general'], writesIssues: true });
-  for (const name of ['orc1', 'orc2']) await mesh.add(name, CARD);
+  await mesh.add('agg', { roles: ['aggregator'] });
+  await mesh.add('gen', { offers: ['bump'], cluster: 'eu', writesIssues: true });
+  await mesh.add('reader', { offers: ['bump'], cluster: 'eu' });
+  await mesh.add('far', { offers: ['bump', 'general-purpose-general'], writesIssues: true });
+  for (const name of ['orc1', 'orc2']) await mesh.add(name, {});
   await mesh.advance(3_000);
   const partsOf = (name: string) => {
     const { card: self, boot, disk: tables, runtime } = mesh.node(name);

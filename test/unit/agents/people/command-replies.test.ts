@@ -34,7 +34,7 @@ function onPull(body: string, fields: Partial<MeshEvent> = {}, author = 'bob'): 
 async function world() {
   const node = await startedNode('me');
   const { peer, replica: journal, disk: tables, runtime } = node;
-  const me = { ...memberOf('me', { roles: ['general'], writes: ['comment'] }), peer };
+  const me = { ...memberOf('me', { roles: ['general'], asksGitHub: true, writes: ['comment'] }), peer };
   const effects = new EffectRecorder();
   const roster = { members: () => [me], onChange: () => {} };
   const replies = () =>
@@ -144,12 +144,12 @@ test('people / replies / an author with write permission gets the reaction for t
   ]);
 });
 
-test('people / replies / an override that an older orchestrator has routed is not reported as done', async () => {
+test('people / replies / an override that was routed but not recorded is not reported as done', async () => {
   const { effects, replies, takeIn, decide } = await world();
   replies();
   await takeIn(onPull('/mindmesh override it is fine'));
   await decide();
-  assert.match(String(effects.done[0]?.body), /^Nothing was overridden: .* older version/);
+  assert.match(String(effects.done[0]?.body), /^Nothing was overridden\. Repeat the command/);
 });
 
 test('people / replies / the duplicate of a comment gets no reply of its own', async () => {

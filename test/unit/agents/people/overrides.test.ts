@@ -6,7 +6,6 @@ import { listOverrideRefusals } from '../../../../agents/people/override-lookups
 import { Permissions } from '../../../../agents/people/permissions.ts';
 import { listOverrides } from '../../../../agents/review/overrides/overrides.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../../../protocols/work/override.ts';
 import type { ApproverOptions } from '../../../../roles/policy/approvers.ts';
 import { mayVouch } from '../../../../roles/policy/record-rights.ts';
@@ -99,7 +98,7 @@ test('orchestrator / override / waits for the forge up to its limit, if any node
 
 test('orchestrator / override / does not wait for a node whose credential cannot record the answer', async () => {
   const { peer, replica, disk: tables, runtime } = await startedNode('me');
-  const me = { ...memberOf('me', { roles: ['general'], asksGitHub: true, level: NODE_LEVEL }), peer };
+  const me = { ...memberOf('me', { roles: ['general'], asksGitHub: true }), peer };
   const forge = { permission: async () => 'write' as const };
   const roster = { members: () => [me], onChange: () => {} };
   const parts = { forge, readOverrideFacts: async () => facts, mayVouch, journal: replica, tables, roster, runtime };

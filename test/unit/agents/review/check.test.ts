@@ -20,7 +20,7 @@ import { replyWith, ScriptedModel } from '../../../fakes/scripted-model.ts';
 const GATHERED = 1_000;
 const TEMPLATES = loadTemplates();
 const OTHER: Finding = { ...FAULT, severity: 'medium', title: 'Logs the name', detail: 'It is private.', line: 3 };
-const REJECTED = { verdict: 'rejected', reason: 'Line 1 handles it.' };
+const REJECTED = { verdict: 'false-alarm', reason: 'Line 1 handles it.' };
 
 class CheckingModel implements Model {
   readonly requests: TurnRequest[] = [];

@@ -5,7 +5,7 @@ import { forgetNode } from '../../../../operator/forget-node.ts';
 import { checkAbsentNodes, MAX_ABSENT_NODES } from '../../../../operator/health/concerns/absent-nodes.ts';
 import type { ConcernFacts } from '../../../../operator/health/concerns/concern.ts';
 import { type Epoch, parseEpoch } from '../../../../protocols/ids.ts';
-import { NODE_LEVEL, type NodeCard, type Presence } from '../../../../protocols/presence.ts';
+import type { NodeCard, Presence } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { SightingRecorder } from '../../../../roles/membership/sighting-recorder.ts';
@@ -22,8 +22,6 @@ import { place } from '../../../fakes/projected.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 
 const SELF = cardOf('me');
-/** compat: 0.2.0 */
-const OLDER = { level: 2 };
 
 function epochAt(time: number): Epoch {
   const digits = [...time.toString(32).padStart(10, '0')];
@@ -60,7 +58,7 @@ async function observe() {
 
   /** @param isLogged false: its card is below the floor */
   async function start(name: string, fields: Partial<NodeCard> = {}, isLogged = true) {
-    const [card, epoch] = [cardOf(name, { level: NODE_LEVEL, ...fields }), epochAt(now)];
+    const [card, epoch] = [cardOf(name, fields), epochAt(now)];
     const announce = (live: boolean, presence: Partial<Presence> = {}) =>
       hear(memberOf(name, card, { live, connected: live, presence: { epoch, clock: now, ...presence } }));
     if (isLogged) await log(card, epoch, { v: 1, type: 'card', at: now, card });
@@ -69,7 +67,7 @@ async function observe() {
       announce,
       kill: () => announce(false),
       stop: async () => {
-        if (card.level === NODE_LEVEL) await log(card, epoch, { v: 1, type: 'card', at: now, card, isGoodbye: true });
+        await log(card, epoch, { v: 1, type: 'card', at: now, card, isGoodbye: true });
         await announce(false, { draining: true });
       },
     };
@@ -111,7 +109,6 @@ const MISSING = 'no heartbeat from node worker since this node started';
 
 for (const [id, fields, isLogged] of [
   ['a node', {}, true],
-  ['an older node', OLDER, true],
   ['a node whose card has expired', {}, false],
 ] as const) {
   test(`absent nodes / ${id} that crashed is reported across a restart, until it is forgotten`, async () => {
@@ -167,17 +164,14 @@ test('absent nodes / a node that withdrew because of a damaged store has not sai
 
 test('absent nodes / the logs show how nodes stopped while this one was down, once it has caught up', async () => {
   const { start, whileDown, problems } = await observe();
-  const [crashing, leaving, older] = [await start('worker'), await start('spare'), await start('old', OLDER)];
+  const [crashing, leaving] = [await start('worker'), await start('spare')];
   await whileDown(async () => {
     await crashing.kill();
     await leaving.stop();
-    await older.stop();
   });
   assert.deepEqual(await problems({ uptimeMs: 1_000 }), []);
   assert.deepEqual(await problems({ awaited: { logs: 1, links: 1 } }), []);
   assert.deepEqual(await problems(), [MISSING]);
-  const listed = [{ peer: peerNamed('old') }];
-  assert.deepEqual(await problems({ listed }), [MISSING.replace('worker', 'old'), MISSING]);
 });
 
 const NEW_KEY = { peer: peerNamed('newkey') };
@@ -230,33 +224,25 @@ test('absent nodes / a Pod that was already running does not replace another one
   assert.equal((await problems()).length, 1);
 });
 
-for (const [id, fields] of [
-  ['a cluster', {}],
-  ['a cluster of an older release', OLDER],
-] as const) {
-  test(`absent nodes / ${id} whose last node left is reported until a node joins or that one is forgotten`, async () => {
-    const { start, restart, forget, concerns, problems } = await observe();
-    const eu = { ...fields, cluster: 'eu' };
-    const [last, scaledDown] = [await start('generals-0.eu', eu), await start('generals-1.eu', eu)];
-    await scaledDown.stop();
-    assert.deepEqual(await problems(), []);
-    await last.stop();
-    restart();
-    assert.deepEqual(await problems(), [
-      'cluster eu has no running node: node generals-0.eu shut down at 2026-12-01 12:03:00 UTC',
-    ]);
-    assert.match(
-      (await concerns())[0]?.fix ?? '',
-      /volume was lost.*new invite.*`mindmesh peers forget generals-0.eu`/,
-    );
-    const replacement = await start('generals-0.eu', { ...eu, ...NEW_KEY });
-    assert.deepEqual(await problems(), []);
-    await replacement.stop();
-    assert.equal((await problems()).length, 1);
-    await forget('generals-0.eu');
-    assert.deepEqual(await problems(), []);
-  });
-}
+test('absent nodes / a cluster whose last node left is reported until a node joins or that one is forgotten', async () => {
+  const { start, restart, forget, concerns, problems } = await observe();
+  const eu = { cluster: 'eu' };
+  const [last, scaledDown] = [await start('generals-0.eu', eu), await start('generals-1.eu', eu)];
+  await scaledDown.stop();
+  assert.deepEqual(await problems(), []);
+  await last.stop();
+  restart();
+  assert.deepEqual(await problems(), [
+    'cluster eu has no running node: node generals-0.eu shut down at 2026-12-01 12:03:00 UTC',
+  ]);
+  assert.match((await concerns())[0]?.fix ?? '', /volume was lost.*new invite.*`mindmesh peers forget generals-0.eu`/);
+  const replacement = await start('generals-0.eu', { ...eu, ...NEW_KEY });
+  assert.deepEqual(await problems(), []);
+  await replacement.stop();
+  assert.equal((await problems()).length, 1);
+  await forget('generals-0.eu');
+  assert.deepEqual(await problems(), []);
+});
 
 test('absent nodes / a cluster that crashed is one problem, which names its nodes', async () => {
   const { start, problems } = await observe();
@@ -274,6 +260,14 @@ test('absent nodes / nodes of another org, and those that only other members hea
     await start('unlisted', { cluster: 'eu' });
   });
   assert.deepEqual(await problems({ unlisted: [cardOf('unlisted')] }), []);
+});
+
+test('absent nodes / a running node that is refused as too old is not missed', async () => {
+  const { start, whileDown, problems } = await observe();
+  await whileDown(() => start('worker', { cluster: 'eu' }));
+  const listed = [{ peer: peerNamed('worker') }, { peer: peerNamed('unseen') }];
+  assert.equal((await problems({ listed })).length, 2);
+  assert.deepEqual(await problems({ listed, tooOld: [cardOf('worker'), cardOf('unseen')] }), []);
 });
 
 test('absent nodes / a listed peer that was never heard is reported after the start', async () => {

@@ -124,9 +124,9 @@ test('operator / concerns / a machine that reaches no peer is advised to get the
 
 const WAITING = Array(12).fill({ general: 'security-general', state: 'offered', attempts: [] });
 
-function restingOn(name: string, service?: string) {
+function restingOn(name: string, service: string) {
   const since = Date.UTC(2026, 11, 1, 12);
-  const rest = { since, retryAt: since + 50 * MINUTE, ...(service !== undefined && { service }) };
+  const rest = { since, retryAt: since + 50 * MINUTE, service };
   const load = [{ name: 'security-general', running: 0, queued: 0, capacity: 10, failureRate: 0, rest }];
   return memberOf(name, { offers: ['security-general'] }, { presence: { load } });
 }
@@ -495,11 +495,6 @@ const cases: readonly Case[] = [
     ],
   },
   {
-    id: 'a general keeps failing',
-    facts: { members: [orchestrator, restingOn('gen')], waiting: WAITING },
-    expected: [['warning', 'work', /^security-general .*failed.* gen\b.* 12 tasks/]],
-  },
-  {
     id: 'a run waits for its general, and background work keeps failing',
     facts: {
       strandedRuns: ['mm-1'],
@@ -518,8 +513,10 @@ const cases: readonly Case[] = [
     id: `only the ${roles} can ask GitHub, and credentials are ${isRequired ? 'required' : 'optional'}`,
     facts: {
       servesGitHub: true,
+      routed: [],
+      listed: [],
       revocations: { isRequired, digest: undefined },
-      members: [...HEALTHY.members, memberOf('asker', { roles, asksGitHub: true })],
+      members: [...HEALTHY.members.filter((each) => each !== general), memberOf('asker', { roles, asksGitHub: true })],
     },
     expected: isShown ? [['warning', 'github', /permission lookups/] as const] : [],
   })),

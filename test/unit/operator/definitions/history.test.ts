@@ -5,7 +5,6 @@ import { readAuditFeed } from '../../../../operator/audit/feed.ts';
 import { checkDefinitions } from '../../../../operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '../../../../operator/definitions/definitions.ts';
 import type { SetReport } from '../../../../protocols/definitions/set-report.ts';
-import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -29,7 +28,7 @@ test('definitions / status / names a lost set until the same files are applied a
   const { nodes, sets, winner, check } = await losePartition();
   const [{ problem, fix } = assert.fail('no concern')] = check();
   assert.match(problem, /^version 1 by bob \(\w{8}\) is not in effect: it lost against version 1 by ops/);
-  const card = cardOf('ops', { level: NODE_LEVEL, roles: ['orchestrator', 'general'] });
+  const card = cardOf('ops', { roles: ['orchestrator', 'general'] });
   const api = createDefinitionsApi({
     self: card,
     sets,
@@ -51,20 +50,17 @@ test('definitions / status / names a lost set until the same files are applied a
 
 test('definitions / status / warns when nodes stay on different sets, but not about a general that has not opted in', async () => {
   const { sets, check } = await losePartition();
-  const member = (name: string, definitions?: SetReport, offers: readonly string[] = []) =>
-    memberOf(name, { level: definitions ? NODE_LEVEL : 5, offers }, { presence: { definitions } });
+  const member = (name: string, definitions: SetReport, offers: readonly string[] = []) =>
+    memberOf(name, { offers }, { presence: { definitions } });
   const agreeing = [member('ops', sets.report()), member('idle', { from: [] }, ['triage-general'])];
   const listLater = (members: readonly Member[], ms: number) =>
     check(members, ms)
       .slice(1)
       .map(({ problem }) => problem);
   assert.deepEqual(listLater(agreeing, 60_000), []);
-  const differing = [...agreeing, member('old'), member('slow', { from: FROM }, ['triage-general'])];
+  const differing = [...agreeing, member('slow', { from: FROM }, ['triage-general'])];
   assert.deepEqual(listLater(differing, 0), []);
-  assert.match(
-    listLater(differing, 60_000).join(),
-    /: none on old \(older version\), slow; version 1 \(\w{8}\) on ops$/,
-  );
+  assert.match(listLater(differing, 60_000).join(), /: none on slow; version 1 \(\w{8}\) on ops$/);
 });
 
 test('definitions / audit / has each change, the loss and a refused set, in pages and in the feed', async () => {

@@ -5,7 +5,7 @@ import { createDefinitionsApi } from '../../../../operator/definitions/definitio
 import type { NodeFacts } from '../../../../operator/definitions/rollout.ts';
 import type { DefinitionFile } from '../../../../protocols/definitions/definitions.ts';
 import { hasCode, type MeshError } from '../../../../protocols/errors.ts';
-import { NODE_LEVEL, type NodeCard, type OfferedGeneral } from '../../../../protocols/presence.ts';
+import type { NodeCard, OfferedGeneral } from '../../../../protocols/presence.ts';
 import { AppliedSets } from '../../../../roles/replica/definitions/applied-sets.ts';
 import { matchesRepository } from '../../../../roles/text/patterns/glob.ts';
 import { isSelected } from '../../../../roles/text/patterns/selection.ts';
@@ -24,7 +24,7 @@ const QUIET = Array.from({ length: 501 }, (_, at) => `initech/r${at}`);
 const ISSUES: Partial<NodeCard> = { asksGitHub: true, effects: ['issues'] };
 
 function node(name: string, card: Partial<NodeCard> = {}, facts: Partial<NodeFacts> = {}): NodeFacts {
-  return { card: cardOf(name, { level: NODE_LEVEL, ...card }), isLive: true, report: { from: [OPS] }, ...facts };
+  return { card: cardOf(name, card), isLive: true, report: { from: [OPS] }, ...facts };
 }
 
 function worker(name: string, card: Partial<NodeCard> = {}, facts: Partial<NodeFacts> = {}): NodeFacts {
@@ -63,7 +63,6 @@ async function openApi(others: readonly NodeFacts[], { from = [OPS] } = {}) {
   };
 }
 
-const OLDER = { level: 5 };
 const LOCAL_BILLING: OfferedGeneral = {
   name: 'billing',
   specialisations: [],
@@ -84,12 +83,6 @@ interface Case {
 }
 
 const CASES: readonly Case[] = [
-  {
-    id: 'a node that cannot parse an automation is named',
-    nodes: [worker('a'), worker('x', { level: 14 })],
-    files: [bump('when: manual')],
-    x: /^older .*bump\.md has the event manual/,
-  },
   {
     id: 'a pull request needs issues and a developer',
     nodes: [worker('x', { asksGitHub: true, effects: [] })],
@@ -140,38 +133,10 @@ const CASES: readonly Case[] = [
     warning: /routes\.yaml gets no alerts/,
   },
   {
-    id: 'an orchestrator that cannot parse matchers prevents applying them',
-    nodes: [worker('a'), node('x', { level: 11 })],
-    files: [routes('routes: [{ match: { alertLabels: team=db }, generals: [security] }]')],
-    error: /orchestrator x .*older version.*routes\.yaml has alert labels.*Upgrade/,
-  },
-  {
-    id: 'a general that cannot parse the key incidents is named',
-    nodes: [worker('a'), worker('x', { level: 11 })],
-    files: [{ name: 'dba.md', text: '---\nwhen: alert\nincidents: off\noutput: report\n---\nLook.' }],
-    x: /^older .*dba\.md/,
-  },
-  {
     id: 'a matcher without the event alert is probably a mistake',
-    nodes: [worker('a'), node('x', { level: 11 })],
+    nodes: [worker('a'), node('x')],
     files: [{ name: 'dba.md', text: '---\nwhen: { labels: team="db" }\n---\nLook.' }],
     warning: /dba\.md looks like a matcher/,
-  },
-  {
-    id: 'an older general is only named',
-    nodes: [worker('a'), worker('x', OLDER, { report: undefined })],
-    x: /^older .*Upgrade/,
-  },
-  {
-    id: 'an older orchestrator would route differently',
-    nodes: [worker('a'), node('x', OLDER, { report: undefined })],
-    error: /orchestrator x would route differently.*older version.*Upgrade the node/,
-  },
-  {
-    id: 'an older orchestrator does not matter for added instructions',
-    nodes: [worker('a'), node('x', OLDER, { report: undefined })],
-    files: [SECURITY],
-    x: /^older/,
   },
   {
     id: 'an orchestrator that has not opted in gets its line of configuration',
@@ -265,7 +230,7 @@ const CASES: readonly Case[] = [
   },
   {
     id: 'a mesh with two Giteas needs the host also for a repository without events',
-    nodes: [worker('x', { forges: ['git.acme.test', 'git.globex.test'] })],
+    nodes: [worker('x', { forges: ['git.acme.test', 'git.globex.test'], effects: ['comments'] })],
     files: [{ ...BILLING, text: BILLING.text.replace('when:', 'when:\n  repositories: [globex/*]') }],
     error: /when\.repositories in billing\.md .*Write git\.acme\.test\/globex\/\* or git\.globex/,
   },
@@ -281,17 +246,6 @@ const CASES: readonly Case[] = [
     files: [routes('paused: [git.acme.test/acme/shop, "http://git.acme.test:3000/acme/shop", "*"]\n')],
     error:
       /^the set removes or narrows reviews or investigations: (reviews are paused for [^;]+; ){2}reviews are paused.*--remove-reviews\.$/,
-  },
-  {
-    id: 'an older orchestrator that is down is a warning',
-    nodes: [worker('a'), node('x', OLDER, { isLive: false, report: undefined })],
-    warning: /orchestrator x is down, and would route without the set.*older version/,
-  },
-  {
-    id: 'an older orchestrator that is down prevents proposals',
-    nodes: [worker('a', ISSUES), node('x', { level: 8 }, { isLive: false, report: undefined })],
-    files: [weekly('initech/r1')],
-    error: /orchestrator x is down, and is too old.*peers forget x/,
   },
   {
     id: 'an orchestrator that is down and was not heard may not follow the set',

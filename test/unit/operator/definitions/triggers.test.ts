@@ -13,7 +13,6 @@ const GRAFANA = { webhooks: ['grafana'] };
 const CASES: readonly (readonly [when: string, aggregators: Partial<NodeCard>[], expected?: RegExp])[] = [
   ['release_published', [POLLING], /^warning billing\.md gets no release_published from Gitea: .*needs a webhook/],
   ['release_published', [POLLING, GITEA]],
-  ['release_published', [POLLING, {}]],
   ['release_published', [{ webhooks: ['gitlens'] }]],
   ['release_published', [GITHUB], /^note .*unless the webhook subscribes/],
   ['commit_graph', [POLLING, GITHUB], /^warning .*from Gitea/],

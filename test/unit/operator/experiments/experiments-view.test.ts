@@ -102,17 +102,12 @@ test('experiments / view / changed variants are counted apart, and an ended expe
 test('experiments / view / names what keeps subjects away now', async () => {
   const health = (routes: string) => ({ presence: { health: { boot: '', concerns: [], settings: { routes } } } });
   const members = [
-    memberOf('old', { models: undefined }),
-    memberOf('hook', { roles: ['aggregator'], models: undefined }),
     memberOf('one', {}, health('1')),
     memberOf('two', {}, health('2')),
     memberOf('gen', { offers: ['security-general'], models: ['openai/small'] }),
   ];
   const configured = [variantOf('a', { model: 'openai/small' }), variantOf('b', { model: 'openai/large' })];
   const notes = render(await viewOf([], { members, configured })).match(/^note .*/gm) ?? [];
-  assert.equal(notes.length, 3);
-  assert.match(
-    notes.join(),
-    /tasks of variant b are waiting: .* openai\/large.*experiments exclude .*: old\..*have different routes/,
-  );
+  assert.equal(notes.length, 2);
+  assert.match(notes.join(), /tasks of variant b are waiting: .* openai\/large.*have different routes/);
 });

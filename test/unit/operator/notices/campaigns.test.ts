@@ -6,7 +6,7 @@ import { buildCampaignNotice } from '../../../../operator/notices/messages/campa
 import { Notices } from '../../../../operator/notices/notices.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
 import { NoticeSchema } from '../../../../protocols/effects/notice.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../../protocols/presence.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
 import { DAY_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { toCost } from '../../../../protocols/work/cost.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
@@ -22,7 +22,6 @@ async function startChannel(schedules = ['*'], waives?: NodeCard['waives'], cave
   const scene = await startCampaignScene(caveat);
   const { peer: self, replica: journal, disk: tables, runtime, meter } = scene.node;
   const world = new OutsideWorld();
-  const others: ReturnType<typeof memberOf>[] = [];
   const boot = () => {
     const adapter = world.adapter();
     const parts = { journal, tables, runtime, meter };
@@ -30,7 +29,7 @@ async function startChannel(schedules = ['*'], waives?: NodeCard['waives'], cave
     const wanted = { events: ['other'], results: ['other'], schedules, waiting: true } as const;
     const channel = { effect: 'notice', name: 'ops', id: 'ops', target: { channel: '#ops' }, ...wanted } as const;
     const roster = {
-      members: () => [memberOf('ingest', { notices: ['ops'], level: NODE_LEVEL, waives }), ...others],
+      members: () => [memberOf('ingest', { notices: ['ops'], waives })],
       onChange: () => {},
     };
     const notices = new Notices({ self, channel, needsApproval: () => false }, { ...parts, roster, adapter, service });
@@ -42,11 +41,11 @@ async function startChannel(schedules = ['*'], waives?: NodeCard['waives'], cave
     await runtime.advance(afterMs);
     return world.items.map(({ body }) => NoticeSchema.parse(body).title);
   };
-  return { ...scene, notices: boot(), boot, others, titles };
+  return { ...scene, notices: boot(), boot, titles };
 }
 
-test('notices / a campaign is one message, which follows its builds, also after a restart beside older nodes', async () => {
-  const { start, propose, answer, build, endBuild, notices, boot, others, titles } = await startChannel();
+test('notices / a campaign is one message, which follows its builds, also after a restart', async () => {
+  const { start, propose, answer, build, endBuild, notices, boot, titles } = await startChannel();
   const { reach } = await start('acme/a', 'acme/b');
   await propose(await reach('acme/a'), BRIEF);
   assert.deepEqual(await titles(20 * MINUTE_MS), []);
@@ -57,7 +56,6 @@ test('notices / a campaign is one message, which follows its builds, also after 
   assert.deepEqual(await titles(), ['Upgrade: running']);
   await notices.stop();
   await endBuild(building, BRIEF, 'passed');
-  others.push(...[...'abcdefgh'].map((name) => memberOf(name, { notices: ['ops'], level: 14 })));
   boot();
   assert.deepEqual(await titles(), ['Upgrade: done']);
 });

@@ -7,7 +7,6 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildEventId, buildSlotId, type EventId } from '../../../../protocols/ids.ts';
 import { lentEventId } from '../../../../protocols/orgs/lent-work.ts';
-import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { withVersion } from '../../../../protocols/records/version.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
@@ -41,7 +40,7 @@ const CHANNEL: NoticeChannel = {
   waiting: true,
 };
 const poster = (name: string, fields: Parameters<typeof memberOf>[2] = {}) =>
-  memberOf(name, { notices: ['ops'], level: NODE_LEVEL }, fields);
+  memberOf(name, { notices: ['ops'] }, fields);
 
 type Worker = readonly [general: string, cluster?: string];
 

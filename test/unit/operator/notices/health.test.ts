@@ -7,7 +7,6 @@ import { MAX_PROBLEMS, ProblemWatch } from '../../../../operator/notices/health/
 import type { Concern } from '../../../../protocols/api/operator.ts';
 import type { Notice } from '../../../../protocols/effects/notice.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
-import { NODE_LEVEL } from '../../../../protocols/presence.ts';
 import { MINUTE_MS } from '../../../../protocols/time.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { MemoryTables } from '../../../fakes/journal.ts';
@@ -16,7 +15,7 @@ import { memberOf } from '../../../fakes/members.ts';
 
 /** In minutes. */
 const DAY = 24 * 60;
-const CARD = { notices: ['ops'], level: NODE_LEVEL };
+const CARD = { notices: ['ops'] };
 const concern = (id: string, more: Partial<Concern> = {}): Concern => ({
   id,
   level: 'error',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type OwnRoutes, RoutesInForce } from '../../../../operator/routes/routes-in-force.ts';
-import { NODE_LEVEL, type NodeCard } from '../../../../protocols/presence.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
 import type { FollowedSet } from '../../../../protocols/wire/routes-frames.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -25,7 +25,6 @@ interface Node {
 
 const WORKER: Node = { name: 'worker', card: { roles: ['general'] } };
 const BOSS: Node = { name: 'boss', routes: 'billing' };
-const OLD: Node = { name: 'aged', routes: 'billing', card: { level: 3 } };
 
 /** Connects the nodes, which are orchestrators by default, and returns the first. */
 function connect(...nodes: readonly Node[]) {
@@ -35,7 +34,7 @@ function connect(...nodes: readonly Node[]) {
   const [first] = nodes.map(({ name, routes = 'defaults', card, state, isStalled, configured, set, definitions }) => {
     const isOrchestrator = card?.roles === undefined;
     const health = { boot: name, concerns: [], settings: isOrchestrator ? { routes } : undefined };
-    const member = memberOf(name, { level: NODE_LEVEL, ...card }, { ...state, presence: { health, definitions } });
+    const member = memberOf(name, card, { ...state, presence: { health, definitions } });
     members.push(member);
     const own: OwnRoutes = {
       list: async () => (isStalled ? new Promise(() => {}) : buildUnmatchedRoutes([], routes)),
@@ -95,13 +94,6 @@ test('operator / routes in force / unused local routes are reported, unless they
   assert.equal((await summarize(connect({ ...WORKER, routes: 'billing' }, BOSS).node)).problems, '');
 });
 
-test('operator / routes in force / an older orchestrator is neither asked nor assumed to agree', async () => {
-  const { problems, of } = await summarize(connect(WORKER, OLD, BOSS).node);
-  assert.deepEqual(of, ['boss']);
-  assert.match(problems, /older version.*: aged$/);
-  await assert.rejects(connect(WORKER, OLD).node.list(), { code: 'not-found', fix: /^Older versions.*: aged\.$/ });
-});
-
 test('operator / routes in force / without a live orchestrator of the org, there are none to show', async () => {
   const foreign = { name: 'foreign', card: { org: 'globex' } };
   const { node } = connect({ ...WORKER, routes: 'mine' }, { ...BOSS, state: { live: false } }, foreign);
@@ -122,7 +114,7 @@ test('operator / routes in force / a stalled orchestrator is asked last if it is
 
 test('operator / routes in force / an orchestrator sends them only to nodes of its org', async () => {
   const network = new FakeNetwork();
-  const [boss, outsider] = [memberOf('boss', { level: NODE_LEVEL }), memberOf('outsider', { roles: ['general'] })];
+  const [boss, outsider] = [memberOf('boss'), memberOf('outsider', { roles: ['general'] })];
   const start = ({ peer, presence }: Member, members: Member[], own?: OwnRoutes) =>
     new RoutesInForce(
       { self: presence.card, digest: '', isCustomised: false },
@@ -146,7 +138,7 @@ test('operator / routes in force / a rollout is no concern, but an orchestrator 
   assert.partialDeepStrictEqual(await summarize(connect(WORKER, boss, twin, late).node), { problems: '' });
   assert.deepEqual((await summarize(connect(boss, twin, late).node)).of, ['boss', 'twin']);
   const closed = { ...BOSS, name: 'closed', definitions: { from: [] } };
-  assert.match((await summarize(connect(WORKER, boss, closed, OLD).node)).problems, /version 2: aged, closed$/);
+  assert.match((await summarize(connect(WORKER, boss, closed).node)).problems, /version 2: closed$/);
   assert.match((await summarize(connect(closed, boss).node)).problems, /closed follows no applied .*: boss$/);
   const overriding = { ...boss, set: { ...set, overridden: ['billing.md'] } };
   assert.match((await summarize(connect(WORKER, overriding).node)).problems, /of boss override .*: billing.md$/);

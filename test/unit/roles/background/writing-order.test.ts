@@ -5,7 +5,7 @@ import { rankWriters } from '../../../../roles/background/writing-order.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 
 function member(name: string, writes: readonly string[] | undefined, live = true) {
-  const presence = { card: { writes } } as unknown as Pick<Presence, 'card'>;
+  const presence = { card: { asksGitHub: true, writes } } as unknown as Pick<Presence, 'card'>;
   return { peer: peerNamed(name), live, presence };
 }
 

@@ -309,7 +309,6 @@ describe('models / usage', () => {
     const { eventId, slot, general, repository } = asked.spender;
     assert.deepEqual(log.records, [
       {
-        v: 1,
         type: 'usage',
         at: runtime.wall(),
         eventId,

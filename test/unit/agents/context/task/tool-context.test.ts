@@ -34,7 +34,7 @@ const CASES: readonly { id: string; kind: Kind; data: EventData; number?: number
   { id: 'a deleted issue', kind: 'issue_closed', data: { issue, readers: 'nobody' } },
   { id: 'a bot’s issue', kind: 'issue_opened', data: { issue, readers: 'bot' }, number: 7 },
   { id: 'a branch', kind: 'commit_graph', data: { push: push('refs/heads/main') }, sha: COMMIT },
-  { id: 'a tag, which older nodes report as a commit', kind: 'commit_graph', data: { push: push('refs/tags/v1') } },
+  { id: 'a tag, which older versions stored as a commit', kind: 'commit_graph', data: { push: push('refs/tags/v1') } },
 ];
 for (const { id, kind, data, number, sha } of CASES) {
   test(`general / site / ${id} accepts ${number ? 'comments' : sha ? 'checks' : 'neither comments nor checks'}`, () => {

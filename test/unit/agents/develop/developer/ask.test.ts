@@ -99,7 +99,7 @@ suite('developer / ask', () => {
     const folder = await mkdtemp(join(tmpdir(), 'mindmesh-own-'));
     t.after(() => rm(folder, { recursive: true }));
     await mkdir(join(folder, NAME));
-    const released = 'languages tests conventions words issue said code plan review feedback task'.split(' ');
+    const released = 'languages tests conventions issue said code plan review feedback task'.split(' ');
     await writeFile(join(folder, NAME, 'code-user.hbs'), released.map((name) => `{{${name}}}`).join('\n'));
     const { asking, requests } = await asked(0, { templates: loadTemplates({ own: folder }) });
     await asking;

@@ -53,7 +53,6 @@ for (const { id, has, missing } of CASES) {
 
 for (const [sandbox, final] of [
   [true, undefined],
-  [undefined, undefined],
   [false, true],
 ] as const) {
   test(`general / developer / beside a node whose sandbox is ${sandbox}, the failure is ${final ? 'final' : 'retried'}`, async () => {

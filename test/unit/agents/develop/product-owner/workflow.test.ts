@@ -9,7 +9,6 @@ import { MeshError } from '../../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
 import { ManifestSchema } from '../../../../../protocols/manifest.ts';
-import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { getRow } from '../../../../../roles/replica/tables/rows.ts';
@@ -542,8 +541,8 @@ for (const [effects, isInvited] of [
 ] as const) {
   test(`product owner / beside a node with ${effects}, an approval is ${isInvited ? '' : 'not '}invited`, async () => {
     const world = new IssueWorld();
-    const card = cardOf('node', { offers: [PO], effects: ['comments'], level: NODE_LEVEL });
-    const other = memberOf('other', { offers: ['developer-general'], effects: [...effects], level: NODE_LEVEL });
+    const card = cardOf('node', { offers: [PO], effects: ['comments'] });
+    const other = memberOf('other', { offers: ['developer-general'], effects: [...effects] });
     const roster = { members: () => [other] };
     const node = await boot(world, { model: new ScriptedModel(CLEAR), card, roster });
     await node.general.start();

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadBriefState } from '../../../../../agents/develop/tables/brief-state.ts';
 import { Approvals } from '../../../../../operator/people/approvals.ts';
-import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { rangeRows } from '../../../../../roles/replica/tables/rows.ts';
 import { approvalRecord } from '../../../../fakes/agent-records.ts';
 import { BRIEF_HASH, BRIEF_TEXT, BRIEF_WAIVERS, briefRecord } from '../../../../fakes/briefs.ts';
@@ -14,7 +13,7 @@ import { IssueOwner } from './issue-owner.ts';
 
 const SUBJECT = 'acme/app#9';
 const CODE = BRIEF_HASH.slice(0, 12);
-const BUILDER = { offers: ['developer-general'], level: NODE_LEVEL };
+const BUILDER = { offers: ['developer-general'] };
 
 /** A mesh that requires no approval for ordinary issues. */
 async function startMesh() {
@@ -23,10 +22,10 @@ async function startMesh() {
     roles: ['aggregator', 'orchestrator', 'general'],
     offers: ['security-general'],
   });
-  await mesh.add('old', {
-    offers: ['developer-general', 'product-owner-general', 'triage-general', 'priority-general'],
+  await mesh.add('sorter', {
+    offers: ['product-owner-general', 'triage-general', 'priority-general'],
   });
-  await mesh.add('new', BUILDER);
+  await mesh.add('builder', BUILDER);
   const logs = { journal: boot.replica, tables: disk, runtime };
   const addresses = { pullRequestUrl: () => '', repositoryUrl: (name: string) => `https://git.example.org/${name}` };
   const approvals = new Approvals({ ...logs, org: 'acme', addresses, isWanted: () => false });
@@ -34,7 +33,7 @@ async function startMesh() {
   return { mesh, approvals, listOpen, disk, state: () => loadBriefState(SUBJECT, logs) };
 }
 
-test('briefs / nobody sorts a proposal, and only its code starts it, on a new node (T13)', async () => {
+test('briefs / nobody sorts a proposal, and only its code starts it (T13)', async () => {
   const { mesh, state } = await startMesh();
   const world = new IssueWorld(BRIEF_TEXT);
   const approval = world.says('ada', `/mindmesh ok ${CODE}`);
@@ -43,7 +42,7 @@ test('briefs / nobody sorts a proposal, and only its code starts it, on a new no
   await mesh.settle(await mesh.emit({ ...world.says('mallory', `/mindmesh ok ${CODE}`), authorassociation: 'NONE' }));
   assert.deepEqual([mesh.executions(), (await state()).is], [[], 'pending']);
   const { tasks } = await mesh.settle(await mesh.emit(approval));
-  assert.deepEqual([mesh.executions(), tasks[0]?.plan.priority], [['new developer-general'], 'low']);
+  assert.deepEqual([mesh.executions(), tasks[0]?.plan.priority], [['builder developer-general'], 'low']);
 });
 
 for (const hasEvent of [true, false]) {
@@ -99,14 +98,14 @@ for (const [name, records] of Object.entries(UNCOVERED)) {
 
 test('briefs / 100 approvals are queued beyond the deadline of other tasks', async () => {
   const { mesh, approvals } = await startMesh();
-  mesh.general('new').behaviour.answer = { type: 'busy', retryAfterMs: 10_000 };
+  mesh.general('builder').behaviour.answer = { type: 'busy', retryAfterMs: 10_000 };
   for (let number = 1; number <= 100; number++) {
     await mesh.append('agg', briefRecord({}, number));
     await approvals.decide({ subject: `acme/app#${number}`, verdict: 'approved' });
   }
   await mesh.advance(60_000);
-  mesh.general('new').behaviour.answer = undefined;
-  await mesh.until('all are built', () => mesh.general('new').executions.length === 100, 900_000, 1_000);
+  mesh.general('builder').behaviour.answer = undefined;
+  await mesh.until('all are built', () => mesh.general('builder').executions.length === 100, 900_000, 1_000);
 });
 
 test('briefs / the state follows the draft, and changes are relayed even for the issue of an App', async () => {

@@ -15,12 +15,10 @@ import type { EarlierRemark } from '../../../../../agents/review/remarks/earlier
 import { EMPTY_TRANSCRIPT } from '../../../../../agents/runtime/loop/transcript.ts';
 import { loadGenerals } from '../../../../../daemon/adapters/templates/generals.ts';
 import { buildSlotId } from '../../../../../protocols/ids.ts';
-import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { formReviewTeam } from '../../../../../protocols/work/review-team.ts';
 import { createNoteAnalysis } from '../../../../../roles/general/workflow/analysis.ts';
 import type { ChangedFile } from '../../../../../roles/ports/forge/forge.ts';
 import { defaultParts } from '../../../../fakes/agent-parts.ts';
-import { cardOf, epochNumber } from '../../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../../fakes/events.ts';
 import { MemoryDisk } from '../../../../fakes/memory-disk.ts';
 import { type ForgeContent, MemoryForge } from '../../../../fakes/memory-forge.ts';
@@ -321,15 +319,4 @@ test('general / specialists / one reads other fields if it was chosen or changed
   for (const [name, each] of Object.entries(steps)) assert.deepEqual(await listShown(files, each), files, name);
   assert.deepEqual(await listShown(files, step, [REMARK]), files);
   assert.equal((await listShown([edit('Dockerfile'), edit(PAGE.path)], step)).length, 2);
-});
-
-test('general / specialists / nothing is omitted while an older node would report that everything was read', async () => {
-  const countShown = async (level: number) => {
-    const tables = new MemoryDisk();
-    const card = cardOf('other', { level });
-    const value = { origin: card.peer, epoch: epochNumber(1), seq: 0, at: 0, card };
-    await tables.commit({ batches: [], ops: [{ table: 'cards', key: card.peer, value }] });
-    return (await listShown([edit('Dockerfile'), PAGE], createStep('deployment', {}, { tables }))).length;
-  };
-  assert.deepEqual([await countShown(8), await countShown(NODE_LEVEL)], [2, 1]);
 });

@@ -106,7 +106,6 @@ test('general / settings / with unknown exclusions no model is asked, and the re
     ['not-done', 'settings', '.mindmesh.yaml:2: is indented with a tab: use spaces'],
   );
   assert.notEqual(retryAt, undefined);
-  assert.match(result.review?.unread ?? '', /^Not reviewed.*\.mindmesh\.yaml.*default branch.*read/);
 });
 
 test('general / settings / a file that the forge refuses may exclude anything', async () => {

@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { rankReviewWriters } from '../../../../../agents/review/publishing/writers.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 
-const writer = (name: string, writes = ['comment', 'review'], fields = {}) => memberOf(name, { writes }, fields);
+const writer = (name: string, writes = ['comment', 'review'], fields = {}) =>
+  memberOf(name, { asksGitHub: true, writes }, fields);
 const names = (subject: string, members: readonly ReturnType<typeof memberOf>[]) =>
   rankReviewWriters(subject, members).map((peer) => members.find((member) => member.peer === peer)?.presence.card.name);
 

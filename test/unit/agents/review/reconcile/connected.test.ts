@@ -42,7 +42,6 @@ const UNABLE: Readonly<Record<string, Member>> = {
     forges: ['git.example.com'],
   }),
   'is only a general': memberOf('other', { ...CAPABLE, roles: ['general'] }),
-  'runs a release that does not reconcile': memberOf('other', { ...CAPABLE, reconcilesSince: undefined }),
 };
 
 for (const [reason, other] of Object.entries(UNABLE)) {

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HeadReview } from '../../../../../agents/review/queries/review-state.ts';
 import { FailedReviews } from '../../../../../agents/review/reconcile/failed-reviews.ts';
-import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import { HOUR_MS } from '../../../../../protocols/time.ts';
 import { tableKey } from '../../../../../roles/ports/store/tables.ts';
 import { epochNumber, peerNamed } from '../../../../fakes/cards.ts';
@@ -17,7 +16,6 @@ const USUAL = {
   progress: {},
   problem: '',
   isLive: true,
-  level: NODE_LEVEL,
   startedAt: 0,
   dead: undefined as object | undefined,
 };
@@ -28,7 +26,6 @@ const CASES: Record<string, [Partial<typeof USUAL>, number]> = {
   'the model still fails': [{ problem: 'model/model/call' }, 1],
   'the key of the model is rejected': [{ problem: 'refused-keys/model' }, 1],
   'the key of the forge is rejected': [{ problem: 'refused-keys/github' }, 0],
-  'the general runs 59284aba': [{ level: 8 }, 0],
   'the general is down': [{ isLive: false }, 0],
   'it has failed for days, and again recently': [{ hoursAgo: [240, 11] }, 0],
   'it has failed for days': [{ hoursAgo: [240, 12] }, 2],
@@ -43,7 +40,7 @@ const CASES: Record<string, [Partial<typeof USUAL>, number]> = {
 };
 for (const [name, [changes, expected]] of Object.entries(CASES)) {
   test(`failed reviews / ${name}`, () => {
-    const { hoursAgo, progress, problem, isLive, level, startedAt, dead } = { ...USUAL, ...changes };
+    const { hoursAgo, progress, problem, isLive, startedAt, dead } = { ...USUAL, ...changes };
     const outcome = dead ? 'dead' : 'incomplete';
     const ends = hoursAgo.map((hours) => ({
       general,
@@ -64,7 +61,7 @@ for (const [name, [changes, expected]] of Object.entries(CASES)) {
     const concerns = [{ id: problem, about: problem.split('/')[1] ?? '', level: 'error', problem, fix: '' }];
     const node = memberOf(
       'worker',
-      { offers: [general], asksGitHub: true, level },
+      { offers: [general], asksGitHub: true },
       { live: isLive, presence: { health: { boot: '', concerns } } },
     );
     const failed = new FailedReviews({

@@ -30,7 +30,7 @@ for (const { id, sentTo, heardAgo, neighbours, reached = false } of cases) {
 const claims = [
   { id: 'all make the same claim', said: { [b]: 'same', [c]: 'same' }, isShared: true },
   { id: 'one has another neighbour', said: { [b]: 'same', [c]: 'other' } },
-  { id: 'one runs an older build', said: { [b]: 'same', [c]: undefined } },
+  { id: 'one makes no claim', said: { [b]: 'same', [c]: undefined } },
   { id: 'one was never heard', said: { [b]: 'same' } },
   { id: 'they were heard too long ago', said: { [b]: 'same', [c]: 'same' }, ago: 6_001 },
 ];

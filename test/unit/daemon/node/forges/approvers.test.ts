@@ -3,13 +3,12 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Core } from '../../../../../daemon/node/core.ts';
 import { buildApprovalPolicy } from '../../../../../daemon/node/forges/approvers.ts';
-import { NODE_LEVEL } from '../../../../../protocols/presence.ts';
 import type { Member } from '../../../../../roles/ports/mesh/roster.ts';
 import { memberOf } from '../../../../fakes/members.ts';
 import { silentLogger } from '../../../../fakes/runtime-lite.ts';
 import { configOf } from '../config/loading.ts';
 
-const NEW = memberOf('new', { answersQuestions: true, level: NODE_LEVEL });
+const NEW = memberOf('new', { answersQuestions: true });
 
 /** The node is an App at GitHub, has a token for one Gitea and none for another. */
 async function loadPolicy(members: readonly Member[], ownLogin = async () => 'mesh[bot]', monotonic = () => 0) {
@@ -38,12 +37,6 @@ async function listAskable(members: readonly Member[], accounts: readonly string
 test('node / approvers / only the mesh’s account at that forge can be asked by a mention', async () => {
   const accounts = ['mesh', 'git.example.com/mesh.bot', 'git.example.com/mesh', 'renovate', 'tea.local/anybody'];
   assert.deepEqual(await listAskable([NEW], accounts), [true, true, false, false, undefined]);
-});
-
-test('node / approvers / no mention is a question while an older node would take it for a review', async () => {
-  const older = memberOf('old', { answersQuestions: true });
-  assert.deepEqual(await listAskable([NEW, older], ['mesh', 'tea.local/anybody']), [false, false]);
-  assert.deepEqual(await listAskable([NEW, { ...older, live: false }], ['mesh']), [true]);
 });
 
 test('node / approvers / an ignored account is not the node’s own', async () => {
