@@ -1,13 +1,7 @@
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { generalOfSlot, type PeerId, type TaskId } from '#protocols/ids.ts';
-import {
-  type CircuitStatus,
-  type GeneralLoad,
-  isAppliedGeneral,
-  type NodeCard,
-  type OfferedGeneral,
-} from '#protocols/presence.ts';
+import { type GeneralLoad, isAppliedGeneral, type NodeCard, type OfferedGeneral } from '#protocols/presence.ts';
 import { MAX_ATTEMPTS, type Offer, type OfferReply, RUNNING_INTERVAL_MS } from '#protocols/work/dispatch.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
 import type { Result } from '#protocols/work/result.ts';
@@ -18,18 +12,18 @@ import type { Meter } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
 import { isBackgroundWork } from '../replica/queries/background-work.ts';
 import type { AppliedGenerals } from './offers/applied-generals.ts';
-import { type AdmissionState, DRAINING_RETRY_MS } from './tasks/admission.ts';
+import { DRAINING_RETRY_MS } from './tasks/admission.ts';
 import { CircuitBreaker } from './tasks/breaker.ts';
 import { DirectJob } from './tasks/direct-job.ts';
 import { Executions } from './tasks/executions.ts';
 import { Inbox, type InboxTask, taskKey } from './tasks/inbox.ts';
 import { InboxJob } from './tasks/inbox-job.ts';
-import { type CapacityReservation, OfferIntake } from './tasks/offer-intake.ts';
+import { OfferIntake, type QuotaPauses } from './tasks/offer-intake.ts';
 import { onceReady } from './tasks/once-ready.ts';
 import { ParkedTasks } from './tasks/parked-tasks.ts';
 import { TaskQueue } from './tasks/queue.ts';
 import { ReturningTasks } from './tasks/returning-tasks.ts';
-import { Screening, type ScreeningParts } from './tasks/screening.ts';
+import type { ScreeningParts } from './tasks/screening.ts';
 import { TaskStats } from './tasks/stats.ts';
 import type { RedundancyRule } from './tasks/successor.ts';
 import { findSupersedingEvent } from './tasks/successor.ts';
@@ -49,13 +43,11 @@ export interface GeneralOptions {
 }
 
 /** Generals that other orgs run. This node offers them and forwards the work (W7). */
-export interface BorrowedGenerals {
+export interface BorrowedGenerals extends QuotaPauses {
   /** Undefined for a general of this node. */
   handlerOf(general: string): AgentHandler | undefined;
   /** Whether a person of the other org has decided on a task that awaits their approval. */
   isDecided(task: TaskId): boolean;
-  /** Set while the quota at the general's org is used up. Times are wall-clock milliseconds. */
-  pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
 }
 
 export interface GeneralParts extends SessionsParts, Pick<ScreeningParts, 'skipsService'> {
@@ -80,8 +72,6 @@ export interface GeneralParts extends SessionsParts, Pick<ScreeningParts, 'skips
   readonly dispatcher: Dispatcher;
 }
 
-/** A quota may be raised, or a service started, at any time, so owners retry soon. */
-const PAUSE_RETRY_MS = 5_000;
 export const DRAIN_MS = 12_000;
 /** A node that restarted reports its inbox to the owners as soon as connections are up. */
 const FIRST_HEARTBEAT_MS = 5_000;
@@ -93,18 +83,13 @@ const skipPaused: AgentHandler = async () => ({
   leftOut: REPOSITORY_PAUSED,
 });
 
-/** A task that begins as soon as its record is synced. */
-interface ReservedJob extends CapacityReservation {
-  readonly job: InboxJob;
-}
-
 /** Runs this node's generals: accepts offers into the inbox, executes them, and records the results (W3, W4). */
 export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #options: GeneralOptions;
   readonly #parts: GeneralParts;
   readonly #inbox: Inbox;
   readonly #sessions: Sessions;
-  readonly #intake: OfferIntake<ReservedJob>;
+  readonly #intake: OfferIntake;
   readonly #stats = new TaskStats(() => this.#parts.runtime.monotonic());
   readonly #breaker: CircuitBreaker;
   readonly #halfOpenTimers = new Map<string, () => void>();
@@ -114,11 +99,9 @@ export class General implements Pick<DispatchHandler, 'offer'> {
   readonly #jobs = new Map<string, InboxJob>();
   readonly #parked: ParkedTasks;
   readonly #returning: ReturningTasks;
-  readonly #screening: Screening;
   /** Tasks that were released during shutdown. */
   readonly #released = new Set<string>();
   readonly #listeners: (() => void)[] = [];
-  #phase: Exclude<AdmissionState['phase'], 'crowded'> = 'starting';
   #isSuspended = false;
   #cancelHeartbeat: (() => void) | undefined;
   #cancelOpening: (() => void) | undefined;
@@ -131,17 +114,6 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#sessions = new Sessions({ self: self.peer }, parts);
     const takeUp = (task: InboxTask) => this.#continue(task);
     this.#returning = new ReturningTasks(self.peer, { inbox: this.#inbox, log: parts.runtime.log, takeUp });
-    this.#screening = new Screening(parts);
-    this.#intake = new OfferIntake({
-      inbox: this.#inbox,
-      applied: parts.applied,
-      state: (offer) => this.#admissionState(offer),
-      isInTurn: (offer) => this.#isInTurn(offer),
-      isExempt: (offer) => this.#isExempt(offer),
-      takeUp,
-      reserve: (task) => this.#reserve(task),
-      accepted: (task, reserved) => (reserved === undefined ? this.#enqueue(task) : this.#begin(reserved.job)),
-    });
     const { tables, borrowed } = parts;
     const isDecided = borrowed && ((task: TaskId) => borrowed.isDecided(task));
     this.#parked = new ParkedTasks({
@@ -154,6 +126,16 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     this.#breaker = new CircuitBreaker(parts.runtime);
     const concurrencyOf = (general: string) => generals.find(({ name }) => name === general)?.concurrency;
     this.#queue = new TaskQueue({ get: concurrencyOf }, () => parts.runtime.monotonic());
+    this.#intake = new OfferIntake(options, {
+      ...parts,
+      inbox: this.#inbox,
+      jobs: this.#jobs,
+      queue: this.#queue,
+      breaker: this.#breaker,
+      stats: this.#stats,
+      takeUp,
+      accept: (task) => this.#accept(task),
+    });
     const runner = new WorkflowRunner(parts);
     this.#executions = new Executions(options, {
       ...parts,
@@ -219,8 +201,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     for (const task of await this.#inbox.load()) await this.#recover(task);
     await this.#sessions.endOrphans();
     // Shutdown may have begun meanwhile.
-    if (this.#phase !== 'starting') return;
-    this.#phase = 'open';
+    if (this.#intake.phase !== 'starting') return;
+    this.#intake.phase = 'open';
     this.#scheduleHeartbeat(FIRST_HEARTBEAT_MS);
     this.#executions.pump();
     this.#onChange();
@@ -231,7 +213,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
    * take over (W8).
    */
   async stop(): Promise<void> {
-    this.#phase = 'draining';
+    this.#intake.phase = 'draining';
     this.#cancelOpening?.();
     this.#parts.applied?.stop();
     const releases = this.#queue.clear().map((job) => this.#release(job));
@@ -304,11 +286,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Releases a task that was accepted just as shutdown or a stall began, before the owner gets the reply. */
   async #decide(from: PeerId, offer: Offer): Promise<OfferReply> {
-    const reply = await this.#intake.decide(taskKey(offer), from, offer);
+    const reply = await this.#intake.decide(from, offer);
     const job = this.#jobs.get(taskKey(offer));
     job?.ownedBy(from);
     if (this.#isSuspended) return BUSY;
-    if (reply.type !== 'accept' || this.#phase !== 'draining') return reply;
+    if (reply.type !== 'accept' || this.#intake.phase !== 'draining') return reply;
     if (job?.hasBegun === false) await this.#release(job);
     return this.#released.has(taskKey(offer)) ? BUSY : reply;
   }
@@ -345,23 +327,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   /** Why the general's circuit is open or half-open, if it is. */
   #circuitLoad(general: string): Pick<GeneralLoad, 'rest'> {
-    const rest = this.#findPause(general) ?? this.#breaker.statusOf(general);
+    const rest = this.#intake.findPause(general) ?? this.#breaker.statusOf(general);
     return rest === undefined ? {} : { rest };
-  }
-
-  /** Returns what is known to prevent the general's tasks, without any of them failing. */
-  #findPause(general: string): CircuitStatus | undefined {
-    const { borrowed, endpointOutages, runtime } = this.#parts;
-    const quota = borrowed?.pauseOf?.(general);
-    if (quota !== undefined) return { since: quota.since, retryAt: quota.retryAt, service: 'quota' };
-    const outage = endpointOutages?.get(this.#options.generals.find(({ name }) => name === general)?.endpoint ?? '');
-    return (
-      outage && {
-        since: Math.round(outage.since),
-        retryAt: Math.round(runtime.wall() + PAUSE_RETRY_MS),
-        service: 'endpoint',
-      }
-    );
   }
 
   /**
@@ -381,8 +348,9 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     const capacity = this.#options.generals.find(({ name }) => name === general)?.capacity;
     if (capacity === undefined) throw this.#createNotHereError(general);
     if (this.#isSuspended) throw new MeshError('disk-stalled', {});
-    if (this.#phase !== 'open') throw new MeshError('overloaded', { reason: `the node is ${this.#phase}` });
-    if (this.#countHeld(general) >= capacity)
+    if (this.#intake.phase !== 'open')
+      throw new MeshError('overloaded', { reason: `the node is ${this.#intake.phase}` });
+    if (this.#queue.held(general) >= capacity)
       throw new MeshError(
         'queue-full',
         { general, limit: capacity },
@@ -406,47 +374,8 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     return new MeshError('general-not-here', { general, offered: others.join(', ') });
   }
 
-  /** The owner sends the tasks of a subject ahead, and may not know yet that an earlier one must be repeated (W2). */
-  async #isInTurn({ after, slot }: Pick<InboxTask, 'after' | 'slot'>): Promise<boolean> {
-    if (after === undefined) return true;
-    const earlier = { eventId: after, slot };
-    return this.#jobs.get(taskKey(earlier))?.hasFailed === false || (await this.#inbox.findEnd(earlier)) !== undefined;
-  }
-
-  /** A pause for another cause than the service, such as the forge, holds every task. */
-  async #isExempt(task: Offer | InboxTask): Promise<boolean> {
-    const general = this.#options.generals.find(({ name }) => name === task.general);
-    const { service = 'endpoint' } = this.#breaker.statusOf(task.general) ?? {};
-    return this.#phase === 'open' && service === 'endpoint' && this.#screening.isExempt(task, general);
-  }
-
-  #admissionState({ general, event }: Offer): AdmissionState {
-    const { self, generals } = this.#options;
-    const { latencyMs } = this.#stats.of(general);
-    return {
-      cluster: self.cluster,
-      generals,
-      held: this.#countHeld(general),
-      phase: this.#phase === 'open' && this.#parts.mayAccept?.() === false ? 'crowded' : this.#phase,
-      now: this.#parts.runtime.wall(),
-      latencyMs,
-      circuit: this.#circuitState(general, event.repository),
-    };
-  }
-
-  #circuitState(general: string, repository: string): AdmissionState['circuit'] {
-    const pause = this.#findPause(general);
-    if (pause !== undefined) return { ms: PAUSE_RETRY_MS, away: pause.service };
-    const ms = this.#breaker.msUntilProbe(general, repository);
-    return ms === undefined ? undefined : { ms, away: this.#breaker.statusOf(general)?.service };
-  }
-
   #isOffered(general: string): boolean {
     return this.#options.generals.some(({ name }) => name === general);
-  }
-
-  #countHeld(general: string): number {
-    return this.#queue.running(general) + this.#queue.queued(general) + this.#intake.accepting(general);
   }
 
   #onCommit(entries: readonly CommittedRecord[]): void {
@@ -469,12 +398,12 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   #resume({ task }: InboxJob): void {
     this.#jobs.delete(taskKey(task));
-    if (this.#phase === 'open') this.#returning.resume(task);
+    if (this.#intake.phase === 'open') this.#returning.resume(task);
   }
 
   /** While the node starts, `start` itself resumes everything in the inbox. */
   async #continue(task: InboxTask): Promise<void> {
-    if (this.#phase !== 'starting' && !this.#jobs.has(taskKey(task))) await this.#recover(task);
+    if (this.#intake.phase !== 'starting' && !this.#jobs.has(taskKey(task))) await this.#recover(task);
   }
 
   /** Fails a task whose every execution crashed the process. */
@@ -499,8 +428,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
       dispatcher,
       beginsAtOnce,
       successor,
-      // An earlier task of the subject may have left findings, which only the service can settle.
-      isInTurn: async () => (await this.#isInTurn(task)) && (!task.isExempt || this.#isExempt(task)),
+      isInTurn: () => this.#intake.mayBegin(task),
     });
   }
 
@@ -515,17 +443,32 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     };
   }
 
+  /** Records a new task, and then begins or queues it. It holds a place while its record is written. */
+  async #accept(task: InboxTask): Promise<void> {
+    const job = this.#reserve(task);
+    const endWait = job === undefined ? this.#queue.expect(task.general) : undefined;
+    try {
+      await this.#inbox.accept(task, job?.attempt);
+    } catch (error) {
+      if (job !== undefined) this.#cancelReservation(job);
+      throw error;
+    } finally {
+      endWait?.();
+    }
+    if (job === undefined) this.#enqueue(task);
+    else this.#begin(job);
+  }
+
   /**
    * Reserves capacity if nothing blocks the task. Acceptance and start are then a single record. The start must be
    * recorded, or a task that crashes its process would be retried forever.
    */
-  #reserve(task: InboxTask): ReservedJob | undefined {
-    if (this.#phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;
+  #reserve(task: InboxTask): InboxJob | undefined {
+    if (this.#intake.phase !== 'open' || this.#jobs.has(taskKey(task))) return undefined;
     // What lies ahead of such a task is checked when it leaves the queue.
     if (task.after !== undefined || this.#parts.redundancy?.mayBeRedundant(task)) return undefined;
     const job = this.#createJob(task, true);
-    if (!this.#queue.beginAtOnce(job)) return undefined;
-    return { job, attempt: job.attempt, giveUp: () => this.#cancelReservation(job) };
+    return this.#queue.beginAtOnce(job) ? job : undefined;
   }
 
   #cancelReservation(job: InboxJob): void {
@@ -535,7 +478,7 @@ export class General implements Pick<DispatchHandler, 'offer'> {
 
   #begin(job: InboxJob): void {
     this.#jobs.set(taskKey(job.task), job);
-    const isDraining = this.#phase === 'draining';
+    const isDraining = this.#intake.phase === 'draining';
     if (!isDraining && !this.#isSuspended && this.#isOffered(job.general)) {
       this.#executions.begin(job);
       return;
@@ -550,11 +493,11 @@ export class General implements Pick<DispatchHandler, 'offer'> {
     if (this.#jobs.has(taskKey(task))) return;
     const job = this.#createJob(task, false);
     this.#jobs.set(taskKey(task), job);
-    if (this.#phase === 'draining') return;
+    if (this.#intake.phase === 'draining') return;
     // The configuration has changed since, or the org that runs the general has not answered yet.
     if (!this.#isOffered(job.general) || this.#isSuspended) return void this.#release(job);
     this.#queue.add(job);
-    if (this.#phase === 'open') this.#executions.pump();
+    if (this.#intake.phase === 'open') this.#executions.pump();
     this.#onChange();
   }
 

@@ -1,57 +1,92 @@
 import { hasCode } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
+import type { CircuitStatus, NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
+import type { Runtime } from '../../ports/runtime.ts';
 import type { AppliedGenerals } from '../offers/applied-generals.ts';
 import { type AdmissionState, admit } from './admission.ts';
-import type { Attempts, Inbox, InboxTask } from './inbox.ts';
+import type { CircuitBreaker } from './breaker.ts';
+import { type Attempts, type Inbox, type InboxTask, taskKey } from './inbox.ts';
+import type { InboxJob } from './inbox-job.ts';
+import type { QueueItem, TaskQueue } from './queue.ts';
+import { Screening, type ScreeningParts } from './screening.ts';
+import type { TaskStats } from './stats.ts';
 
-/** Execution capacity that is held for a task while its record is written. */
-export interface CapacityReservation {
-  /** Number of the execution that begins with the record. */
-  readonly attempt: number;
-  /** Frees the capacity after a failed write. */
-  giveUp(): void;
+export interface OfferIntakeOptions {
+  readonly self: Pick<NodeCard, 'cluster'>;
+  /** The list may change. */
+  readonly generals: readonly OfferedGeneral[];
 }
 
-export interface OfferIntakeParts<R extends CapacityReservation> {
+export interface QuotaPauses {
+  /** Set while the quota at the general's org is used up. Times are wall-clock milliseconds. */
+  pauseOf?(general: string): { readonly since: number; readonly retryAt: number } | undefined;
+}
+
+export interface OfferIntakeParts extends ScreeningParts {
+  readonly runtime: Pick<Runtime, 'log' | 'wall'>;
   readonly inbox: Inbox;
-  readonly applied?: Pick<AppliedGenerals, 'decline' | 'chooseSet'>;
-  /** Returns the current state of the offered general. */
-  readonly state: (offer: Offer) => AdmissionState;
-  /** False if the task that goes before this one has failed here, or was handed back (W2). */
-  readonly isInTurn: (offer: Offer) => Promise<boolean>;
-  /** Whether the task will not call its general's service. Never rejects. */
-  readonly isExempt: (offer: Offer) => Promise<boolean>;
+  /** Everything in the inbox, by event and slot. */
+  readonly jobs: ReadonlyMap<string, InboxJob>;
+  readonly queue: Pick<TaskQueue<QueueItem>, 'held'>;
+  readonly breaker: CircuitBreaker;
+  readonly stats: TaskStats;
+  readonly applied?: Pick<AppliedGenerals, 'decline' | 'chooseSet' | 'isPaused'>;
+  readonly borrowed?: QuotaPauses;
+  /** The services that failed their last probe, by endpoint. */
+  readonly endpointOutages?: ReadonlyMap<string, { readonly since: number }>;
+  /** False while this node is too low on resources for new work (I4). */
+  readonly mayAccept?: () => boolean;
   /** Continues a task of the inbox, unless it runs already. */
   readonly takeUp: (task: InboxTask) => Promise<void>;
-  /** Reserves capacity if nothing blocks the task; undefined if it has to wait. */
-  readonly reserve: (task: InboxTask) => R | undefined;
-  /** Called once the record is synced, with the reservation. */
-  readonly accepted: (task: InboxTask, reserved: R | undefined) => void;
+  /** Takes a place for a new task before it returns, and resolves when the task's record is synced. */
+  readonly accept: (task: InboxTask) => Promise<void>;
 }
 
 const OUT_OF_TURN: OfferReply = { type: 'refuse', reason: 'an earlier task of the subject goes first', final: false };
+/** A quota may be raised, or a service started, at any time, so owners retry soon. */
+const PAUSE_RETRY_MS = 5_000;
 
-/** Decides each offer once. A duplicate that arrives meanwhile gets the same reply. */
-export class OfferIntake<R extends CapacityReservation> {
-  readonly #parts: OfferIntakeParts<R>;
+/** Decides which offers this node accepts. A duplicate that arrives meanwhile gets the same reply. */
+export class OfferIntake {
+  phase: Exclude<AdmissionState['phase'], 'crowded'> = 'starting';
+  readonly #options: OfferIntakeOptions;
+  readonly #parts: OfferIntakeParts;
+  readonly #screening: Screening;
   readonly #deciding = new Map<string, Promise<OfferReply>>();
-  readonly #accepting = new Map<string, number>();
 
-  constructor(parts: OfferIntakeParts<R>) {
+  constructor(options: OfferIntakeOptions, parts: OfferIntakeParts) {
+    this.#options = options;
     this.#parts = parts;
+    this.#screening = new Screening(parts);
   }
 
-  /** `key` names event and slot. */
-  async decide(key: string, from: PeerId, offer: Offer): Promise<OfferReply> {
+  async decide(from: PeerId, offer: Offer): Promise<OfferReply> {
+    const key = taskKey(offer);
     const reply = this.#deciding.get(key) ?? this.#decide(from, offer);
     this.#deciding.set(key, reply);
     return reply.finally(() => this.#deciding.delete(key));
   }
 
-  /** Number of accepted offers whose record is being written, except those with a reservation. */
-  accepting(general: string): number {
-    return this.#accepting.get(general) ?? 0;
+  /** Whether a task that has waited in the queue may begin, or must go back to its owner. */
+  async mayBegin(task: InboxTask): Promise<boolean> {
+    // An earlier task of the subject may have left findings, which only the service can settle.
+    return (await this.#isInTurn(task)) && (!task.isExempt || this.#isExempt(task));
+  }
+
+  /** Returns what is known to prevent the general's tasks, without any of them failing. */
+  findPause(general: string): CircuitStatus | undefined {
+    const { borrowed, endpointOutages, runtime } = this.#parts;
+    const quota = borrowed?.pauseOf?.(general);
+    if (quota !== undefined) return { since: quota.since, retryAt: quota.retryAt, service: 'quota' };
+    const outage = endpointOutages?.get(this.#findGeneral(general)?.endpoint ?? '');
+    return (
+      outage && {
+        since: Math.round(outage.since),
+        retryAt: Math.round(runtime.wall() + PAUSE_RETRY_MS),
+        service: 'endpoint',
+      }
+    );
   }
 
   async #decide(from: PeerId, offer: Offer): Promise<OfferReply> {
@@ -60,12 +95,12 @@ export class OfferIntake<R extends CapacityReservation> {
     if (existing !== undefined) await this.#parts.takeUp(existing);
     // This offer repeats an earlier one and gets the same answer.
     if (existing !== undefined || (await inbox.hasEnded(offer))) return { type: 'accept' };
-    const isExempt = await this.#parts.isExempt(offer);
-    if (offer.after !== undefined && !(await this.#parts.isInTurn(offer))) return OUT_OF_TURN;
+    const isExempt = await this.#isExempt(offer);
+    if (offer.after !== undefined && !(await this.#isInTurn(offer))) return OUT_OF_TURN;
     const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
     // No await between reading the state and reserving capacity.
-    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, { ...this.#parts.state(offer), isExempt });
+    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, { ...this.#admissionState(offer), isExempt });
     return reply.type === 'accept' ? this.#accept(from, offer, attempts, isExempt) : reply;
   }
 
@@ -73,23 +108,53 @@ export class OfferIntake<R extends CapacityReservation> {
     const { eventId, slot, general, subject, number, priority, model, team, actorPermission, event } = offer;
     const offered = { eventId, slot, general, subject, number, priority, model, team, actorPermission, event };
     const definitions = this.#parts.applied?.chooseSet(offer)?.stamp;
-    const task = { ...offered, after: offer.after, definitions, owner: from, isExempt, ...attempts };
-    const reserved = this.#parts.reserve(task);
-    if (reserved === undefined) this.#count(general, 1);
     try {
-      await this.#parts.inbox.accept(task, reserved?.attempt);
+      await this.#parts.accept({ ...offered, after: offer.after, definitions, owner: from, isExempt, ...attempts });
     } catch (error) {
-      reserved?.giveUp();
       if (!hasCode(error, 'record-too-large')) throw error;
       return { type: 'refuse', reason: error.message, final: true };
-    } finally {
-      if (reserved === undefined) this.#count(general, -1);
     }
-    this.#parts.accepted(task, reserved);
     return { type: 'accept' };
   }
 
-  #count(general: string, by: number): void {
-    this.#accepting.set(general, this.accepting(general) + by);
+  /** The owner sends the tasks of a subject ahead, and may not know yet that an earlier one must be repeated (W2). */
+  async #isInTurn({ after, slot }: Pick<InboxTask, 'after' | 'slot'>): Promise<boolean> {
+    if (after === undefined) return true;
+    const { jobs, inbox } = this.#parts;
+    const earlier = { eventId: after, slot };
+    return jobs.get(taskKey(earlier))?.hasFailed === false || (await inbox.findEnd(earlier)) !== undefined;
+  }
+
+  /** Whether the task will not call its general's service. A pause for another cause, such as the forge, holds every task. */
+  async #isExempt(task: Offer | InboxTask): Promise<boolean> {
+    const general = this.#findGeneral(task.general);
+    const { service = 'endpoint' } = this.#parts.breaker.statusOf(task.general) ?? {};
+    return this.phase === 'open' && service === 'endpoint' && this.#screening.isExempt(task, general);
+  }
+
+  #admissionState({ general, event }: Offer): AdmissionState {
+    const { self, generals } = this.#options;
+    const { queue, stats, runtime, mayAccept } = this.#parts;
+    return {
+      cluster: self.cluster,
+      generals,
+      held: queue.held(general),
+      phase: this.phase === 'open' && mayAccept?.() === false ? 'crowded' : this.phase,
+      now: runtime.wall(),
+      latencyMs: stats.of(general).latencyMs,
+      circuit: this.#circuitState(general, event.repository),
+    };
+  }
+
+  #circuitState(general: string, repository: string): AdmissionState['circuit'] {
+    const { breaker } = this.#parts;
+    const pause = this.findPause(general);
+    if (pause !== undefined) return { ms: PAUSE_RETRY_MS, away: pause.service };
+    const ms = breaker.msUntilProbe(general, repository);
+    return ms === undefined ? undefined : { ms, away: breaker.statusOf(general)?.service };
+  }
+
+  #findGeneral(general: string): OfferedGeneral | undefined {
+    return this.#options.generals.find(({ name }) => name === general);
   }
 }

@@ -34,6 +34,8 @@ interface GeneralTasks<T> {
   /** Subject → running task: one at a time. */
   readonly running: Map<string, T>;
   readonly turns: Turns;
+  /** Number of accepted tasks that are added when their record is written. */
+  expected: number;
 }
 
 /** The next task of a subject, with the urgency of the most urgent task that waits for that subject. */
@@ -59,6 +61,15 @@ export class TaskQueue<T extends QueueItem> {
 
   add(item: T): void {
     this.#tasksOf(item.general).waiting.add({ item, arrived: this.#arrivals++, since: this.#now() });
+  }
+
+  /** Counts a task as held before it is added, until the returned function is called. */
+  expect(general: string): () => void {
+    const tasks = this.#tasksOf(general);
+    tasks.expected++;
+    return () => {
+      tasks.expected--;
+    };
   }
 
   /** Marks a task as running if no waiting task has precedence. False: it has to wait. */
@@ -115,6 +126,11 @@ export class TaskQueue<T extends QueueItem> {
     return this.#tasksOf(general).waiting.size;
   }
 
+  /** Number of tasks that count against the general's capacity. */
+  held(general: string): number {
+    return this.running(general) + this.queued(general) + this.#tasksOf(general).expected;
+  }
+
   #hasRoom(general: string): boolean {
     return this.running(general) < (this.#concurrency.get(general) ?? 1);
   }
@@ -126,7 +142,12 @@ export class TaskQueue<T extends QueueItem> {
   }
 
   #tasksOf(general: string): GeneralTasks<T> {
-    return getOrCreate(this.#generals, general, () => ({ waiting: new Set(), running: new Map(), turns: new Turns() }));
+    return getOrCreate(this.#generals, general, () => ({
+      waiting: new Set(),
+      running: new Map(),
+      turns: new Turns(),
+      expected: 0,
+    }));
   }
 
   /** Returns the first waiting task of each idle subject. */
