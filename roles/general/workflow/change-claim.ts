@@ -9,7 +9,7 @@ const NameSchema = z.string().optional().catch(undefined);
 
 /**
  * What a model says about the changes before an alert. It is checked before anybody sees it.
- * compat: 0.2.0's templates do not mention it, so the schema explains it.
+ * The schema explains each field, because a user's own template may not mention them.
  */
 export const ChangeClaimSchema = z.object({
   cause: z
