@@ -56,6 +56,7 @@ export class EventReopener {
 
   /** Checks recent events with several owners, in case a former owner died before it could. */
   async scanRecent(): Promise<void> {
+    if (!this.#isRunning) return;
     const { tables, isOwner, runtime } = this.#parts;
     const owners = new Map<EventId, string>();
     try {

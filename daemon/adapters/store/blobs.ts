@@ -10,6 +10,7 @@ import type { BlobMetadata, BlobPart, BlobStore } from '#roles/ports/store/blobs
 import type { WriteWatch } from '#roles/ports/store/disk.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
+import type { PendingReads } from './pending-reads.ts';
 import { type Database, prefixUpperBound, type Sublevels } from './tables.ts';
 
 /** How long `erase` waits for readers of a file. A slower reader, such as a backup, delays the file's deletion. */
@@ -28,6 +29,7 @@ type Batch = ReturnType<Database['batch']>;
 export interface LevelBlobsParts {
   readonly db: Database;
   readonly sublevels: Sublevels;
+  readonly reads: PendingReads;
   readonly stalls?: WriteWatch;
   /** Must be called after a failed write, which affects the whole database (L8). */
   readonly failed: (failure: MeshError) => void;
@@ -55,34 +57,28 @@ export class LevelBlobs implements BlobStore {
   }
 
   async get(name: BlobName): Promise<Uint8Array | undefined> {
-    try {
+    return this.#read(async () => {
       const parts = await this.#parts.sublevels.blobs
         .values({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) })
         .all();
       const body = Buffer.concat(parts);
       return parts.length > 0 && computeBlobName(body) === name ? body : undefined;
-    } catch (error) {
-      throw toReadError(error, this.#dir);
-    }
+    });
   }
 
   async getPart(name: BlobName, index: number): Promise<BlobPart | undefined> {
     const { blobs, blobNotes } = this.#parts.sublevels;
-    try {
+    return this.#read(async () => {
       const [note, bytes] = await Promise.all([blobNotes.get(name), blobs.get(partKey(name, index))]);
       return bytes && note !== undefined ? { bytes, count: countParts(NoteSchema.parse(note).bytes) } : undefined;
-    } catch (error) {
-      throw toReadError(error, this.#dir);
-    }
+    });
   }
 
   async notes(): Promise<readonly (readonly [name: BlobName, note: BlobMetadata])[]> {
-    try {
+    return this.#read(async () => {
       const rows = await this.#parts.sublevels.blobNotes.iterator().all();
       return rows.map(([key, value]) => [BlobNameSchema.parse(key), NoteSchema.parse(value)]);
-    } catch (error) {
-      throw toReadError(error, this.#dir);
-    }
+    });
   }
 
   async remove(names: readonly BlobName[]): Promise<void> {
@@ -131,8 +127,13 @@ export class LevelBlobs implements BlobStore {
   }
 
   async #partKeys(name: BlobName): Promise<readonly string[]> {
+    const range = { gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) };
+    return this.#read(() => this.#parts.sublevels.blobs.keys(range).all());
+  }
+
+  async #read<T>(read: () => Promise<T>): Promise<T> {
     try {
-      return await this.#parts.sublevels.blobs.keys({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) }).all();
+      return await this.#parts.reads.track(read());
     } catch (error) {
       throw toReadError(error, this.#dir);
     }

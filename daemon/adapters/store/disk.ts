@@ -9,6 +9,7 @@ import { toReadError, toWriteError } from './failures.ts';
 import { isFileBacked } from './files/live-files.ts';
 import { encodeFloorRow, readFloor } from './floor-row.ts';
 import { readLastRows } from './last-rows.ts';
+import type { PendingReads } from './pending-reads.ts';
 import { readPages } from './read-pages.ts';
 import {
   encodeSegment,
@@ -26,6 +27,7 @@ export interface LevelDiskParts {
   readonly sublevels: Sublevels;
   readonly absence?: AbsenceFilters;
   readonly onDamage?: (problem: string) => void;
+  readonly reads?: PendingReads;
   readonly stalls?: WriteWatch;
 }
 
@@ -243,7 +245,7 @@ export class LevelDisk implements Disk {
 
   async #read<T>(read: () => Promise<T>): Promise<T> {
     try {
-      return await read();
+      return await (this.#parts.reads?.track(read()) ?? read());
     } catch (error) {
       throw toReadError(error, this.#dir, this.#parts.onDamage);
     }

@@ -14,10 +14,11 @@ import { inspectClosedStore } from './damage/before-open.ts';
 import { Scrubber } from './damage/scrubber.ts';
 import { DamageWatch } from './damage/watch.ts';
 import { LevelDisk } from './disk.ts';
-import { toOpenError } from './failures.ts';
+import { createClosedError, toOpenError } from './failures.ts';
 import type { FileBackedDatabase } from './files/live-files.ts';
 import { migrate } from './migrations.ts';
 import { LevelModelCache, type ModelCacheOptions } from './model-cache.ts';
+import { PendingReads } from './pending-reads.ts';
 import { LevelTables } from './table-reader.ts';
 import { type Database, openSublevels, type Sublevels } from './tables.ts';
 
@@ -40,6 +41,7 @@ export interface Store {
   modelCache(options: ModelCacheOptions, now: () => number): ModelCache;
   /** Checks the whole store. @param verify whether a head is signed by its origin */
   check(verify: (head: SignedHead) => boolean): Promise<CheckReport>;
+  /** Waits briefly for the reads in progress. Later ones fail with `interrupted`. */
   close(): Promise<void>;
 }
 
@@ -49,6 +51,9 @@ export interface Store {
  * compression, ingest would gain a tenth, for up to 96 MB more memory or for more disk.
  */
 const WRITE_BUFFER_BYTES = 16 * 1024 * 1024;
+
+/** Half of the second that a shutdown grants each step at least. */
+const DRAIN_READS_MS = 500;
 
 /**
  * Opens the store and migrates it to the current schema.
@@ -74,17 +79,22 @@ export async function openStore({ dir }: StoreOptions, { runtime, stalls }: Stor
       ),
     );
   const damage = new DamageWatch({ dir, problem }, { db, scrubber, log: runtime.log });
-  const disk = new LevelDisk(dir, { db, sublevels, absence, stalls, onDamage: damage.report });
+  const reads = new PendingReads();
+  const disk = new LevelDisk(dir, { db, sublevels, absence, reads, stalls, onDamage: damage.report });
   const failed = (failure: MeshError) => disk.fail(failure);
   return {
     disk,
-    tables: new LevelTables(dir, { sublevels, absence, onDamage: damage.report }),
+    tables: new LevelTables(dir, { sublevels, absence, reads, onDamage: damage.report }),
     damage,
-    blobs: new LevelBlobs(dir, { db, sublevels, stalls, failed }),
+    blobs: new LevelBlobs(dir, { db, sublevels, reads, stalls, failed }),
     modelCache: (options, now) => new LevelModelCache(dir, options, { db, sublevels, now, failed }),
     check: async (verify) => {
-      const files = await damage.verifyAll();
-      const report = await checkStore({ verify }, { db, sublevels });
+      // The check takes every failed read for a problem, so it has no result if the store closes meanwhile.
+      const assertOpen = () => {
+        if (db.status !== 'open') throw createClosedError();
+      };
+      const files = await damage.verifyAll().finally(assertOpen);
+      const report = await checkStore({ verify }, { db, sublevels }).finally(assertOpen);
       return {
         ...report,
         problems: [...report.problems, ...files.map(({ file, problem }) => ({ log: file, problem, isFile: true }))],
@@ -92,6 +102,7 @@ export async function openStore({ dir }: StoreOptions, { runtime, stalls }: Stor
     },
     close: async () => {
       await loading;
+      await reads.drain(DRAIN_READS_MS);
       await damage.stop();
       await db.close();
     },

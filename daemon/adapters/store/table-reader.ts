@@ -3,6 +3,7 @@ import type { TableName } from '#protocols/tables/tables.ts';
 import { type BulkTables, compareKeys, type KeyRange, type Rows } from '#roles/ports/store/tables.ts';
 import type { AbsenceFilters } from './absence.ts';
 import { toReadError } from './failures.ts';
+import type { PendingReads } from './pending-reads.ts';
 import { readPages } from './read-pages.ts';
 import { prefixUpperBound, type ReadOptions, type Sublevels } from './tables.ts';
 
@@ -17,6 +18,7 @@ export interface LevelTablesParts {
   readonly sublevels: Sublevels;
   readonly absence?: AbsenceFilters;
   readonly onDamage?: (problem: string) => void;
+  readonly reads?: PendingReads;
 }
 
 /**
@@ -29,9 +31,11 @@ export class LevelTables implements BulkTables {
   /** Undefined without a snapshot, which LevelDB reads faster. */
   readonly #options: ReadOptions | undefined;
   readonly #onDamage: LevelTablesParts['onDamage'];
+  readonly #reads: PendingReads | undefined;
 
-  constructor(dir: string, { sublevels, absence, onDamage }: LevelTablesParts, options?: ReadOptions) {
+  constructor(dir: string, { sublevels, absence, onDamage, reads }: LevelTablesParts, options?: ReadOptions) {
     this.#onDamage = onDamage;
+    this.#reads = reads;
     this.#absence = absence;
     this.#options = options;
     this.#dir = dir;
@@ -57,11 +61,7 @@ export class LevelTables implements BulkTables {
       ...(prefix !== '' && { lt: prefixUpperBound(prefix) }),
       ...omitUndefined({ limit }),
     };
-    try {
-      return (await Array.fromAsync(readPages(this.#sublevels.table(table).iterator(bounds), FIRST_PAGE_ROWS))).flat();
-    } catch (error) {
-      throw toReadError(error, this.#dir, this.#onDamage);
-    }
+    return this.#read(() => Array.fromAsync(readPages(this.#sublevels.table(table).iterator(bounds), FIRST_PAGE_ROWS)));
   }
 
   /**
@@ -71,18 +71,23 @@ export class LevelTables implements BulkTables {
   async beginningWith(table: TableName, prefixes: readonly string[]): Promise<Rows> {
     const candidates = prefixes.filter((prefix) => !this.#absence?.isRangeAbsent(table, prefix));
     const shares = Map.groupBy(candidates, (_, i) => i % PARALLEL_ITERATORS);
-    try {
-      return (await Promise.all([...shares.values()].map((share) => this.#readAll(share, table)))).flat();
-    } catch (error) {
-      throw toReadError(error, this.#dir, this.#onDamage);
-    }
+    return this.#read(() => Promise.all([...shares.values()].map((share) => this.#readAll(share, table))));
   }
 
   /** Reads without the filters: they forget rows that are deleted later. */
   snapshot(): BulkTables & { close(): Promise<void> } {
     const snapshot = this.#sublevels.snapshot();
-    const tables = new LevelTables(this.#dir, { sublevels: this.#sublevels, onDamage: this.#onDamage }, { snapshot });
+    const parts = { sublevels: this.#sublevels, onDamage: this.#onDamage, reads: this.#reads };
+    const tables = new LevelTables(this.#dir, parts, { snapshot });
     return Object.assign(tables, { close: () => snapshot.close() });
+  }
+
+  async #read(read: () => Promise<Rows[]>): Promise<Rows> {
+    try {
+      return (await (this.#reads?.track(read()) ?? read())).flat();
+    } catch (error) {
+      throw toReadError(error, this.#dir, this.#onDamage);
+    }
   }
 
   async #readAll(prefixes: readonly string[], table: TableName): Promise<Rows> {
