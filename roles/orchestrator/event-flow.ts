@@ -7,6 +7,8 @@
 //    read that the node is still the owner.
 // 4. A new owner waits a grace period for the last records of the former one. It offers no task of a subject until it
 //    has read all the subject's open events, because any of them may go first or already be running.
+// 5. Likewise, an event with a new decision holds back the later ones of its subject until the scheduler has its tasks.
+//    When a partition heals, many decisions arrive at once, and the steps of their events end in any order.
 // In a partition, each side has an owner and a task may run twice. roles/effects/ reduces its writes to one.
 
 import { KeyedLimiter } from '#lib/keyed-limiter.ts';
@@ -19,7 +21,7 @@ import type { Runtime } from '../ports/runtime.ts';
 import type { CommittedRecord } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import type { EventHistory } from '../replica/tables/event-history.ts';
-import { countEventRecords } from '../replica/tables/record-positions.ts';
+import { countEventRecords, listRecordPositions } from '../replica/tables/record-positions.ts';
 import { getRow, rangeRows } from '../replica/tables/rows.ts';
 import { AwaitedGenerals } from './awaited-generals.ts';
 import type { ClusterView } from './cluster-view.ts';
@@ -27,8 +29,8 @@ import { CommitPiggyback } from './commit-piggyback.ts';
 import type { EventWorker } from './event-worker.ts';
 import type { OpenEvent, OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
-import { PendingTakeovers } from './pending-takeovers.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
+import { UnscheduledEvents } from './unscheduled-events.ts';
 
 export interface EventFlowOptions {
   readonly self: PeerId;
@@ -64,7 +66,7 @@ export class EventFlow {
   readonly #decidedAhead = new Set<EventId>();
   /** Number of open events per subject, where the subject is known. */
   readonly #openBySubject = new Map<string, number>();
-  readonly #takenOver = new PendingTakeovers();
+  readonly #unscheduled = new UnscheduledEvents();
   #hasResumed = false;
   #openings = new Map<string, string>();
   #owners: readonly PeerId[] = [];
@@ -131,6 +133,7 @@ export class EventFlow {
       events.evict(event);
     } else {
       events.add(event, position, record);
+      if (record.type === 'distribution') this.#unscheduled.add(event, record.number);
       this.#enqueue(event);
     }
   }
@@ -216,6 +219,9 @@ export class EventFlow {
     if (getRow(tables, 'settled', id) !== undefined) return undefined;
     const open = this.#watch(id, countEventRecords(id, tables) <= (isDecided ? 2 : 1));
     this.#identify(open, subject);
+    const hasUnreadDecision =
+      !open.isComplete && listRecordPositions(id, tables, { types: ['distribution'] }).length > 0;
+    if (hasUnreadDecision && open.owner === this.#options.self) this.#unscheduled.add(open);
     return open;
   }
 
@@ -235,19 +241,19 @@ export class EventFlow {
   }
 
   #trackTakeover(event: OpenEvent): void {
-    if (event.owner === this.#options.self && this.#now() < event.actFrom) this.#takenOver.add(event);
+    if (event.owner === this.#options.self && this.#now() < event.actFrom) this.#unscheduled.add(event);
   }
 
-  #endTakeover(event: OpenEvent): void {
-    if (this.#takenOver.delete(event) && event.subject !== undefined) this.#parts.scheduler.retry(event.subject);
+  #endHold(event: OpenEvent): void {
+    if (this.#unscheduled.delete(event) && event.subject !== undefined) this.#parts.scheduler.retry(event.subject);
   }
 
   /**
-   * True while the scheduler may not know a task that goes first (W2): this node has not read all events that the
-   * subject had when it took it over, or has not woken an earlier event that waits for the general.
+   * True while the scheduler may not know a task that goes first (W2): an earlier event of the subject has not
+   * been read since its takeover or its last decision, or waits for the general and has not been woken.
    */
   isHeldBack(general: string, subject: string, number: number): boolean {
-    return this.#takenOver.has(subject) || this.#awaited.holdsBack(general, subject, number);
+    return this.#unscheduled.hasBefore(subject, number) || this.#awaited.holdsBack(general, subject, number);
   }
 
   /** A new event of a subject that was just taken over waits out the same grace period as the older ones (W2, W5). */
@@ -340,7 +346,7 @@ export class EventFlow {
       event.isQueued = false;
       this.#due.set(event.id, this.#now() + FAULT_RETRY_MS);
       this.#setWaits(event);
-      this.#endTakeover(event);
+      this.#endHold(event);
     } finally {
       event.isRunning = false;
       this.#inFlightEvents.delete(event);
@@ -372,7 +378,8 @@ export class EventFlow {
   /** Nothing more can be written about the event for now, and the scheduler knows its tasks. */
   #markIdle(event: OpenEvent, history: EventHistory): void {
     this.#registerWaits(event, history);
-    this.#endTakeover(event);
+    // Otherwise another step follows, because a decision may have arrived during this one.
+    if (!event.isQueued) this.#endHold(event);
   }
 
   #registerWaits(event: OpenEvent, history: EventHistory): void {
@@ -398,7 +405,7 @@ export class EventFlow {
     this.#due.clear(event.id);
     event.endings.clear();
     this.#parts.events.evict(event);
-    this.#endTakeover(event);
+    this.#endHold(event);
   }
 
   #close(event: OpenEvent): void {

@@ -147,6 +147,26 @@ function openBelowFalseFloors(): Schedule {
   };
 }
 
+/**
+ * Returns a schedule in which orc-eu, when a partition heals, is still writing its decision about one event when it
+ * receives the next one together with the decision of orc-us.
+ */
+function decidedDuringOwnDecision(seed: number): Schedule {
+  const delivery = { kind: 'issue_opened', subject: 'acme/app#1', to: 'agg-us' } as const;
+  return {
+    seed,
+    mode: 'swept',
+    nodes: NODES.map((node) => (node.name === 'gen-us' ? { ...node, offers: ['review-general'] } : node)),
+    deliveries: [
+      // While this event is open, a decision about the next one needs a commit of its own.
+      { ...delivery, id: 0, at: 19_000, kind: 'pr_created' },
+      { ...delivery, id: 1, at: 20_100 },
+      { ...delivery, id: 2, at: 22_000 },
+    ],
+    faults: [{ type: 'partition', at: 20_000, ms: 20_000, nodes: ['orc-eu', 'gen-eu'], way: 'both' }],
+  };
+}
+
 const STORIES: readonly { readonly id: string; readonly schedule: Schedule }[] = [
   {
     id: 'a restored general completes the tasks that it accepted after its backup',
@@ -236,6 +256,21 @@ for (const { id, fault, mostRequests } of AWAY) {
     assert.ok(refused > 0 && refused <= mostRequests, `${refused} requests`);
   });
 }
+
+test('simulator / regression / when a partition heals, the tasks of a subject keep their order (W2)', async () => {
+  // The seed decides which records share a commit. About three in four make the later event ready first.
+  for (const seed of [1, 2, 3, 4]) {
+    const { violations, trace } = await run(decidedDuringOwnDecision(seed));
+    assert.deepEqual(violations, []);
+    // The simulator excuses an offer that is sent in the millisecond in which its owner learns of an earlier task.
+    const done = trace.lines.filter(({ what }) => what.startsWith('writes done product-general'));
+    assert.deepEqual(
+      done.map(({ eventId }) => eventId),
+      ['github:event-1', 'github:event-2'],
+      `seed ${seed}`,
+    );
+  }
+});
 
 for (const { id, schedule } of STORIES) {
   test(`simulator / regression / ${id}`, async () => {
