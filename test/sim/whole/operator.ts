@@ -1,8 +1,5 @@
 import type { ConcernFacts } from '../../../operator/health/concerns/concern.ts';
-import {
-  checkPostponedTasks,
-  checkUnavailableServices,
-} from '../../../operator/health/concerns/work.ts';
+import { checkPostponedTasks, checkUnavailableServices } from '../../../operator/health/concerns/work.ts';
 import { DeadLetters } from '../../../operator/work/dead-letters.ts';
 import { listTasksAndReviews } from '../../../operator/work/task-list.ts';
 import { listWaitingTasks } from '../../../operator/work/waiting-work.ts';
