@@ -41,7 +41,7 @@ export type ReviewDefaults = () => readonly ReviewLayer[];
 
 export const NO_REVIEW_DEFAULTS: ReviewDefaults = () => [];
 
-export function listExclusions(layers: readonly ReviewLayer[]): string[] {
+function listExclusions(layers: readonly ReviewLayer[]): string[] {
   return layers.flatMap(({ values: { paths = [] } }) => paths.filter((pattern) => pattern.startsWith('!')));
 }
 

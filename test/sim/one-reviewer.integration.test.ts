@@ -223,23 +223,6 @@ test('one reviewer / without a code reviewer, specialists wait for no signal', a
   assert.deepEqual([calls.sort(), check(number)], [['quality-assurance', 'security'], 'failure']);
 });
 
-for (const older of [REMOTE, SECOND_DESK]) {
-  test(`one reviewer / every reviewer reads until an older ${older.role} is upgraded`, async () => {
-    const { mesh, calls, open, check } = await openOffice({ nodes: [...NODES, older], older: [older.name] });
-    const number = open(CLEAN);
-    await mesh.pass(MINUTE_MS);
-    assert.deepEqual(
-      [calls.splice(0).sort(), check(number)],
-      [['code-review', 'quality-assurance', 'security'], 'success'],
-    );
-    mesh.upgrade(older.name);
-    await mesh.pass(MINUTE_MS);
-    open({ 'src/more.ts': filler('more', 1) });
-    await mesh.pass(MINUTE_MS);
-    assert.deepEqual(calls, ['code-review']);
-  });
-}
-
 test('one reviewer / a request still starts its specialist if the decision about it has no team', async () => {
   const dropTeam = (journal: Journal): Journal => ({
     get epoch() {

@@ -7,7 +7,7 @@ import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 
 /** Any general may write this slot, and the publisher of reviews ignores it. */
-export const CHECK_SLOT = buildSlotId('settings');
+const CHECK_SLOT = buildSlotId('settings');
 
 /** What the effect record of a check remembers of it. */
 export interface WrittenCheck {

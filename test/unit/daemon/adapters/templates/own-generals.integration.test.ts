@@ -196,7 +196,7 @@ test('generals / own / templates may use every name that their general provides'
   const own = folderWith(t, {
     'developer-general/context.hbs': '{{repository}} {{task}}{{#each conventions}}{{this}}{{/each}}',
     'developer-general/prompt.hbs': '{{base}}{{#if review}}Answer it.{{/if}}',
-    'product-owner-general/context.hbs': '{{issue}} {{words}} {{manifest.title}}',
+    'product-owner-general/context.hbs': '{{issue}} {{manifest.title}}',
     'security-general/context.hbs': '{{payload}} {{event.severity}} \\{{as it stands}}',
     'security-general/prompt.hbs': '{{gone}}',
     'security-general/general.mjs': 'export const customizePrompt = () => "a module goes before a file"',
