@@ -24,4 +24,12 @@ export const CORRECTIONS: readonly Correction[] = [
     change: `errors: ${code}: removed`,
     because: 'Nothing throws it between supported versions, and records store codes as text.',
   })),
+  ...['developer-general/code', 'product-owner-general/issue'].map((templates) => ({
+    change: `generals: variables of ${templates}-*.hbs: no longer "words"`,
+    because: 'It was always empty. The changelog has the step.',
+  })),
+  ...['GET /v1/definitions', 'POST /v1/definitions/plan'].map((route) => ({
+    change: `routes: operator ${route}.200 application/json.nodes[].state: no longer older`,
+    because: 'Only a node that is now refused had this state.',
+  })),
 ];
