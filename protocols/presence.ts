@@ -76,6 +76,9 @@ export const CONSTANT_FLAGS = {
   readsKept: true,
 } as const;
 
+/** compat: 0.5.0 counts this entry of `writes` as a kind of effect, so a node without it would rank behind all of 0.5.0. */
+export const RANKING_WRITE = 'review-defaults';
+
 /**
  * Description of a node. While it runs, only its generals, defaults and polled repositories change. The logs keep the
  * cards of every release, so a field that a release did not write stays optional.

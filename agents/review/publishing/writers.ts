@@ -1,4 +1,5 @@
 import type { PeerId } from '#protocols/ids.ts';
+import { RANKING_WRITE } from '#protocols/presence.ts';
 import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
@@ -9,7 +10,8 @@ import type { Member } from '#roles/ports/mesh/roster.ts';
  * those, nodes with a model come first, because the publisher checks the findings.
  */
 export function rankReviewWriters(subject: string, members: readonly Member[]): readonly PeerId[] {
-  const countKinds = ({ card }: Member['presence']) => card.writes?.length ?? 0;
+  const countKinds = ({ card }: Member['presence']) =>
+    card.writes?.filter((kind) => kind !== RANKING_WRITE).length ?? 0;
   const eligible = members.filter(
     ({ live, presence }) =>
       live && !presence.draining && countKinds(presence) > 0 && hasForgeAccess(presence.card, subject),

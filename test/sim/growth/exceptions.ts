@@ -60,13 +60,7 @@ const EXCEPTIONS = {
     const isChecked = ({ evidence }: Outcome) => evidence.some(({ text }) => text === VERIFIED);
     const isLost = (loss.kind === 'blocked' || loss.text.endsWith(VERIFIED)) && isChecked(before) && !isChecked(after);
     const wasDown = before.publishers.some((name) => name === plan.down);
-    // compat: 0.5.0 announces one more kind of effect, so it publishes first.
-    return (
-      isLost &&
-      listNodes(plan).some(
-        (node) => after.publishers.includes(node.name) && !node.model && (wasDown || node.release !== 'current'),
-      )
-    );
+    return isLost && wasDown && listNodes(plan).some((node) => after.publishers.includes(node.name) && !node.model);
   },
 
   'the check requires a model for each reviewer': ({ loss, after, plan }) => {

@@ -1,4 +1,4 @@
-import { CONSTANT_FLAGS, type NodeCard } from '../../../protocols/presence.ts';
+import { CONSTANT_FLAGS, type NodeCard, RANKING_WRITE } from '../../../protocols/presence.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { Workspace, Workspaces } from '../../../roles/ports/code/workspace.ts';
 import { buildObject, createCluster } from '../../support/node-tools/cluster.ts';
@@ -14,7 +14,7 @@ export const POD_PREFIX = 'pod-of-';
 export function toNodeSpec(node: GrowthNode): NodeSpec {
   const { name, cluster, roles, credential, generals, release } = node;
   const isOlder = release !== 'current';
-  const writes = ['comment', 'review', 'check-run', ...(isOlder ? ['review-defaults'] : [])];
+  const writes = ['comment', 'review', 'check-run', RANKING_WRITE];
   const card: Partial<NodeCard> = {
     roles: [...roles],
     asksGitHub: credential === 'none' ? undefined : true,

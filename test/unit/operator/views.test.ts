@@ -66,5 +66,6 @@ test('operator / route views / keep the order, leave out what a rule does not na
     origin: 'default',
     source: 'built-in',
   });
-  for (const view of views) assert.deepEqual(RouteViewSchema.parse(view), view);
+  const counted = views.map((view) => ({ ...view, matched: 0, matchedSince: '2026-01-01T00:00:00.000Z' }));
+  for (const view of counted) assert.deepEqual(RouteViewSchema.parse(view), view);
 });
