@@ -58,11 +58,6 @@ export class Connections {
     this.#orgs = parts.orgs;
     this.#versions = parts.versions;
     parts.orgs?.onNamed((peer) => this.#admit(peer));
-    parts.versions?.onChange((peer) => {
-      if (!this.#versions?.isRefused(peer)) this.#admit(peer);
-      // A peer without a stored card is admitted before its version is known. Its next connection is not.
-      else if (this.isAdmitted(peer)) this.hangUp(peer, 'the version of the peer is too old');
-    });
   }
 
   /** Must be called before the node starts, or the first connections are missed. */
@@ -203,9 +198,15 @@ export class Connections {
     this.#admit(peer);
   }
 
+  /** Runs after identify, and after each presence of the peer. */
   #admit(peer: PeerId): void {
     const state = this.#peers.get(peer);
-    if (state === undefined || state.admitted || !state.identified || this.#versions?.isRefused(peer)) return;
+    if (this.#versions?.isRefused(peer)) {
+      // A peer without a stored card is admitted before its version is known. Its next connection is not.
+      if (state?.admitted) this.hangUp(peer, 'the version of the peer is too old');
+      return;
+    }
+    if (state === undefined || state.admitted || !state.identified) return;
     if (this.#orgs !== undefined && this.#orgs.getStatus(peer) !== 'own') return;
     state.admitted = true;
     this.#settle(peer, true);

@@ -22,26 +22,19 @@ const RUNNING_TTL_MS = MINUTE_MS;
 export class PeerVersions {
   readonly #parts: PeerVersionsParts;
   readonly #heard = new BoundedMap<PeerId, { readonly card: NodeCard; readonly at: number }>(MAX_PEERS);
-  readonly #listeners: ((peer: PeerId) => void)[] = [];
 
   constructor(parts: PeerVersionsParts) {
     this.#parts = parts;
-  }
-
-  /** Calls the listener when a peer turns out to be too old, or has been upgraded. */
-  onChange(listener: (peer: PeerId) => void): void {
-    this.#listeners.push(listener);
   }
 
   /** Records the card in a presence. */
   record(card: NodeCard): void {
     const { peer, name, version } = card;
     const { runtime } = this.#parts;
-    const [wasRefused, isFirst] = [this.isRefused(peer), !this.#heard.has(peer)];
+    const previous = this.#heard.get(peer)?.card;
     this.#heard.set(peer, { card, at: runtime.monotonic() });
-    if (isTooOld(card) && (isFirst || !wasRefused))
+    if (isTooOld(card) && previous?.version !== version)
       runtime.log.warn({ peer, name, version }, 'peer refused; its version is too old');
-    if (isTooOld(card) !== wasRefused) for (const listener of this.#listeners) listener(peer);
   }
 
   /** Until a peer's presence has arrived, its card in the logs decides. */
