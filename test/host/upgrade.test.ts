@@ -1,159 +1,218 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
-import { readFile, writeFile } from 'node:fs/promises';
-import { after, before, describe, it } from 'node:test';
-import { LLMock } from '@copilotkit/aimock';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { suite, test } from 'node:test';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
-import { MIXED_RELEASES, type Release } from '../../scripts/rigs/surface/releases.ts';
-import { ONE_OF_EACH, settledStory } from '../e2e/mesh.ts';
-import type { Webhook } from '../support/github.ts';
-import { type Sender, startSender } from '../support/sender.ts';
+import type { EventId } from '../../protocols/ids.ts';
+import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
+import { IssueStory } from '../e2e/issue-story.ts';
+import { isInChannel, type Post, type Version } from '../support/alerting/transcript.ts';
+import { APP } from '../support/github-lab/accounts.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { sameLogs, storiesAt } from '../torture/at-rest.ts';
-import { chanceOf } from '../torture/chance.ts';
-import { judge } from '../torture/judge.ts';
-import { Outside } from '../torture/outside.ts';
-import { type Build, PATIENT, prepareTwoBuilds, type TwoBuilds } from './two-builds.ts';
+import { sameLogs } from '../torture/at-rest.ts';
+import { alertOf } from './on-call.ts';
+import { COMMIT } from './two-builds.ts';
+import {
+  BUSY_REPOSITORY,
+  BUSY_TITLE,
+  FEATURES,
+  FINDING,
+  GENERAL,
+  startUpgradeScene,
+  type UpgradeScene,
+} from './upgrade-scene.ts';
 
-const GENERAL = 'general-purpose-general';
-const WAIT_MS = 60_000;
-const PAUSE_MS = 150;
-/** Events that must be acknowledged before the first upgrade and after each one. */
-const EVENTS = 5;
-/** Without a bound, a busy machine falls behind the sender, and each step waits for a longer queue than the last. */
-const MAX_BACKLOG = 20;
-/** More than are sent. */
-const WEBHOOKS_PER_ROLLOUT = 1_000;
+const WAIT_MS = 120_000;
 
-/** Going back in the same order gives the opposite mixes of builds. */
-const ORDER = ['aggregator', 'general', 'orchestrator'];
-const REPOSITORY = 'acme/app';
+/** Together, these orders give every mix of the two builds. */
+const ORDERS = [
+  ['general', 'aggregator', 'orchestrator'],
+  ['orchestrator', 'aggregator', 'general'],
+] as const;
 
-const FINDING = { severity: 'high', title: 'Orders fail', detail: 'The last release changed them.' };
-const ANSWER = { summary: 'Orders fail.', findings: [FINDING], recommendations: [], confidence: 0.9 };
+/** The release applies this set. Only a node that has read it may review a pull request. */
+const ROUTES_FILE = 'reviews:\n  paths: ["!private/**"]\n';
 
-// These nodes admit each other by one secret. Peer lists are in two-builds.test.ts.
-for (const release of MIXED_RELEASES) describe(`a mesh of ${release} while events flow`, () => upgradeFrom(release));
+const buildAlert = (namespace: string) => ({ ...alertOf('DatabaseDown', namespace), cluster: 'test' });
 
-function upgradeFrom(release: Release): void {
-  const model = new LLMock({ port: 0 });
-  const outside = new Outside(chanceOf(1));
-  const webhooks = issuesOf(REPOSITORY);
-  const acknowledged: string[] = [];
-  let mesh: DevMesh;
-  let builds: TwoBuilds;
-
-  before(async () => {
-    model.on({ userMessage: /./ }, { content: JSON.stringify(ANSWER) });
-    await Promise.all([model.start(), outside.listen()]);
-    await prepare();
-    await builds.startAll(...ORDER);
-  }, PATIENT);
-  after(() => builds?.end());
-  after(() => Promise.all([model.stop(), outside.close()]));
-
-  it('host / upgrade / node by node to this build: it goes on, and does each event once', () => rollOut('new'));
-
-  it('host / upgrade / and back, with the data that this build wrote', async () => {
-    await rollOut('old');
-    await mesh.stop();
-    for (const { dir } of mesh.nodes) {
-      const { code, stdout, stderr } = await builds.run('check', '--data-dir', nodeFilePaths(dir).data);
-      assert.equal(code, 0, stdout + stderr);
-    }
-  });
-
-  async function rollOut(build: Build): Promise<void> {
-    const sender = startSender({
-      url: mesh.url('aggregator'),
-      secret: mesh.secret,
-      webhooks: webhooks.splice(0, WEBHOOKS_PER_ROLLOUT),
-      pauseMs: PAUSE_MS,
-      isHeld: ({ length }) => acknowledged.length + length - outside.comments().length >= MAX_BACKLOG,
+// Concurrently, because an incident spends most of a minute waiting for further alerts.
+suite(`host / upgrade of a mesh of ${NEWEST_RELEASE}`, { concurrency: true, timeout: 900_000 }, () => {
+  for (const order of ORDERS) {
+    test(`in the order ${order.join(', ')}, nothing is lost or doubled`, async () => {
+      await using stack = new AsyncDisposableStack();
+      const scene = await startUpgradeScene(stack);
+      await upgradeInOrder(scene, order).catch((cause: unknown) => {
+        throw new Error(`the upgrade failed, with these posts in Slack:\n${scene.transcript.format()}`, { cause });
+      });
     });
-    try {
-      await goesOn(mesh, sender);
-      for (const name of ORDER) {
-        await builds.replace(name, build);
-        await goesOn(mesh, sender);
-      }
-    } finally {
-      await sender.stop();
-    }
-    acknowledged.push(...sender.acknowledged);
-    await assertOnce(acknowledged);
-    await assertWhole();
   }
+});
 
-  /** Prepares one node per role, with a configuration that both builds accept. */
-  async function prepare(): Promise<void> {
-    builds = await prepareTwoBuilds(release, {
-      nodes: ONE_OF_EACH.map((node) => (node.role === 'general' ? { ...node, generals: [GENERAL] } : node)),
-      env: {
-        OPENAI_API_KEY: 'test',
-        OPENAI_BASE_URL: `${model.url}/v1`,
-        OUTSIDE_TOKEN: outside.token,
-        MESH_SECRET: randomUUID(),
-      },
-      overrides: {
-        routing: { defaults: false },
-        routes: [{ name: 'all', generals: [GENERAL] }],
-        // The first release does not have `offline`.
-        effects: { comments: 'on', offline: undefined },
-        github: { baseUrl: outside.urlFor('general'), token: { env: 'OUTSIDE_TOKEN' }, throttle: false },
-      },
-    });
-    mesh = builds.mesh;
-    const seeds = mesh.nodes.map(({ meshPort }) => `127.0.0.1:${meshPort}`);
-    for (const node of mesh.nodes) {
-      const { config: file } = nodeFilePaths(node.dir);
-      const settings = { host: '127.0.0.1', port: node.meshPort, secret: { env: 'MESH_SECRET' }, join: seeds };
-      await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), mesh: settings }));
-    }
+async function upgradeInOrder(scene: UpgradeScene, [first, ...others]: (typeof ORDERS)[number]): Promise<void> {
+  const { acme, globex, lab, gate, alertmanager, transcript } = scene;
+  const { mesh } = acme;
+  const stories = FEATURES.map((name) => new IssueStory({ name, builder: 'developer' }, { lab, mesh }));
+  const alerts = [buildAlert('team-0'), buildAlert('team-1')] as const;
+  const startsAt = new Date();
+  const issues: number[] = [];
+  const questions: { readonly from: DevMesh; readonly eventId: EventId }[] = [];
+
+  // The release asks for two approvals, opens an incident, and works with its partner.
+  await applySet(scene);
+  await alertmanager.alert(alerts[0], { startsAt });
+  for (const state of ['opened', 'answered'] as const) {
+    for (const story of stories) await story.act(state);
+    for (const story of stories) await story.follows(state);
   }
+  const incident = await waitFor('the incident', () => listInChannel()[0], WAIT_MS);
+  await waitFor('its diagnosis', () => listReplies(/^triage-general/).length > 0, WAIT_MS);
+  await askBothWays();
+  await awaitAnswers();
 
-  /** Checks that all nodes have the same records, can read them, and report no problem. */
-  async function assertWhole(): Promise<void> {
-    // An event whose answer was lost may still be processed.
+  await upgradeUnderLoad(first);
+  await alertmanager.alert(alerts[1], { startsAt });
+  await approve(0);
+  await waitFor('the second alert in the incident', () => /1 other alert: 1 firing/.test(readIncident().text), WAIT_MS);
+
+  for (const name of others) await upgradeUnderLoad(name);
+  await waitFor('the diagnosis of the second alert', () => listReplies(/^triage-general/).length > 1, WAIT_MS);
+  assert.match(readIncident().title, /^Firing/);
+  for (const labels of alerts) await alertmanager.alert(labels, { startsAt, endsAt: new Date() });
+  await approve(1);
+  const hasEnded = () => listReplies(/^Resolved/).length > 0 && readIncident().title.startsWith('Resolved');
+  await waitFor('the end of the incident', hasEnded, WAIT_MS);
+
+  await assertOnce();
+  await assertWhole(scene);
+
+  async function assertOnce(): Promise<void> {
+    await lab.deliveries.idle();
     await waitFor('all events to end', async () => (await mesh.status('orchestrator')).events.open === 0, WAIT_MS);
-    const logs = await sameLogs(mesh);
-    assert.equal(new Set(Object.values(logs)).size, 1, JSON.stringify(logs));
-    for (const { name } of mesh.nodes) {
-      const { log, concerns: all } = await mesh.status(name);
-      // This mesh has a token and lists no webhook, which the first two releases do not mention.
-      const concerns = all.filter(
-        ({ problem }) => !/^the (sweep|check) for missed webhooks is (off|disabled)/.test(problem),
-      );
-      assert.deepEqual({ unreadable: log.unreadable, concerns }, { unreadable: 0, concerns: [] }, name);
+    for (const number of issues) assert.equal((await listAnswers(number)).length, 1, `#${number}`);
+    for (const story of stories) {
+      const { pulls, branches, onIssue } = await story.seen();
+      const count = (text: string) => onIssue.filter((body) => body.includes(text)).length;
+      const counts = [pulls.length, branches.length, count('/mindmesh ok '), count('Opened the draft pull request')];
+      assert.deepEqual(counts, [1, 1, 1, 1], onIssue.join('\n---\n'));
+    }
+    const inChannel = listInChannel().map(({ title, thread }) => [title, thread]);
+    assert.deepEqual(inChannel, [
+      ['Firing: DatabaseDown', undefined],
+      ['Resolved: DatabaseDown', incident.id],
+    ]);
+    assert.equal(listReplies(/^triage-general/).length, alerts.length);
+    const approvals = transcript.posts.filter(({ title }) => title.startsWith('Approval required'));
+    assert.equal(approvals.length, stories.length);
+    const lent = await globex.mesh.client('orchestrator').events({ limit: 1_000 });
+    assert.equal(lent.filter(({ kind }) => kind === 'issue_opened').length, issues.length, 'tasks of the partner');
+  }
+
+  /** Stops a node while the generals of both orgs are in a task, and opens issues while it stops, is down and starts. */
+  async function upgradeUnderLoad(name: string): Promise<void> {
+    const opened = Promise.withResolvers<void>();
+    gate.opened = opened.promise;
+    try {
+      await openIssue();
+      await waitFor('both generals to ask the model', () => gate.held === 2, WAIT_MS);
+      // A general finishes its tasks before it exits. Those of the other nodes run during the whole stop.
+      await Promise.all([acme.stop(name), openIssue().then(() => name === 'general' && opened.resolve())]);
+      await openIssue();
+    } finally {
+      opened.resolve();
+    }
+    acme.start(name, 'new');
+    await openIssue();
+    await mesh.waitUntilReady();
+    // GitHub redelivers a failed webhook only on request.
+    lab.deliveries.again();
+    await askBothWays();
+    await awaitAnswers();
+  }
+
+  async function openIssue(): Promise<void> {
+    const title = `${BUSY_TITLE} (${issues.length + 1})`;
+    issues.push(await lab.as('alice', BUSY_REPOSITORY).openIssue({ title, body: 'Since today.' }));
+    await lab.deliveries.idle();
+  }
+
+  async function askBothWays(): Promise<void> {
+    for (const [partner, from] of Object.entries({ globex: mesh, acme: globex.mesh })) {
+      const request = { question: `Is order ${questions.length} late?`, general: GENERAL, partner };
+      const ask = () => from.client('orchestrator').ask(request);
+      questions.push({ from, eventId: (await waitFor(`the general of ${partner}`, ask, WAIT_MS)).eventId });
     }
   }
 
-  /** @param deliveries all that were answered with 202 */
-  async function assertOnce(deliveries: readonly string[]): Promise<void> {
-    for (const delivery of deliveries) await settledStory(mesh, delivery, WAIT_MS);
-    const stories = await storiesAt(mesh, 'orchestrator', deliveries);
-    const verdict = judge({ acknowledged: deliveries, stories, comments: outside.comments(), effects: true });
-    assert.deepEqual(verdict, { lost: [], doubled: [], unwritten: [] });
-    for (const { eventId, tasks } of stories.values()) assert.equal(tasks.length, 1, eventId);
+  /** Waits until both orgs have answered every issue, and each has answered the questions of the other. */
+  async function awaitAnswers(): Promise<void> {
+    for (const number of issues) {
+      await waitFor(`the answer to #${number}`, async () => (await listAnswers(number)).length > 0, WAIT_MS);
+    }
+    const events = await mesh.client('orchestrator').events({ limit: 1_000 });
+    const opened = events.filter(({ kind, subject }) => kind === 'issue_opened' && subject.startsWith(BUSY_REPOSITORY));
+    assert.equal(opened.length, issues.length);
+    for (const { from, eventId } of [...opened.map((event) => ({ ...event, from: mesh })), ...questions]) {
+      const isAnswered = async () =>
+        (await from.client('orchestrator').explain(eventId)).tasks.some(({ result }) => result?.lentBy !== undefined);
+      await waitFor(`the partner to answer ${eventId}`, isAnswered, WAIT_MS);
+    }
+  }
+
+  /** Approves with the code that the release posted, and waits until the change is built and reviewed. */
+  async function approve(index: number): Promise<void> {
+    const story = stories[index] ?? assert.fail();
+    // The stories opened the first issues of their repository.
+    const number = index + 1;
+    const comments = await listOwnComments('acme/shop', number);
+    const [command] = /\/mindmesh ok \w+/.exec(comments.join()) ?? assert.fail('no code');
+    await lab.as('alice').comment(number, command);
+    await story.follows('approved');
+    await story.follows('built');
+  }
+
+  async function listOwnComments(repository: string, number: number): Promise<string[]> {
+    const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
+    const comments = await lab.as('alice', repository).all(route, { issue_number: number });
+    return comments.filter(({ user }) => Object(user).login === APP.login).map(({ body }) => String(body));
+  }
+
+  async function listAnswers(number: number): Promise<string[]> {
+    return (await listOwnComments(BUSY_REPOSITORY, number)).filter((body) => body.includes(FINDING.title));
+  }
+
+  function listInChannel(): Post[] {
+    return transcript.posts.filter((post) => isInChannel(post) && post.title.includes('DatabaseDown'));
+  }
+
+  function listReplies(title: RegExp): Post[] {
+    return transcript.posts.filter((post) => post.thread === incident.id && title.test(post.title));
+  }
+
+  function readIncident(): Version {
+    return incident.versions.at(-1) ?? incident;
   }
 }
 
-/** Returns the webhooks of both rollouts. Each is about another issue, because a general does not repeat itself. */
-function issuesOf(repository: string): Webhook[] {
-  return Array.from({ length: 2 * WEBHOOKS_PER_ROLLOUT }, (_, at) => ({
-    event: 'issues',
-    payload: {
-      action: 'opened',
-      issue: { number: at + 1, title: `Order ${at + 1} fails`, body: 'Since today.', user: { login: 'ann' } },
-      repository: { full_name: repository },
-    },
-  }));
+async function applySet({ acme: { mesh, dir, run } }: UpgradeScene): Promise<void> {
+  await mkdir(join(dir, 'generals'));
+  await writeFile(join(dir, 'generals/routes.yaml'), ROUTES_FILE);
+  const { code, stderr } = await run('apply', 'generals', '--socket', mesh.sockets.orchestrator ?? '');
+  assert.equal(code, 0, stderr);
 }
 
-/** Resolves once several new events were acknowledged, and the last one is done. */
-async function goesOn(mesh: DevMesh, { acknowledged }: Sender): Promise<void> {
-  const enough = acknowledged.length + EVENTS;
-  await waitFor('events to flow', () => acknowledged.length >= enough, WAIT_MS);
-  await settledStory(mesh, acknowledged.at(-1) ?? '', WAIT_MS);
+/** Checks that all nodes run this build with the applied set, have the same records, and report no problem. */
+async function assertWhole({ acme: { mesh, run }, alertmanager }: UpgradeScene): Promise<void> {
+  await alertmanager.stop();
+  const logs = await sameLogs(mesh);
+  assert.equal(new Set(Object.values(logs)).size, 1, JSON.stringify(logs));
+  for (const { name } of mesh.nodes) {
+    const { commit, definitions, log, concerns } = await mesh.status(name);
+    assert.deepEqual([commit, definitions?.version, log.unreadable, concerns], [COMMIT, 1, 0, []], name);
+  }
+  await mesh.stop();
+  for (const { dir } of mesh.nodes) {
+    const { code, stdout, stderr } = await run('check', '--data-dir', nodeFilePaths(dir).data);
+    assert.equal(code, 0, stdout + stderr);
+  }
 }
