@@ -1,10 +1,7 @@
 import { parseArgs } from 'node:util';
-import { RELEASES, type Release } from '../scripts/rigs/surface/releases.ts';
+import { NEWEST_RELEASE, type Release } from '../scripts/rigs/surface/releases.ts';
 import { VARIANTS, type Variant } from './ingest/ours.ts';
 import { InputError } from './reviews/input-error.ts';
-
-/** The nodes of earlier releases do not answer the messages of the bench. */
-const COMPARABLE = RELEASES.slice(RELEASES.indexOf('17d5b54b'));
 
 /** All command-line options; each case uses those that apply to it. */
 export interface BenchOptions {
@@ -48,8 +45,8 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
-  --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, ingest, latency: also runs this release
-                              (${COMPARABLE.join(', ')})
+  --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, ingest, latency: also runs the newest
+                              release, ${NEWEST_RELEASE}
   --profile DIR               agents, backlog, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --nodes N                   fan-out, default 30
@@ -138,7 +135,6 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
 }
 
 export function parseRelease(text: string): Release {
-  const release = COMPARABLE.find((each) => each === text);
-  if (release === undefined) throw new InputError(`--against takes one of: ${COMPARABLE.join(', ')}`);
-  return release;
+  if (text !== NEWEST_RELEASE) throw new InputError(`--against takes the newest release, ${NEWEST_RELEASE}`);
+  return text;
 }

@@ -3,7 +3,7 @@ on:
   schedule: [{ cron: '17 2 * * *' }]
   workflow_dispatch:
     inputs:
-      suites: { type: string, description: 'arguments of .ci/full, such as --since v0.4.0; empty for all suites' }
+      suites: { type: string, description: 'arguments of .ci/full, such as --since main; empty for all suites' }
   workflow_call:
     inputs:
       suites: { type: string }

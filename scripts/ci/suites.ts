@@ -211,7 +211,7 @@ const TABLE = {
     tools: ['bwrap', 'curl', 'go', 'python3', 'rsync', '/usr/lib/python3/dist-packages/pip'],
   },
   releases: {
-    about: 'mixed meshes with the oldest and the newest release; upgrades; checkpoints of the releases',
+    about: 'mixed meshes and rolling upgrades with the previous release; work that each release began',
     minutes: 4,
     isForRelease: true,
     paths: [
@@ -222,8 +222,8 @@ const TABLE = {
       'roles/general/workflow/',
       'scripts/rigs/surface/',
     ],
-    tests: inHost('upgrade', 'checkpoints/downgrade.', 'two-builds', 'asking', 'load-balancer'),
-    tools: ['bwrap', 'chromium', 'mkfs.ext4', 'prometheus-alertmanager'],
+    tests: inHost('upgrade', 'two-builds', 'asking', 'load-balancer'),
+    tools: ['bwrap', 'chromium', 'prometheus-alertmanager'],
   },
   year: {
     about: 'a mesh that nobody attends for a year; real processes at later dates',

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
+import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { type Mind, type ModelServer, startModelServer } from '../support/model-servers/model-server.ts';
 import { openAi } from '../support/model-servers/openai.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -21,10 +22,9 @@ const NODES = [
   node('old-orchestrator', 'orchestrator', 'us'),
   node('us', 'general', 'us'),
   node('eu', 'general', 'eu'),
-  node('old-general', 'general', 'ap'),
 ];
 
-describe('generals of this build that ask each other, beside an orchestrator and a general of b05bbc6', () => {
+describe(`a general of this build asks one of ${NEWEST_RELEASE}, with an orchestrator of each`, () => {
   let mesh: DevMesh;
   let builds: TwoBuilds;
   let server: ModelServer;
@@ -43,9 +43,13 @@ describe('generals of this build that ask each other, beside an orchestrator and
   before(async () => {
     server = await startModelServer(openAi, mind);
     const env = { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: server.url };
-    builds = await prepareTwoBuilds('b05bbc6', { nodes: NODES, env, overrides: { model: { name: 'gpt-5.6-luna' } } });
+    builds = await prepareTwoBuilds(NEWEST_RELEASE, {
+      nodes: NODES,
+      env,
+      overrides: { model: { name: 'gpt-5.6-luna' } },
+    });
     mesh = builds.mesh;
-    await builds.startAll('old-orchestrator', 'old-general');
+    await builds.startAll('old-orchestrator', 'eu');
   }, PATIENT);
   after(() => builds?.end());
   after(() => server?.close());
@@ -67,21 +71,13 @@ describe('generals of this build that ask each other, beside an orchestrator and
     assert.match(explained.stdout, /total: \d+ tokens/);
   });
 
-  it('host / asking / the older build owns no question, answers none, and stays ready', async () => {
-    const refused = await run('ask', 'and here?', '--cluster', 'ap');
-    assert.equal(refused.code, 3);
-    assert.match(refused.stderr, /triage-general in ap cannot be asked, because its nodes run an older version/);
-    const client = mesh.client('orchestrator');
-    // By hash, half of them would belong to the older orchestrator.
-    const asked = await Promise.all([1, 2, 3, 4, 5, 6].map((n) => client.ask({ question: `${n}?`, clusters: ['eu'] })));
-    for (const { eventId } of asked) {
-      const { distributedBy, settled } = await waitForEnd(eventId);
-      assert.deepEqual([distributedBy, settled?.outcome], [mesh.node('orchestrator').peer, 'done']);
+  it('host / asking / the generals of both builds answer the questions that either build accepts', async () => {
+    for (const name of ['orchestrator', 'old-orchestrator']) {
+      for (const cluster of ['us', 'eu']) {
+        const { eventId } = await mesh.client(name).ask({ question: `${name} to ${cluster}?`, clusters: [cluster] });
+        assert.equal((await waitForEnd(eventId)).settled?.outcome, 'done', `${name} to ${cluster}`);
+      }
     }
-    assert.ok(
-      server.requests.every(({ body }) => !/in (cluster ap|the cluster \\"ap\\")\./.test(JSON.stringify(body))),
-    );
-    for (const name of ['old-orchestrator', 'old-general']) assert.equal((await mesh.status(name)).ready, true, name);
   });
 
   it('host / asking / after kill -9 of the waiting parent and of the orchestrator, one child has answered it', async () => {

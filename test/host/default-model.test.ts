@@ -12,7 +12,7 @@ const timeout = 1_200_000;
 
 const AGENTS = [
   { id: 'pi', agent: 'pi', install: installAgents },
-  { id: 'pi of an earlier image', agent: 'pi', install: installFormerPi },
+  { id: 'pi under its former package name', agent: 'pi', install: installFormerPi },
   { id: 'opencode', agent: 'opencode', install: installOtherAgents },
   { id: 'qwen', agent: 'qwen', install: installOtherAgents },
 ];

@@ -5,16 +5,13 @@ import { pipeline } from 'node:stream';
 import { type TestContext, test } from 'node:test';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import type { DevNode } from '../../daemon/commands/dev/plan.ts';
-import type { Release } from '../../scripts/rigs/surface/releases.ts';
+import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { openBrowser } from '../support/browser.ts';
 import { exampleWebhooks, postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
 import { prepareTwoBuilds } from './two-builds.ts';
-
-/** The last release whose nodes do not share sign-ins. */
-const OLD_RELEASE: Release = '17d5b54b';
 
 const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
   const role = name === 'aggregator' ? name : 'orchestrator';
@@ -23,7 +20,7 @@ const NODES = ['first', 'second', 'old', 'aggregator'].map((name): DevNode => {
 
 /** Every event becomes a dead letter, because no node offers its general. */
 async function startMesh(t: TestContext): Promise<DevMesh> {
-  const { mesh, startAll, end } = await prepareTwoBuilds(OLD_RELEASE, {
+  const { mesh, startAll, end } = await prepareTwoBuilds(NEWEST_RELEASE, {
     nodes: NODES,
     overrides: {
       routing: { defaults: false, waitingDeadline: '2s' },
@@ -83,10 +80,10 @@ test('host / load balancer / a person signs in, applies a remedy and stays signe
   await view.checkAccess();
   view.checkProblems();
 
-  const old = await mesh.status('old');
-  assert.doesNotMatch(JSON.stringify(old.concerns), /cannot read|sign-in/);
-  assert.equal(old.log.unreadable, 0);
-  await waitFor('the release is ready', async () => (await fetch(`${mesh.url('old')}/ready`)).ok);
+  // A browser sends the cookie to every port of the host.
+  const atRelease = await view.page.request.get(`${mesh.url('old')}/v1/status`);
+  assert.equal(atRelease.status(), 200, 'a node of the newest release accepts the sign-in');
+  assert.equal((await fetch(atRelease.url())).status, 401);
 
   backends.pop();
   await mesh.kill('first');

@@ -9,12 +9,10 @@ import { nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import type { MeshError } from '../../protocols/errors.ts';
 import { buildEventId, type EventId } from '../../protocols/ids.ts';
 import { ROLES } from '../../protocols/names.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { testMesh } from '../e2e/mesh.ts';
 import { postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { needRoot, runTool } from './need.ts';
-import { LAUNCHER } from './two-builds.ts';
 
 export const HEALTHY = 'healthy';
 export const TROUBLED = 'troubled';
@@ -22,7 +20,7 @@ export const TROUBLED = 'troubled';
 const GENERAL = 'metrics-general';
 const ANSWER = { summary: 'Read.', findings: [], recommendations: [], confidence: 0.9 };
 const TAKEOVER_MS = 180_000;
-/** Includes building the daemons. */
+/** Includes building the daemon. */
 export const STORY_MS = 600_000;
 
 /** Prepares two nodes with all roles, and a model that answers only while `hold` is resolved. */
@@ -34,12 +32,7 @@ export async function prepareTwoNodes(t: TestContext, cleanUp = async (_mesh: De
     nodes: [HEALTHY, TROUBLED].map((name) => {
       return { name, role: 'aggregator', cluster: 'test', region: 'test', generals: [], preferredPort: 0 };
     }),
-    launcher: LAUNCHER,
-    env: {
-      OPENAI_API_KEY: 'key',
-      OPENAI_BASE_URL: `${model.server.url}/v1`,
-      MINDMESH_BUILD: (await releasedDaemon()).args[0] ?? '',
-    },
+    env: { OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.server.url}/v1` },
     overrides: {
       node: { roles: ROLES },
       http: { orchestrator: { port: 0 }, general: { port: 0 }, dashboard: { port: 0 } },
@@ -115,13 +108,10 @@ export async function prepareFreezing(t: TestContext) {
   };
 }
 
-/**
- * Freezes the file system of a node that owns subjects and runs tasks, and thaws it when the other has done them.
- * @param build of the healthy node. Default: this one
- */
-export async function freezeBusyNode(t: TestContext, build?: string): Promise<void> {
+/** Freezes the file system of a node that owns subjects and runs tasks, and thaws it when the other has done them. */
+export async function freezeBusyNode(t: TestContext): Promise<void> {
   const { mesh, model, freeze, thaw } = await prepareFreezing(t);
-  mesh.start(HEALTHY, build === undefined ? {} : { MINDMESH_BUILD: build });
+  mesh.start(HEALTHY);
   const { pid } = mesh.start(TROUBLED);
   await mesh.waitUntilReady();
   const held = Promise.withResolvers<void>();

@@ -7,7 +7,7 @@ import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { type DevNode, nodeFilePaths, type PlannedNode } from '../../daemon/commands/dev/plan.ts';
 import type { ExplainView } from '../../protocols/api/operator.ts';
 import { buildEventId } from '../../protocols/ids.ts';
-import { MIXED_RELEASES } from '../../scripts/rigs/surface/releases.ts';
+import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { exampleWebhooks, postWebhook, signatureOf, type Webhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { type Build, PATIENT, prepareTwoBuilds, type TwoBuilds } from './two-builds.ts';
@@ -35,19 +35,19 @@ function node(build: Build, role: DevNode['role']): DevNode {
   return { name: build, role, cluster: build, region: 'test', generals: [], preferredPort: 0 };
 }
 
-const MESHES = MIXED_RELEASES.flatMap((release) => [
-  { release, aggregator: 'old', orchestrator: 'new' } as const,
-  { release, aggregator: 'new', orchestrator: 'old' } as const,
-]);
+const MESHES = [
+  { aggregator: 'old', orchestrator: 'new' },
+  { aggregator: 'new', orchestrator: 'old' },
+] as const;
 
 // The upgrade of such a node is in upgrade.test.ts.
-for (const { release, aggregator, orchestrator } of MESHES) {
-  describe(`${release} and this build: an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
+for (const { aggregator, orchestrator } of MESHES) {
+  describe(`${NEWEST_RELEASE} and this build: an aggregator of the ${aggregator} build, an orchestrator of the ${orchestrator} one, and a general of each`, () => {
     let mesh: DevMesh;
     let builds: TwoBuilds;
 
     before(async () => {
-      builds = await prepareTwoBuilds(release, {
+      builds = await prepareTwoBuilds(NEWEST_RELEASE, {
         nodes: [node(aggregator, 'aggregator'), node(orchestrator, 'orchestrator')],
         overrides: {
           http: { general: { port: 0 } },
@@ -76,21 +76,19 @@ for (const { release, aggregator, orchestrator } of MESHES) {
       }
     });
 
-    if (aggregator === 'new') {
-      it('host / two builds / the old node reads an event of Gitea', async () => {
-        const repository = { id: 1, full_name: 'acme/app', html_url: 'https://git.example.com/acme/app' };
-        const body = JSON.stringify({ action: 'opened', issue: { number: 1, user: { login: 'ann' } }, repository });
-        const headers = {
-          'content-type': 'application/json',
-          'x-gitea-event': 'issues',
-          'x-gitea-delivery': '1',
-          'x-gitea-signature': signatureOf(mesh.secret, body),
-        };
-        await fetch(`${mesh.url(aggregator)}/webhook/gitea`, { method: 'POST', headers, body });
-        const [story] = await tellAll(['gitea:1']);
-        assert.equal(story?.subject, 'git.example.com/acme/app#1');
-      });
-    }
+    it('host / two builds / both builds read an event of Gitea', async () => {
+      const repository = { id: 1, full_name: 'acme/app', html_url: 'https://git.example.com/acme/app' };
+      const body = JSON.stringify({ action: 'opened', issue: { number: 1, user: { login: 'ann' } }, repository });
+      const headers = {
+        'content-type': 'application/json',
+        'x-gitea-event': 'issues',
+        'x-gitea-delivery': '1',
+        'x-gitea-signature': signatureOf(mesh.secret, body),
+      };
+      await fetch(`${mesh.url(aggregator)}/webhook/gitea`, { method: 'POST', headers, body });
+      const [story] = await tellAll(['gitea:1']);
+      assert.equal(story?.subject, 'git.example.com/acme/app#1');
+    });
 
     /** @returns the accepted events */
     async function send(webhooks: readonly Webhook[]): Promise<string[]> {
@@ -133,30 +131,16 @@ for (const { release, aggregator, orchestrator } of MESHES) {
   });
 }
 
-/** Adds the role of a general, and Gitea's webhook to a new aggregator: the first two releases refuse its key. */
-async function completeConfig({ name, role, dir }: PlannedNode): Promise<void> {
+/** Adds the role of a general, and Gitea's webhook to the aggregator. */
+async function completeConfig({ role, dir }: PlannedNode): Promise<void> {
   const { config: file } = nodeFilePaths(dir);
   const config = parse(await readFile(file, 'utf8'));
   config.node.roles.push('general');
-  if (name === 'new' && role === 'aggregator') config.ingest.gitea = { secrets: config.ingest.github.secrets };
+  if (role === 'aggregator') config.ingest.gitea = { secrets: config.ingest.github.secrets };
   await writeFile(file, JSON.stringify(config));
 }
 
-/** Removes what only the queried node knows, and what a release does not read. */
-function factsOf({ owner: _, reviewedFor: _new, capabilities: _cards, settled, tasks, ...story }: ExplainView): object {
-  return {
-    ...story,
-    settled: settled && { at: settled.at, outcome: settled.outcome },
-    tasks: tasks.map(({ doneBy: _by, needs: _needs, otherNodes: _others, ...task }) => ({
-      ...task,
-      offers: [],
-      result: knownOf(task.result),
-    })),
-  };
-}
-
-function knownOf(result: ExplainView['tasks'][number]['result']): object | undefined {
-  if (result === undefined) return undefined;
-  const { review: _review, leftOut: _leftOut, notes: _notes, read: _read, ...known } = result;
-  return known;
+/** Removes what only the queried node knows. */
+function factsOf({ owner: _owner, tasks, ...story }: ExplainView): object {
+  return { ...story, tasks: tasks.map((task) => ({ ...task, offers: [] })) };
 }

@@ -9,20 +9,23 @@ import type { Release } from '../../scripts/rigs/surface/releases.ts';
 import { type TestMeshOptions, testMesh } from '../e2e/mesh.ts';
 
 /** Starts the build in the variable MINDMESH_BUILD. */
-export const LAUNCHER = {
+const LAUNCHER = {
   command: process.execPath,
   args: [resolve(import.meta.dirname, '../surface/either-build.js')],
 };
 /** Both daemons may have to be built first. */
 export const PATIENT = { timeout: 500_000 };
-/** Cards then have a field that the first two releases do not know. */
-const COMMIT = '1a2b3c4';
+/** Tells this build from the release in `mindmesh status`. */
+export const COMMIT = '1a2b3c4';
 
 /** `old` is the release, and `new` is this build. */
 export type Build = 'old' | 'new';
 export type TwoBuilds = Awaited<ReturnType<typeof prepareTwoBuilds>>;
 
-/** Prepares a mesh whose nodes can each run a release or this build. By default, it requires no credentials. */
+/**
+ * Prepares a mesh whose nodes can each run a release or this build. Only the newest release works beside this build.
+ * By default, the mesh requires no credentials.
+ */
 export async function prepareTwoBuilds(release: Release, options: TestMeshOptions) {
   const [[old = ''], [current = '']] = [(await daemonOfRelease(release)).args, (await releasedDaemon(COMMIT)).args];
   const { mesh, dir, end } = await testMesh({ withoutCredentials: true, ...options, launcher: LAUNCHER });

@@ -27,8 +27,6 @@ model.onMessage(/[\s\S]*/, { content: JSON.stringify(ANSWER) });
 await model.start();
 const relays = { github: new TimedRelay(lab.url), model: new TimedRelay(new URL(model.url).origin) };
 const urls = { github: await relays.github.listen(), model: await relays.model.listen() };
-// Release 17d5b54b posts no inline comment for a private member, and would so have one webhook less to process.
-lab.memberships.publicize('alice');
 const author = lab.as('alice');
 let hook: TimedRelay | undefined;
 let pulls = 0;

@@ -32,7 +32,7 @@ const OTHER_AGENTS: AgentSet = {
   setups: ['opencode-ai/postinstall.mjs'],
 };
 
-/** compat: 0.1.0, whose agent image has pi under its former package name. */
+/** The manual also supports pi under its former package name. */
 const FORMER_PI: AgentSet = { kind: 'former-pi', packages: { '@mariozechner/pi-coding-agent': '0.73.1' }, setups: [] };
 
 /** Timeout for an unresponsive registry. */

@@ -6,21 +6,15 @@ import { runProgram } from '../../shared/run-program.ts';
 import { checkOut } from './checkout.ts';
 import type { Release } from './releases.ts';
 
-/** The first release with a chart and a bootstrap script. */
-export const INSTALLED_RELEASE: Release = 'b05bbc6';
-export const RELEASED_IMAGE = imageOf(INSTALLED_RELEASE);
-
-/** Up to 0.3.0, the build scripts lie directly in `scripts/`. */
 const BUILD_CHART = `
-import { copyFileSync, existsSync } from 'node:fs';
+import { copyFileSync } from 'node:fs';
 import packageJson from './package.json' with { type: 'json' };
-const scripts = existsSync('scripts/build/packages') ? './scripts/build' : './scripts';
-const { writeChart } = await import(scripts + '/packages/kubernetes.ts');
+import { writeChart } from './scripts/build/packages/kubernetes.ts';
 const [folder, image] = process.argv.slice(1);
 writeChart(folder + '/chart.tgz', packageJson.version, image);`;
 
 const BUILD_INSTALL = `${BUILD_CHART}
-const { daemonImage } = await import(scripts + '/images/daemon-image.ts');
+const { daemonImage } = await import('./scripts/build/images/daemon-image.ts');
 copyFileSync(await daemonImage(image), folder + '/image.tar');`;
 
 /** Returns the name of a release's image, in its archive and in its chart. */
@@ -29,7 +23,7 @@ export function imageOf(release: Release): string {
 }
 
 /** Returns a directory with `chart.tgz` and `image.tar` of a release, built by its own scripts. */
-export function releasedInstall(release: Release = INSTALLED_RELEASE): Promise<string> {
+export function releasedInstall(release: Release): Promise<string> {
   return build('released-install', release, BUILD_INSTALL);
 }
 

@@ -17,12 +17,6 @@ export const RELEASES = [
 
 export type Release = (typeof RELEASES)[number];
 
-/**
- * The releases that run in a whole mesh with this build. That takes minutes for each, and the recorded surface already
- * compares the frames and records of those in between.
- */
-export const MIXED_RELEASES: readonly Release[] = [RELEASES[0], NEWEST_RELEASE];
-
 /** Returns the directory with the recorded surface and data directory of a release. */
 export function goldenOf(release: Release): string {
   return resolve(import.meta.dirname, '../../../test/golden/surface', release);

@@ -1,5 +1,5 @@
 // Also runs in the checkout of a release, so it imports values only from files that the release has too.
-import { existsSync } from 'node:fs';
+import { loadTemplates } from '../../../daemon/adapters/templates/templates.ts';
 import type { MeshEvent } from '../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
@@ -13,12 +13,6 @@ import { MemoryForge } from '../../fakes/memory-forge.ts';
 import { replyEvent } from '../../fakes/replies.ts';
 import { ANSWER, type Said } from '../../fakes/scripted-model.ts';
 import { BRANCH, begun, offered, PLAN, withWorld } from '../developer-world.ts';
-
-// compat: 0.3.0 has no directory `adapters`.
-const ADAPTERS = existsSync(new URL('../../../daemon/adapters', import.meta.url)) ? 'daemon/adapters' : 'daemon';
-const { loadTemplates }: typeof import('../../../daemon/adapters/templates/templates.ts') = await import(
-  `../../../${ADAPTERS}/templates/templates.ts`
-);
 
 /** A node that has not started yet, and the forge around it. */
 export interface TaskWorld {
@@ -34,8 +28,6 @@ export interface TaskWorld {
 export interface ScriptedTask {
   /** The model's replies, in order. */
   readonly turns: readonly Said[];
-  /** Answers that finish the task without a tool call, one for each form. */
-  readonly answers: readonly unknown[];
   /** Matches the summary of the task's result, followed by what it has published. */
   readonly outcome: RegExp;
   inWorld<T>(model: Model, body: (world: TaskWorld) => Promise<T>): Promise<T>;
@@ -84,11 +76,6 @@ const MEAN_TEST =
   "import assert from 'node:assert';\nimport { test } from 'node:test';\nimport { mean } from './mean.js';\n\ntest('mean', () => assert.equal(mean([1, 2, 6]), 3));\n";
 const FINISHED = { files: [], tests: [], remove: [], commitMessage: 'Add the mean', notes: '', confidence: 0.9 };
 const FIX = { search: 'a + b)', replace: 'a + b) / all.length' };
-const WHOLE = {
-  ...FINISHED,
-  files: [{ path: 'mean.js', code: MEAN.replace(FIX.search, FIX.replace), edits: [] }],
-  tests: [{ path: 'mean.test.js', code: MEAN_TEST, edits: [] }],
-};
 /** Without a test script, so that the tests start without npm. */
 const PROJECT = {
   ...FILES,
@@ -114,13 +101,11 @@ async function developing<T>(model: Model, body: (world: TaskWorld) => Promise<T
 export const TASKS: Readonly<Record<string, ScriptedTask>> = {
   review: {
     turns: [...READS, ANSWER],
-    answers: [ANSWER],
     outcome: /^It was read\./,
     inWorld: commenting(SECURITY, () => ({ event: pullRequestEvent(), forge: createForge() })),
   },
   'product owner': {
     turns: [...READS, { value: UNCLEAR }],
-    answers: [UNCLEAR],
     outcome: /1\. Which limit\?/,
     inWorld: commenting('product-owner-general', () => {
       const issues = new IssueWorld();
@@ -130,7 +115,6 @@ export const TASKS: Readonly<Record<string, ScriptedTask>> = {
   },
   conversation: {
     turns: [...READS, { value: REPLY }],
-    answers: [REPLY],
     outcome: /\n"The limit is safe\./,
     inWorld: commenting(SECURITY, () => ({
       event: replyEvent('/mindmesh ask Is the limit safe?', { kind: 'pr_commented' }, {}),
@@ -151,7 +135,6 @@ export const TASKS: Readonly<Record<string, ScriptedTask>> = {
       call(['edit_file', { path: 'mean.js', edits: [FIX] }]),
       { value: FINISHED },
     ],
-    answers: [PLAN, WHOLE],
     outcome: /These tests pass[\s\S]*\+export const mean = .* \/ all\.length;\n[\s\S]*\+test\('mean'/,
     inWorld: developing,
   },

@@ -3,20 +3,18 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, type TestContext, test } from 'node:test';
 import { parse } from 'yaml';
 import { installGitLabCiLocal } from '../../../scripts/rigs/ci-runners/install.ts';
 import { installReviewdog } from '../../../scripts/rigs/reviewdog/install.ts';
-import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
-import { blocksOf, fillIn, readExamples, readPage } from '../../journeys/manual.ts';
+import { fillIn, readExamples, readPage } from '../../journeys/manual.ts';
 import { needTool } from '../need.ts';
 import { startOfflineRig, toFlags, type Variables } from './offline.ts';
 import { BUILD, createRelease, type Release, serveRelease, TAG } from './release-site.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../..');
 const PAGE = 'docs/review-in-ci.md';
 const [CODE_QUALITY = ''] = readExamples(PAGE, '## GitLab Code Quality').yaml;
 const FIXED = { ...DEFECT, detail: 'It converts types.\n/merge', endLine: 2, replacement: '  return a === b;' };
@@ -154,13 +152,6 @@ test(
     const second = await runner.run({ ref, variables: runner.withoutPackages });
     assert.deepEqual(second.readReport(), REPORT, second.log);
     assert.equal(runner.site.downloads, 0);
-
-    // compat: 0.2.0, whose recipe users have copied.
-    const page = runProgram('git', ['-c', `safe.directory=${ROOT}`, 'show', `78c75dc7:${PAGE}`], { cwd: ROOT });
-    const recipe = blocksOf(page, 'yaml').find((block) => block.includes('-o codequality'));
-    const jobs = fillIn(recipe, { '/tmp/mindmesh': join(runner.home, 'mindmesh') });
-    const released = await runner.run({ jobs, ref, variables: runner.withoutPackages, slot: 'b' });
-    assert.deepEqual(released.readReport(), REPORT, released.log);
   },
 );
 

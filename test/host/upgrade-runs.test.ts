@@ -15,7 +15,7 @@ const WAIT_MS = 90_000;
 const MARK = `56${process.pid}.5`;
 const FILE = '.taskmaster/docs/task-1/task.md';
 
-test('host / two builds / a run that 59284aba has stranded continues after the upgrade', PATIENT, async (t) => {
+test('host / upgrade / a run that 59284aba has stranded continues', PATIENT, async (t) => {
   needTool('bwrap');
   const dir = await mkdtemp('/var/tmp/mindmesh-runs-');
   await chmod(dir, 0o711);
@@ -26,7 +26,7 @@ test('host / two builds / a run that 59284aba has stranded continues after the u
   const bare = makeBareRepository(dir, 'acme/platform', {
     '.taskmaster/tasks/tasks.json': '{"master":{"tasks":[]}}',
   });
-  const { mesh, start, startAll, end } = await prepareTwoBuilds('59284aba', {
+  const { mesh, startAll, end } = await prepareTwoBuilds('59284aba', {
     withoutCredentials: false,
     env: { PATH: `${dir}:${process.env.PATH}` },
     overrides: { model: { baseUrl: `${git.url}/no-model`, name: 'opus' }, jobs: { agent: 'test-agent' } },
@@ -36,11 +36,6 @@ test('host / two builds / a run that 59284aba has stranded continues after the u
     await git.close();
     await rm(dir, { recursive: true, force: true });
   });
-  const upgrade = async (name: string) => {
-    await mesh.kill(name);
-    start(name, 'new');
-    await mesh.waitUntilReady();
-  };
   const listProblems = async (name: string) =>
     (await mesh.status(name)).concerns.filter(({ about }) => about === 'runs' || about === 'log');
   await startAll('aggregator', 'orchestrator', 'general');
@@ -56,14 +51,10 @@ test('host / two builds / a run that 59284aba has stranded continues after the u
   const { log } = nodeFilePaths(mesh.node('orchestrator').dir);
   await waitFor('the run to strand', async () => (await readFile(log, 'utf8')).includes('"step":"repeat"'), WAIT_MS);
 
-  await upgrade('orchestrator');
-  const { fix } = await waitFor('a warning', async () => (await listProblems('orchestrator'))[0], WAIT_MS);
-  assert.match(fix, /upgrade/);
-
-  await upgrade('general');
+  await Promise.all(mesh.nodes.map(({ name }) => mesh.kill(name)));
+  await startAll();
   await waitFor('the event to settle', async () => (await mesh.client('aggregator').explain(id)).settled, WAIT_MS);
   assert.equal(execFileSync('git', ['-C', bare, 'show', `${branch}:${FILE}`], { encoding: 'utf8' }), 'Done.\n');
-  // The aggregator is still of the release.
   for (const name of ['orchestrator', 'aggregator']) {
     const runs = await mesh.client(name).runs({ all: true });
     assert.deepEqual(
