@@ -39,7 +39,7 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
     fetchBuildPackages,
   ],
   releases: RELEASES.map((release) => () => daemonOfRelease(release)),
-  year: [() => daemonOfRelease('59284aba')],
+  year: [() => daemonOfRelease('59284aba'), () => daemonOfRelease(NEWEST_RELEASE)],
   tailnet: [tailnetPrograms],
 };
 

@@ -1,4 +1,5 @@
-// Real processes of this version and of 59284aba, started at later dates. The root keys are offline.
+// Real processes of this version and of the previous one, started at later dates. The root keys are offline.
+
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cp } from 'node:fs/promises';
@@ -9,13 +10,16 @@ import type { PeerView, StatusView } from '../../protocols/api/operator.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
+import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { HOOK_SECRET, OrgNode } from '../e2e/org-node.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { startServices } from './services.ts';
 import { shift } from './shifted-date.ts';
 
 const WAIT_MS = 100_000;
-const [CURRENT, RELEASED] = [await releasedDaemon(), await daemonOfRelease('59284aba')];
+const [CURRENT, RELEASED] = [await releasedDaemon(), await daemonOfRelease(NEWEST_RELEASE)];
+/** It founds an org with a single certificate for 90 days. */
+const EARLY = await daemonOfRelease('59284aba');
 type Build = typeof CURRENT;
 
 const stops = new Map<OrgNode, () => Promise<unknown>>();
@@ -71,7 +75,7 @@ async function prepareOrg(org: string, founder: Build) {
   return { ...services, org, founder, ops, general, key: await manageKeys(ops, founder, 'init', org) };
 }
 
-const orgs = [await prepareOrg('acme', CURRENT), await prepareOrg('initech', RELEASED)] as const;
+const orgs = [await prepareOrg('acme', CURRENT), await prepareOrg('initech', EARLY)] as const;
 const [acme, initech] = orgs;
 const partner = await create('partner', { node: { org: 'globex' }, model: acme.settings.model }, acme.keys);
 
@@ -113,21 +117,19 @@ describe('year / later dates', () => {
         await start(ops, founder);
         await ops.invite(general, '--roles', 'general', '--generals', 'code-review');
         await start(general, RELEASED);
+        if (founder !== CURRENT) await start(ops, CURRENT);
         await untilPaired(ops);
       }),
     );
-    await start(initech.ops, CURRENT);
     await manageKeys(initech.ops, CURRENT, 'issuer');
   });
 
   // No node may be away for more than 180 days.
   for (const day of [98, 232, 366]) {
-    test(`both review a pull request on day ${day}, with a general and a partner of 59284aba`, async () => {
+    test(`both review a pull request on day ${day}, with a general and a partner of the previous version`, async () => {
       await stopAll();
       shift.ms = day * DAY_MS;
       await Promise.all(orgs.map(({ ops }) => start(ops, CURRENT)));
-      // That release needs this every 90 days.
-      await manageKeys(partner, RELEASED, 'issuer');
       await Promise.all([partner, acme.general, initech.general].map((node) => start(node, RELEASED)));
       await Promise.all(orgs.map(review));
     });
