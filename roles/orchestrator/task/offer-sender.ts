@@ -35,8 +35,8 @@ export interface OfferedTask {
   readonly assignment: Assignment;
   readonly slot: SlotId;
   readonly priority: Priority;
-  /** Returns the earlier task of the subject that the node must finish first. */
-  readonly after: () => EventId | undefined;
+  /** The earlier task of the subject that the node must finish first. */
+  readonly after: EventId | undefined;
   /** Returns the current state; undefined if this node no longer owns the task. */
   readonly state: () => TaskState | undefined;
   readonly onReply: (answer: OfferOutcome) => void;
@@ -119,7 +119,7 @@ export class OfferSender {
     // to answer.
     const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
     const attempts = countPriorAttempts(state, peer);
-    const task = { ...assignment, deadline, slot, general: state.general, priority, attempts, after: after() };
+    const task = { ...assignment, deadline, slot, general: state.general, priority, attempts, after };
     return { type: 'offer', ...task, actorPermission: this.#parts.getActorPermission(event.id), event };
   }
 

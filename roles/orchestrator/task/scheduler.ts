@@ -336,7 +336,8 @@ export class TaskScheduler {
       assignment: entry.assignment,
       slot: entry.slot,
       priority: entry.priority,
-      after: () => this.#store.heldBefore(entry),
+      // Read now: if that task fails before the offer is sent, the node must still refuse this one.
+      after: this.#store.heldBefore(entry),
       state: () => (this.#store.get(entry.key) === entry ? entry.state : undefined),
       onReply: (answer: OfferOutcome) => {
         this.#apply(entry, { type: 'answered', peer, answer, view: this.#buildView(entry, false) });

@@ -23,15 +23,21 @@ const CAPACITY = 10;
 /** A scheduler and two nodes that offer one general. The test answers the offers. */
 async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () => eventOf()) {
   const runtime = { ...manualRuntime(), random: () => 0.999 };
-  const asked: { to: PeerId; number: number; permission?: string; answer: (reply: OfferReply) => Promise<void> }[] = [];
+  const asked: {
+    to: PeerId;
+    number: number;
+    permission?: string;
+    after?: EventId;
+    answer: (reply: OfferReply) => Promise<void>;
+  }[] = [];
   const dispatcher = {
-    offer: (to: PeerId, { number, actorPermission: permission }: Offer) =>
+    offer: (to: PeerId, { number, actorPermission: permission, after }: Offer) =>
       new Promise<OfferReply>((resolve) => {
         const answer = async (reply: OfferReply) => {
           resolve(reply);
           await settled();
         };
-        asked.push({ to, number, permission, answer });
+        asked.push({ to, number, permission, after, answer });
       }),
     note: () => {},
   };
@@ -124,6 +130,14 @@ test('orchestrator / task scheduler / a task that waits for room goes before a l
   await asked[0]?.answer(BUSY);
   await update(2, [A, B]);
   assert.deepEqual(said(), [[1, A]]);
+});
+
+test('orchestrator / task scheduler / an offer names the earlier task, also if that is handed back before it is sent (W2)', async () => {
+  const { asked, update } = await setUp();
+  await update(1, [A]);
+  await asked[0]?.answer({ type: 'accept' });
+  await Promise.all([update(2, [A]), update(1, [A], { handedBack: [A] })]);
+  assert.deepEqual([asked[1]?.number, asked[1]?.after], [2, idOf(1)]);
 });
 
 test('orchestrator / task scheduler / a task that needs a new decision goes before later ones', async () => {
