@@ -85,11 +85,18 @@ export class SimOperator {
     const checks = [checkUnavailableServices, checkPostponedTasks];
     // These checks read no other facts.
     const status = checks.flatMap((check) => check(facts as ConcernFacts).map(({ problem }) => problem)).join('; ');
-    const unpaid = tasks.find(({ note }) => note?.includes('budget'));
+    const unpaid = tasks.find(({ note, eventId }) => note?.includes('budget') && !this.#isRetried(eventId));
     if (unpaid && !status.includes('budget')) this.#report(unpaid.eventId, 'status does not name the spent budget');
     const failed = this.#observer.begins.filter(({ failure }) => failure !== undefined);
     if (status !== '' && failed.every(({ endedAt = now }) => endedAt + QUIET_MS <= now))
       this.#report(failed.at(-1)?.eventId, `status still says: ${status}`);
+  }
+
+  /** A retried task shows its last failure until it starts, but no longer waits for that to end. */
+  #isRetried(eventId: EventId): boolean {
+    const { begins, retries } = this.#observer;
+    const beganAt = begins.findLast((each) => each.eventId === eventId)?.at ?? 0;
+    return retries.some((each) => each.eventId === eventId && each.at > beganAt);
   }
 
   /** A dead letter names a failure that the schedule caused while its task was open. */

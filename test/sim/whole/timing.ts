@@ -1,4 +1,4 @@
-import { type EventId, generalOfSlot } from '../../../protocols/ids.ts';
+import { type EventId, generalOfSlot, type SlotId } from '../../../protocols/ids.ts';
 import { MINUTE_MS } from '../../../protocols/time.ts';
 import { BACKOFF_CAP_MS } from '../../../roles/policy/backoff.ts';
 import type { Violation } from './checks.ts';
@@ -74,7 +74,7 @@ export function idleViolations(schedule: Schedule, world: World, observer: Obser
     const isAnyTasks = (each: Begin) => !isOwnFault(each, world.outages.badInputs);
     for (let from = turnAt; from + MAX_WAIT_MS < first.at; from += MAX_WAIT_MS) {
       const idle = findIdle(from, from + MAX_WAIT_MS, isAnyTasks);
-      if (idle)
+      if (idle && !wasDead(eventId, slot, from, from + MAX_WAIT_MS, observer))
         return [leftIdle(eventId, `${slot} waited ${first.at - turnAt} ms, while ${idle} was healthy and idle`)];
     }
     const from = ackedAt - LOAD_KNOWN_MS;
@@ -86,6 +86,13 @@ export function idleViolations(schedule: Schedule, world: World, observer: Obser
       ? [leftIdle(eventId, `${slot} went to the busy ${first.node}, while ${idle} was healthy and idle`)]
       : [];
   });
+}
+
+/** Whether the task was a dead letter during a part of this time. It then waits for an operator, not for a node. */
+function wasDead(eventId: EventId, slot: SlotId, from: number, to: number, { ends, retries }: Observer): boolean {
+  const endedAt = ends.get(taskKey(eventId, slot))?.findLast((at) => at <= to);
+  if (endedAt === undefined) return false;
+  return !retries.some((retry) => retry.eventId === eventId && retry.at >= endedAt && retry.at <= from);
 }
 
 /** Whether an execution neither ran in this time, nor failed shortly before it. */
