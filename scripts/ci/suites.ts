@@ -253,8 +253,7 @@ const TABLE = {
   },
   installers: {
     about: 'the Helm chart and the bootstrap script',
-    minutes: 15,
-    isEstimate: true,
+    minutes: 14,
     paths: ['scripts/build/packages/chart/', 'scripts/bootstrap/', 'scripts/generate/deploy/', 'docs/kubernetes.md'],
     tests: ['cluster/installs/'],
     tools: CLUSTER,
@@ -302,8 +301,7 @@ const TABLE = {
   },
   simulator: {
     about: 'fixed seeds, new seeds and planted bugs',
-    minutes: 15,
-    isEstimate: true,
+    minutes: 11,
     isForRelease: true,
     paths: [
       'roles/',
