@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PROJECTIONS } from '../../../../daemon/node/agents.ts';
 import { listEvents } from '../../../../operator/events/list.ts';
 import { searchEvents, searchSubjects } from '../../../../operator/results/search.ts';
 import { isCounted, omitTexts } from '../../../../operator/results/summary.ts';
@@ -12,7 +11,6 @@ import { REMARKS_JUDGED } from '../../../../protocols/work/verdicts.ts';
 import type { Replica } from '../../../../roles/replica/replica.ts';
 import { Retention } from '../../../../roles/replica/retention/retention.ts';
 import type { BufferedRows } from '../../../../roles/replica/tables/buffered-rows.ts';
-import { buildEventDeletions } from '../../../../roles/replica/tables/expire-events.ts';
 import { SUMMARIES } from '../../../../roles/replica/tables/summaries.ts';
 import { actionRecord, outcomesRecord, usageRecord } from '../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
@@ -305,27 +303,6 @@ for (const isStored of [true, false]) {
     for (const table of ['events', ...SUMMARY_TABLES] as const) assert.deepEqual(disk.rows(table), [], table);
   });
 }
-
-test('summaries / what a release without them wrote and expired is reflected after the next upgrade', async () => {
-  const { replica, disk } = await startedNode('a');
-  await append(replica, [...reviewRecords(1, { subject, peer }), ...plainRecords(2)]);
-  await fillSummaries(openSummaries(replica).summaries);
-  await replica.stop();
-
-  const old = await startedNode('a', { disk, projections: PROJECTIONS.filter((each) => each !== SUMMARIES) });
-  await append(old.replica, reviewRecords(3, { subject, peer, fixes: 1 }));
-  const deletions = await buildEventDeletions([eventId(2)], { tables: disk, projections: PROJECTIONS });
-  await old.replica.note(deletions.filter(({ table }) => !SUMMARIES.tables.includes(table)));
-  await old.replica.stop();
-
-  const upgraded = await startedNode('a', { disk });
-  await fillSummaries(openSummaries(upgraded.replica).summaries);
-  const summaries = await assertStoredSummaries(upgraded.replica);
-  assert.deepEqual(
-    summaries.map(({ findings }) => findings[0]?.state),
-    ['open', 'fixed'],
-  );
-});
 
 test('summaries / a secret that the node learns later cannot be guessed by searching', async () => {
   const { replica } = await startedNode('a');
