@@ -7,8 +7,11 @@ import { RANDOM_TOKEN_KIND, replaceRandom } from './random-tokens.ts';
 import { ASSIGNED_KIND, PHRASE_PATTERNS, type SecretPattern } from './secret-patterns.ts';
 
 const PHRASE_KINDS = PHRASE_PATTERNS.map(({ kind }) => kind);
+/** Replaces a value of a file that holds keys. */
+export const KEY_MASK = '[a value of a key file]';
 export const MASKS = [
   OWN_SECRET_MASK,
+  KEY_MASK,
   ...new Set([...PHRASE_KINDS, ...NAMED_KINDS, RANDOM_TOKEN_KIND].map(formatMask)),
 ];
 

@@ -1,3 +1,4 @@
+import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { isRulePath } from '../../repository/briefing/rule-paths.ts';
@@ -30,7 +31,6 @@ const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
     'it configures the tools of anyone who opens the repository',
   ],
   [/(^|\/)(\.mcp\.json|\.envrc)$/i, 'it configures the tools of anyone who opens the repository'],
-  [/(^|\/)(\.env(\.[^/]*)?|id_(rsa|ed25519|ecdsa)|[^/]+\.(pem|key|p12|pfx|keystore))$/i, 'it may contain secrets'],
 ];
 
 /**
@@ -40,7 +40,8 @@ const PROTECTED_PATHS: readonly (readonly [RegExp, string])[] = [
 export function findProtectionReason(path: string, ruleFiles?: readonly string[]): string | undefined {
   if (ruleFiles !== undefined && isRulePath(path, ruleFiles))
     return 'reviewers may read it as rules or settings, and a general proposed this change';
-  return PROTECTED_PATHS.find(([pattern]) => pattern.test(path))?.[1];
+  const reason = PROTECTED_PATHS.find(([pattern]) => pattern.test(path))?.[1];
+  return reason ?? (isKeyFile(path) ? 'it may contain secrets' : undefined);
 }
 
 /** Whether a person could make the change that an agent may not. */

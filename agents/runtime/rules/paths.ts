@@ -1,13 +1,12 @@
 import { plural } from '#lib/plural.ts';
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import { formatList, type Signal, type SignalId, signal } from './signal.ts';
 
 type PathChange = 'added' | 'modified' | 'removed';
 
 /** Kinds of file that rules recognise by path. A path may have several; `code` is only for files of no other kind. */
 const PATH_PATTERNS = {
-  secret:
-    /(^|\/)(\.env(\.(?!example|sample|template|dist)[\w.-]+)?|\.netrc|\.npmrc|\.pypirc|\.htpasswd|id_(rsa|dsa|ecdsa|ed25519)|credentials(\.\w+)?|secrets?\.(ya?ml|json|toml|env|txt)|[^/]+\.(pem|key|p12|pfx|jks|keystore|kdbx))$/i,
   ci: /(^|\/)(\.(github|gitea|forgejo)\/(workflows|actions)\/|\.gitlab-ci|\.circleci\/|\.buildkite\/|\.ci\/|Jenkinsfile$|azure-pipelines|\.travis\.yml$|\.drone\.yml$|bitbucket-pipelines)/i,
   infra:
     /(^|\/)((Dockerfile|Containerfile)(\.[\w-]+)?$|docker-compose|compose\.ya?ml$|helm\/|charts?\/|k8s\/|kubernetes\/|manifests\/|deploy(ment)?\/|terraform\/|ansible\/|infra(structure)?\/|kustomization\.ya?ml$|[^/]+\.tf(vars)?$)/i,
@@ -24,7 +23,7 @@ const PATH_PATTERNS = {
     /(^|\/)(dist|build|vendor|node_modules|third_party|generated|__generated__|__snapshots__)\/|\.(min\.(js|css)|map|pb\.go|snap)$|_pb2?\.(js|ts|py)$/i,
 } as const;
 
-export type PathKind = keyof typeof PATH_PATTERNS | 'code';
+export type PathKind = keyof typeof PATH_PATTERNS | 'secret' | 'code';
 
 /** Extensions of programming languages: settings and images need no tests. */
 const CODE_EXTENSION =
@@ -34,6 +33,7 @@ const CODE_EXTENSION =
 export function classifyPath(path: string, isNamed = false): ReadonlySet<PathKind> {
   const kinds = new Set<PathKind>();
   for (const [kind, pattern] of listPathPatterns()) if (pattern.test(path)) kinds.add(kind);
+  if (isKeyFile(path)) kinds.add('secret');
   if (isNamed) kinds.delete('generated');
   const canBeCode = !kinds.has('test') && !kinds.has('docs') && !kinds.has('generated') && !kinds.has('manifest');
   if (canBeCode && CODE_EXTENSION.test(path)) kinds.add('code');

@@ -42,8 +42,8 @@ function hideLines(secret: string): string {
   return secret.replaceAll(/[^\r\n]+/g, OWN_SECRET_MASK);
 }
 
-/** Longest first, so that nothing remains of a secret that contains another. */
-function buildPattern(values: readonly string[]): RegExp | undefined {
+/** Matches the values in any encoding. Longest first, so that nothing remains of a secret that contains another. */
+export function buildPattern(values: readonly string[]): RegExp | undefined {
   const encodings = [...new Set(values.flatMap(listEncodings))].sort((a, b) => b.length - a.length);
   return encodings.length === 0 ? undefined : new RegExp(encodings.map(RegExp.escape).join('|'), 'g');
 }

@@ -1,22 +1,9 @@
 import { accessSync, constants, lstatSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { findPackageDirectory } from '#roles/text/diff/rank.ts';
+import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import { isResultFile } from '../reuse/result-directory.ts';
 import type { Checkout, CheckoutCall } from './checkout.ts';
-
-/** Matched against the path, ignoring case. */
-const SECRET_FILES: readonly RegExp[] = [
-  /(?:^|\/)(?:\.env(?:[._-][^/]*)?|[^/]+\.env|\.envrc|\.flaskenv|\.dev\.vars(?:\.[^/]*)?)$/i,
-  /(?:^|\/)(?:id_(?:rsa|dsa|ecdsa|ed25519)[^/.]*|[^/]+\.(?:pem|key|p8|p12|pfx|ppk|jks|keystore|kdbx|ovpn))$/i,
-  /(?:^|\/)(?:[._]netrc|\.npmrc|\.pypirc|\.pgpass|\.my\.cnf|\.htpasswd|\.git-credentials|\.vault[_-](?:token|pass)[^/]*)$/i,
-  /\.(?:tfvars(?:\.json)?|tfstate(?:\.backup)?)$/i,
-  /(?:^|[/._-])(?:secrets?|credentials?|kubeconfig|talosconfig)(?:(?:[._-][\w.-]*)?\.(?:json|ya?ml|toml|ini|conf|properties|txt|csv))?$/i,
-  /(?:^|\/)(?:service[_-]?account[^/]*\.json|local\.settings\.json)$/i,
-  /(?:^|\/)(?:\.(?:ssh|aws|kube|gnupg|secrets)\/|\.docker\/config\.json$|secrets\/[^/.]+(?:\.txt)?$)/i,
-];
-
-/** Examples are written to be committed, and `.env.d.ts` is code. */
-const NOT_SECRET = /[._-](?:example|sample|template|dist|schema)(?:\.[^/.]+)?$|\.env\.(?:d\.)?[cm]?[jt]s$/i;
 
 /** Larger untracked files are usually data that is not ignored yet. Copying them would delay the review. */
 export const MAX_UNTRACKED_BYTES = 8 * 2 ** 20;
@@ -66,7 +53,7 @@ export async function findSkippedPaths(
   const isPrivate = (path: string) =>
     DEFAULT_DATA_DIR.test(path) || (privateDir !== undefined && toFile(path).startsWith(`${privateDir}${sep}`));
   const data = take((path) => path.endsWith('/') || isPrivate(path) || isResultFile(path) || isLarge(path));
-  return { packages, unreadable, data, secrets: take(isSecretFile) };
+  return { packages, unreadable, data, secrets: take(isKeyFile) };
 }
 
 /** Returns the outermost directories of installed packages. One that has tracked files may also hold new sources. */
@@ -92,9 +79,4 @@ function isDenied(file: string): boolean {
   } catch (error) {
     return error instanceof Error && 'code' in error && (error.code === 'EACCES' || error.code === 'EPERM');
   }
-}
-
-/** Whether a file of this name usually contains secrets. Masking recognises only some secret formats. */
-export function isSecretFile(path: string): boolean {
-  return SECRET_FILES.some((pattern) => pattern.test(path)) && !NOT_SECRET.test(path);
 }
