@@ -9,8 +9,10 @@ import type { ReviewSession } from './reviewing.ts';
 /** Maximum retry delays: for a glitch, for an incident, and for somebody to renew a key. */
 export const RETRY_DELAYS_MS = [MINUTE_MS, 30 * MINUTE_MS, DAY_MS / 2] as const;
 
+/** Causes that end at midnight UTC. */
+const DAILY_CAUSES: ReadonlySet<string> = new Set(['budget', 'allowance']);
 /** Causes that may be transient. */
-const TRANSIENT_CAUSES: ReadonlySet<string> = new Set(['model', 'answer', 'budget', 'diff', 'settings']);
+const TRANSIENT_CAUSES: ReadonlySet<string> = new Set(['model', 'answer', 'diff', 'settings', ...DAILY_CAUSES]);
 
 /** Schedules the retry of an incomplete review (W10), unless the failure is permanent. */
 export function withRetry(
@@ -27,8 +29,7 @@ export function withRetry(
   // A retry could not read or post there either.
   if (isUnconfirmed || task.event.hops + 1 > MAX_HOPS) return analysis;
   const now = timestamp(parts.runtime);
-  // Budgets reset at midnight UTC.
   const tomorrow = (Math.floor(now / DAY_MS) + 1) * DAY_MS + MINUTE_MS;
-  const retryAt = incomplete.cause === 'budget' ? tomorrow : now + (RETRY_DELAYS_MS[retries] ?? DAY_MS);
+  const retryAt = DAILY_CAUSES.has(incomplete.cause) ? tomorrow : now + (RETRY_DELAYS_MS[retries] ?? DAY_MS);
   return { ...analysis, incomplete: { ...incomplete, retryAt } };
 }

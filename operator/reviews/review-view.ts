@@ -16,7 +16,13 @@ export interface StalledReviews {
 }
 
 /** Omits `lost`: reconciliation either repairs such a review or marks it as failed. */
-const WAITING_REASONS: readonly ReviewProgress['reason'][] = ['retry', 'failed', 'unavailable', 'no-node'];
+const WAITING_REASONS: readonly ReviewProgress['reason'][] = [
+  'retry',
+  'incomplete',
+  'failed',
+  'unavailable',
+  'no-node',
+];
 const ASK_AGAIN = 'Comment `/mindmesh review` on the pull request.';
 const RESUMES = 'If an outage was the cause, the review normally resumes within 12 hours of its end.';
 const EQUIP_NODE =
@@ -57,6 +63,7 @@ function toReviewView(state: ReviewState): ReviewView {
 export function suggestFix(review: GeneralReview, subject: string): string {
   const { state, reason, cause, canRetry } = review;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
+  if (cause === 'allowance') return `${ASK_AGAIN} To allow more each day, raise model.budgets.outsiders.`;
   if (reason === 'no-node') {
     const start =
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
@@ -77,7 +84,8 @@ export function mayResume(review: GeneralReview): boolean {
 }
 
 /** Whether `suggestFix` recommends a manual retry. */
-export function suggestsRetry({ reason, canRetry }: GeneralReview): boolean {
+export function suggestsRetry({ reason, cause, canRetry }: GeneralReview): boolean {
+  if (cause === 'allowance') return false;
   return canRetry === true && reason !== 'no-node' && reason !== 'failed' && reason !== 'unavailable';
 }
 

@@ -49,6 +49,12 @@ export const MODEL_ERRORS = {
     text: 'the budget of {whose} is too low for this model call: {left} of {limit} are left for the {period}, and the call may use {wanted}',
     fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, and restart them. Run `mindmesh dlq retry EVENT` for a dead letter. `mindmesh usage` shows what was spent.',
   },
+  'allowance-spent': {
+    retryable: false,
+    http: 429,
+    text: 'the daily allowance of {whose} is too low for this model call: {left} of {limit} are left, and the call may use {wanted}',
+    fix: 'The allowance is renewed at midnight UTC. On a pull request, a maintainer can comment `/mindmesh review` to start the review now. To allow more, raise {key} and restart the node.',
+  },
   'session-over-budget': {
     retryable: false,
     http: 429,

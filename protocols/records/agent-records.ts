@@ -22,6 +22,8 @@ const UsageRecordSchema = z.object({
   general: z.string(),
   /** Empty for events that belong to no repository. */
   repository: z.string(),
+  /** The account without write access whose allowance paid for the call. */
+  outsider: z.string().optional(),
   provider: z.string(),
   model: z.string(),
   modelClass: ModelClassSchema,

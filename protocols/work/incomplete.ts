@@ -11,6 +11,7 @@ const CAUSES = {
   answer: 'the model gave no usable answer',
   budget: 'the daily or monthly model budget is used up',
   'budget-size': 'the daily or monthly model budget is too small for this work',
+  allowance: 'the daily allowance for external contributors is used up',
   size: 'the change is too large for the model or for the configured limits',
   diff: 'the diff could not be read',
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
@@ -51,8 +52,8 @@ const ENDPOINT_CAUSES = { service: 'the service that does the review was not ava
 const ORDER_CAUSES = { cancelled: 'a person cancelled the work' } as const;
 export type AlertCause = keyof typeof ALERT_CAUSES;
 export type IncompleteCause = keyof typeof CAUSES;
-/** Causes that only occur in work across orgs. */
-export type PartnerCause = Extract<IncompleteCause, 'shared-size' | 'quota' | 'quota-size'>;
+/** Causes that only occur in the tasks of a mesh, and never in `mindmesh review`. */
+export type PartnerCause = Extract<IncompleteCause, 'allowance' | 'shared-size' | 'quota' | 'quota-size'>;
 export type DeveloperCause = keyof typeof DEVELOPER_CAUSES;
 const ALL_CAUSES: ReadonlyMap<string, string> = new Map(
   Object.entries({

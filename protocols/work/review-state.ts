@@ -42,7 +42,7 @@ const REASONS = [
   'no-node',
   /** Pending, and failed after an hour: the tasks that should have reviewed this head ended without doing so. */
   'lost',
-  /** Failed permanently: the review stayed incomplete because of `cause`. */
+  /** Failed permanently: the review stayed incomplete because of `cause`. Pending if that is `allowance`. */
   'incomplete',
   /** Failed permanently: the task is a dead letter. */
   'dead',

@@ -1,6 +1,7 @@
 import { resolveGeneralName } from '#protocols/generals.ts';
 import { orgUsageAccount, parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import { readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
+import { ALLOWANCE } from '#protocols/work/allowance.ts';
 import { BACKGROUND_SHARE } from '#protocols/work/dispatch.ts';
 import type { Spender } from '../ports/models/model.ts';
 import { matchesRepository } from '../text/patterns/glob.ts';
@@ -23,11 +24,13 @@ export interface Budgets {
   /** For each repository not in `repositories`. */
   readonly perRepository?: Limit;
   readonly repositories: Readonly<Record<string, Limit>>;
+  /** For all people without write access together. Absent: the default allowance. */
+  readonly outsiders?: Limit;
   /** Returns what work for another org may cost; undefined if this node does not know. Default: no limit. */
   readonly quotaOf?: (org: string) => Limit | undefined;
 }
 
-/** Returns all configured limits, whoever they apply to. */
+/** Returns the configured limits that may apply to members' work. */
 export function listLimits({
   day,
   month,
@@ -41,15 +44,16 @@ export function listLimits({
 }
 
 /** Who a model call is charged to. */
-export type Payer = Pick<Spender, 'general' | 'repository'> & Partial<Pick<Spender, 'eventId' | 'isBackground'>>;
+export type Payer = Pick<Spender, 'general' | 'repository'> &
+  Partial<Pick<Spender, 'eventId' | 'isBackground' | 'outsider'>>;
 
-const SCOPES = ['month', 'day', 'general', 'repository'] as const;
+const SCOPES = ['month', 'day', 'general', 'repository', 'outsiders'] as const;
 type Scope = (typeof SCOPES)[number];
 
 /** A budget that a call is charged to. */
 export interface BudgetAccount {
   readonly scope: Scope;
-  /** Name of the general or the repository; empty for the day and the month. */
+  /** Name of the general, the repository or one outsider; empty for the day, the month and all outsiders. */
   readonly name: string;
   readonly limit: Limit;
   /** Its key in the configuration. */
@@ -82,9 +86,11 @@ export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonl
       ? { scope: 'repository', name: repository, limit: perRepository, key: 'perRepository' }
       : { scope: 'repository', name: repository, limit: repositories[named], key: `repositories.${named}` },
   ];
-  const own = accounts.flatMap(({ limit, key, ...account }) =>
+  const own: BudgetAccount[] = accounts.flatMap(({ limit, key, ...account }) =>
     limit === undefined ? [] : [{ ...account, limit, key: `model.budgets.${key}` }],
   );
+  // Checked last: if another budget is spent too, a maintainer's request does not help.
+  if (spender.outsider !== undefined) own.push(...listAllowanceAccounts(spender.outsider, budgets.outsiders));
   if (spender.isBackground) return own.map(toBackgroundShare);
   const quota = org === undefined ? undefined : budgets.quotaOf?.(org);
   if (org === undefined || quota === undefined) return own;
@@ -102,7 +108,16 @@ export const BACKGROUND_BUDGET = { day: BACKGROUND_SHARE, month: 0.9 } as const;
 
 function toBackgroundShare(account: BudgetAccount): BudgetAccount {
   if (account.scope !== 'day' && account.scope !== 'month') return account;
-  const share = BACKGROUND_BUDGET[account.scope];
+  return toShare(account, BACKGROUND_BUDGET[account.scope]);
+}
+
+/** Returns the allowance of all outsiders, and the share of one. */
+function listAllowanceAccounts(outsider: string, limit: Limit = ALLOWANCE.defaultLimit): readonly BudgetAccount[] {
+  const all = { scope: 'outsiders', name: '', limit, key: 'model.budgets.outsiders' } as const;
+  return [all, toShare({ ...all, name: outsider }, ALLOWANCE.authorShare)];
+}
+
+function toShare(account: BudgetAccount, share: number): BudgetAccount {
   const { usd, tokens } = account.limit;
   return { ...account, share, limit: { usd: usd && usd * share, tokens: tokens && Math.floor(tokens * share) } };
 }

@@ -218,12 +218,17 @@ interface ChainFailure {
  * Order in which errors of several models are reported: first those that time, a new day or another answer may fix,
  * then those that need a person.
  */
-const ERROR_PRECEDENCE = ['budget-exceeded', 'model-nonsense', 'model-cut', 'model-refused'] as const;
+const ERROR_PRECEDENCE = [
+  'budget-exceeded',
+  'allowance-spent',
+  'model-nonsense',
+  'model-cut',
+  'model-refused',
+] as const;
 
 function isTaskSpecific(error: MeshError): boolean {
-  return (
-    hasCode(error, 'session-over-budget') || isContextOverflow(error) || isTooSlow(error) || isPolicyRefusal(error)
-  );
+  const isOverOwnLimit = hasCode(error, 'session-over-budget') || hasCode(error, 'allowance-spent');
+  return isOverOwnLimit || isContextOverflow(error) || isTooSlow(error) || isPolicyRefusal(error);
 }
 
 /**

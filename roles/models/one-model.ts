@@ -131,7 +131,7 @@ function extractConfidence(value: unknown): number | undefined {
   return typeof confidence === 'number' ? confidence : undefined;
 }
 
-const REFUSALS = ['budget-exceeded', 'budget-too-small', 'session-over-budget'] as const;
+const REFUSALS = ['budget-exceeded', 'budget-too-small', 'allowance-spent', 'session-over-budget'] as const;
 
 type Outcome = 'answered' | 'nonsense' | 'refused' | 'unavailable';
 

@@ -75,8 +75,8 @@ export class PaidCalls {
   }
 
   /**
-   * @throws MeshError `session-over-budget`, `budget-exceeded`, `budget-too-small`, `model-unavailable`,
-   * `model-refused`, `model-cut`, or the reason of the signal
+   * @throws MeshError `session-over-budget`, `budget-exceeded`, `budget-too-small`, `allowance-spent`,
+   * `model-unavailable`, `model-refused`, `model-cut`, or the reason of the signal
    */
   async call<T>(paid: PaidCall<T>): Promise<PaidCompletion<T>> {
     const { promptTokens } = estimateTokenCounts(toPromptContent(paid.request), '');

@@ -55,7 +55,7 @@ export class Spending {
   /**
    * Reserves `maxCost`. If it would fit without the calls in flight, waits for them, because they usually cost less
    * than reserved.
-   * @throws MeshError `budget-exceeded`, `budget-too-small`, or the reason of the signal
+   * @throws MeshError `budget-exceeded`, `budget-too-small`, `allowance-spent`, or the reason of the signal
    */
   async reserve(spender: Spender | undefined, maxCost: Amount, signal: AbortSignal): Promise<Reservation> {
     const accounts = spender === undefined ? [] : resolveBudgetAccounts(spender, this.#budgets);
@@ -94,20 +94,27 @@ export class Spending {
     const hold = (amount: Amount) => {
       const change = { nanoUsd: amount.nanoUsd - held.nanoUsd, tokens: amount.tokens - held.tokens };
       held = amount;
-      for (const account of accounts)
-        this.#reserved.set(keyOf(account), addAmounts(change, this.#reserved.get(keyOf(account))));
+      this.#changeReserved(accounts, change);
       for (const wake of this.#waiting.splice(0)) wake();
     };
-    for (const account of accounts)
-      this.#reserved.set(keyOf(account), addAmounts(maxCost, this.#reserved.get(keyOf(account))));
+    this.#changeReserved(accounts, maxCost);
     return { charge: hold, end: () => hold(ZERO_AMOUNT) };
+  }
+
+  /** Keeps no entry for an idle budget, because every outsider has one. */
+  #changeReserved(accounts: readonly BudgetAccount[], change: Amount): void {
+    for (const key of accounts.map(keyOf)) {
+      const sum = addAmounts(change, this.#reserved.get(key));
+      if (sum.nanoUsd === 0 && sum.tokens === 0) this.#reserved.delete(key);
+      else this.#reserved.set(key, sum);
+    }
   }
 
   /** Returns what was spent, what is reserved here and, if anything is, the shares of the other nodes. */
   #computeCommitted(account: BudgetAccount): Amount {
     const spent = this.#parts.spentOf(account);
-    const reserved = this.#reserved.get(keyOf(account)) ?? ZERO_AMOUNT;
-    if (reserved.nanoUsd === 0 && reserved.tokens === 0) return spent;
+    const reserved = this.#reserved.get(keyOf(account));
+    if (reserved === undefined) return spent;
     const sharers = Math.max(1, this.#parts.sharersOf?.(account) ?? 1);
     const left = computeRemaining(account, spent);
     const others = (amount: number) => Math.ceil(amount * (1 - 1 / sharers));
@@ -125,6 +132,7 @@ export class Spending {
     const format = (amount: number) => (what === 'usd' ? formatDollars(amount) : `${amount} tokens`);
     const period = scope === 'month' ? 'month' : 'day';
     const facts = { whose: describeOwner(account), key, period, limit: format(limit), wanted: format(wanted) };
+    if (scope === 'outsiders') return new MeshError('allowance-spent', { ...facts, left: format(left) });
     if (wanted > limit) return new MeshError('budget-too-small', facts);
     return new MeshError('budget-exceeded', {
       ...facts,
@@ -140,6 +148,8 @@ function formatDollars(usd: number): string {
 }
 
 function describeOwner({ scope, name, key, share }: BudgetAccount): string {
+  if (scope === 'outsiders')
+    return share === undefined ? 'all external contributors' : `the external contributor ${name}`;
   if (share !== undefined) return `automations (the first ${share * 100}% of ${key})`;
   if (scope === 'day' || scope === 'month') return 'the organisation';
   if (scope === 'general') return name;

@@ -1,3 +1,4 @@
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { ModelClass, UsageRecord } from '#protocols/records/agent-records.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
@@ -50,7 +51,7 @@ export class UsageLedger {
     this.#writing.set(key, writing);
   }
 
-  async #append({ eventId, slot, general, repository }: Spender, spent: CallUsage): Promise<void> {
+  async #append({ eventId, slot, general, repository, outsider }: Spender, spent: CallUsage): Promise<void> {
     const { provider, model, modelClass, tokens, amount } = spent;
     const record: NewRecord<UsageRecord> = {
       type: 'usage',
@@ -59,6 +60,7 @@ export class UsageLedger {
       slot,
       general,
       repository,
+      ...omitUndefined({ outsider }),
       provider,
       model,
       modelClass,

@@ -146,7 +146,7 @@ export function toFailure(error: MeshError, wall: number, retryAt?: number): Fai
 function decideRetry(error: MeshError, wall: number): Pick<Failure, 'final' | 'notBefore'> {
   // Only a limit that depends on the day may name a time, because the clocks of nodes differ. Budgets are for one day
   // or month of UTC.
-  if (hasCode(error, 'budget-exceeded')) {
+  if (hasCode(error, 'budget-exceeded') || hasCode(error, 'allowance-spent')) {
     const now = new Date(wall);
     const nextMonth = Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1);
     return { notBefore: error.facts.period === 'month' ? nextMonth : (Math.floor(wall / DAY_MS) + 1) * DAY_MS };

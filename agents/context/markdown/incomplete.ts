@@ -5,6 +5,7 @@ import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from './outgoing.ts';
 
 const RETRY_HINT = 'A maintainer can comment `/mindmesh review` to retry.';
+const START_HINT = 'A maintainer can comment `/mindmesh review` to start the review now.';
 
 /** Returns `Not reviewed` or `Partly reviewed`. */
 export function formatIncompleteTitle({ state }: Pick<Incomplete, 'state'>): string {
@@ -17,6 +18,7 @@ export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): 
 }
 
 function formatNextStep({ cause, retryAt }: Incomplete): string {
+  if (cause === 'allowance') return retryAt === undefined ? START_HINT : `The review will be retried. ${START_HINT}`;
   if (retryAt !== undefined) return 'The review will be retried.';
   if (cause === 'size')
     return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';

@@ -8,6 +8,7 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { isLowerPosition } from '#roles/replica/tables/events.ts';
 import { byType, type Projection, put } from '#roles/replica/tables/projection.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
+import { needsWriteAccess } from '../../context/task/outsider.ts';
 
 type Start = NonNullable<DistributionRecord['counted']> & { readonly at: number };
 
@@ -26,10 +27,8 @@ export const COUNTED_STARTS: Projection = {
 
 /** Returns the share of the hourly limit that an event uses. */
 export function findShare(event: MeshEvent, trust: Trust) {
-  const { id, kind, repository, data } = event;
-  // Only people with write permission merge, or push to a branch of the repository itself.
-  const isTrusted = canAgentWrite(trust) || kind === 'pr_merged' || data.check?.branch !== undefined;
-  const by = isTrusted ? 'trusted' : 'untrusted';
+  const { id, repository, data } = event;
+  const by = canAgentWrite(trust) || needsWriteAccess(event) ? 'trusted' : 'untrusted';
   // Each job may report its failure, and the runs for one commit have a limit of their own.
   const cause = (isFailedRun(event) && data.check?.headSha) || id;
   return { share: `${repository} ${by}`, cause, limit: MAX_STARTS_PER_HOUR[by] };

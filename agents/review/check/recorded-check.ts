@@ -30,6 +30,8 @@ interface NewFindingsInput
   extends Pick<CheckInput, 'repository' | 'number' | 'commits' | 'paths'>,
     Pick<CheckCandidates, 'failOn'> {
   readonly subject: string;
+  /** The account without write access whose allowance pays for the check. */
+  readonly outsider?: string;
   /** Called before a model is asked. */
   readonly onCheck?: () => void;
 }
@@ -44,7 +46,7 @@ type PullRemarks = Pick<PullRecords, 'reviews' | 'judgements' | 'verdicts'> & {
  * @returns whether it recorded anything
  */
 export async function checkNewFindings(
-  { failOn, onCheck, ...input }: NewFindingsInput,
+  { failOn, onCheck, outsider, ...input }: NewFindingsInput,
   recorded: PullRemarks & { readonly event: MeshEvent },
   parts: RecordedCheckParts,
   signal: AbortSignal,
@@ -74,7 +76,7 @@ export async function checkNewFindings(
   onCheck?.();
   await record('begun', { remarks: [], verdicts: [], timeoutMs: resolveCheckTimeout(model) });
   const earlier = others.filter((each) => !each.isSettled && !each.isRejected);
-  const spender = { ...task, repository: input.repository };
+  const spender = { ...task, repository: input.repository, outsider };
   const judgement = await checkFindings(
     { ...input, remarks, earlier, reviews, spender },
     { ...parts, model, templates },

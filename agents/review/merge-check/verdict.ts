@@ -152,6 +152,7 @@ function describeProgress(state: ReviewEvidence['state']): Ruling {
 function advisePending({ by, cause }: ReviewEvidence['state']): string {
   if (by !== undefined) return ADVICE.resume;
   if (cause === 'settings') return ADVICE.settings;
+  if (cause === 'allowance') return ADVICE.request;
   if (cause === REVIEW_CAUSES.unequipped) return ADVICE.equip;
   return cause === REVIEW_CAUSES.rules ? ADVICE.starts : '';
 }

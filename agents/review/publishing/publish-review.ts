@@ -19,6 +19,7 @@ import { formatIncompleteNotice, formatIncompleteTitle } from '../../context/mar
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
+import { findOutsider } from '../../context/task/outsider.ts';
 import type { SharedReads } from '../../context/task/shared-reads.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { checkNewFindings, type RecordedCheckParts } from '../check/recorded-check.ts';
@@ -127,6 +128,7 @@ export async function publishReview(
     subject,
     commits: { base: pull.base.sha, head },
     paths: lacksExclusions ? undefined : settings.paths,
+    outsider: options.isStandalone ? undefined : findOutsider(event, parts.tables),
   };
   const isChecked = !awaitsReview && (await checkNewFindings(scope, { ...unchecked, all }, parts, signal));
   const recorded = isChecked || read.hasRecorded ? await reloadDecisions(subject, unchecked, parts) : unchecked;

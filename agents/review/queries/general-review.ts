@@ -274,8 +274,10 @@ function describeEnd(
     return { ...retriable, state: 'given-up', reason: 'dead', cause: REVIEW_CAUSES.cancelled, by: end.by };
   if (end.outcome === 'dead') return { ...retriable, state: 'given-up', reason: 'dead' };
   const { cause, retryAt: nextAttemptAt } = end;
-  if (nextAttemptAt === undefined || !canRetry) return { ...retriable, state: 'given-up', reason: 'incomplete', cause };
-  return { ...retriable, state: 'pending', reason: 'retry', cause, nextAttemptAt };
+  if (nextAttemptAt !== undefined && canRetry)
+    return { ...retriable, state: 'pending', reason: 'retry', cause, nextAttemptAt };
+  // Nothing has failed if the review only needs a maintainer's request.
+  return { ...retriable, state: cause === 'allowance' ? 'pending' : 'given-up', reason: 'incomplete', cause };
 }
 
 function isReviewOf(end: TaskEnd, pull: ReviewedHead): boolean {

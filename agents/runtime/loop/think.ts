@@ -1,9 +1,12 @@
 import { runWithTimeout } from '#lib/timeout.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
+import { DEVELOPER } from '#protocols/generals.ts';
 import { buildSlotId } from '#protocols/ids.ts';
 import { orgUsageAccount } from '#protocols/orgs/lent-work.ts';
+import { ALLOWANCE } from '#protocols/work/allowance.ts';
 import { type AssumedContext, CONTEXT_FULL, type ContextFull } from '#protocols/work/context-window.ts';
 import type { AuditedAction, TaskContext } from '#roles/general/workflow/workflow.ts';
+import { canApprove } from '#roles/policy/approvers.ts';
 import { shutdownError } from '#roles/policy/failure.ts';
 import {
   isContextOverflow,
@@ -14,8 +17,10 @@ import {
   type ToolSpec,
   type TurnReply,
 } from '#roles/ports/models/model.ts';
+import { findOutsider } from '../../context/task/outsider.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { describeModelFailure, type FallbackReason } from '../rules/offline-rules.ts';
+import { isScheduled } from '../rules/stand-in.ts';
 import type { Agent, Prompt } from './agent.ts';
 import { BYTES_PER_TOKEN, checkBudget, computeSpent, countBytes, describeExpiry } from './budget.ts';
 import { countPromptTokens, countRemovableBytes, removeOldResults } from './context-window.ts';
@@ -24,7 +29,7 @@ import { addUsage, appendMessages, restartConversation, resumeTranscript, type T
 
 /** Why no further turn is possible. */
 export interface StopReason extends FallbackReason {
-  /** The model's failure. Absent if the task's budget is exhausted. */
+  /** The model's failure. Absent if the task's budget is exhausted, or it may wait no longer for the allowance. */
   readonly error?: MeshError;
 }
 
@@ -140,9 +145,11 @@ interface ModelRequest<T> {
 async function askModel<T, S extends Transcript>(
   transcript: S,
   { agent: { form, budget, isLong }, prompt, tools, canCallTools, room }: ModelRequest<T>,
-  { task, manifest, parts: { runtime } }: StepContext,
+  step: StepContext,
   model: Model,
 ): Promise<Outcome<T, S>> {
+  const { task, manifest } = step;
+  const { runtime } = step.parts;
   const messages = [...prompt.messages, ...transcript.messages];
   const request = {
     messages: messages.map(toModelMessage),
@@ -152,7 +159,7 @@ async function askModel<T, S extends Transcript>(
     isLong,
     modelClass: selectModelClass(manifest, task.event),
     model: task.assignment?.model,
-    spender: resolveSpender(task),
+    spender: { ...resolveSpender(task), outsider: findTaskOutsider(step) },
     session: { limit: budget.tokens, used: computeSpent(transcript, budget).tokens },
   };
   const deadline = transcript.began + budget.seconds * 1_000;
@@ -163,6 +170,8 @@ async function askModel<T, S extends Transcript>(
   } catch (error) {
     if (task.signal.aborted) throw shutdownError({ cause: error });
     if (!isModelFailure(error)) throw error;
+    if (hasCode(error, 'allowance-spent') && runtime.wall() >= Date.parse(task.event.time) + ALLOWANCE.maxWaitMs)
+      return { next: 'stop', ...describeModelFailure(error) };
     const tokens = countPromptTokens(messages, tools);
     // A prompt above the limit could not be made any shorter, unless a new conversation drops earlier turns.
     const canShrink =
@@ -223,6 +232,16 @@ function createNonsenseError(model: string): MeshError {
     { model, problem: 'it called tools instead of answering' },
     { fix: 'Use a model and a server that support `tool_choice: none`.' },
   );
+}
+
+function findTaskOutsider({ task, parts }: StepContext): string | undefined {
+  const { general, event, actorPermission } = task;
+  // An operator starts every task that is not scheduled, and the developer builds only what was approved.
+  if (!isScheduled(task) || general.name === DEVELOPER) return undefined;
+  // The configuration may name approvers who have no write access.
+  const { review, comment = review } = event.data;
+  const isByApprover = comment !== undefined && canApprove(event, comment, parts.approvers, actorPermission);
+  return isByApprover ? undefined : findOutsider(event, parts.tables);
 }
 
 /** Charges the general for requests over a connection (`POST /process`) too, although they have no assignment. */

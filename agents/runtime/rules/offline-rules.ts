@@ -68,6 +68,7 @@ function classifyModelFailure(error: MeshError): IncompleteCause {
   if (isUnusableAnswer(error)) return 'answer';
   // The budget is the quota of the org that asked.
   if (String(error.facts.key).startsWith('orgs.')) return hasCode(error, 'budget-too-small') ? 'quota-size' : 'quota';
+  if (hasCode(error, 'allowance-spent')) return 'allowance';
   if (hasCode(error, 'budget-exceeded')) return 'budget';
   if (hasCode(error, 'budget-too-small')) return 'budget-size';
   return hasCode(error, 'session-over-budget') || isContextOverflow(error) ? 'size' : 'model';

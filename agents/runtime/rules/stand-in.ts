@@ -15,11 +15,13 @@ import type { StepContext } from '../../context/task/step-context.ts';
  */
 export function requireAnswer(
   { answer }: Analysis,
-  { error, reason }: { readonly error?: MeshError; readonly reason: string },
+  { error, reason, cause }: { readonly error?: MeshError; readonly reason: string; readonly cause?: string },
   step: StepContext,
 ): void {
   const isQuestion = getQuestionText(step.task.event) !== undefined;
   if (isAwaited(step) || (answer.findings.length > 0 && !isQuestion)) return;
+  // The wait for the allowance is over. Anybody could fill the dead-letter queue this way.
+  if (cause === 'allowance' && error === undefined) return;
   if (error !== undefined && !isFutile(error)) throw error;
   throw new MeshError('task-unanswered', { problem: error?.message ?? reason }, { fix: error?.fix, cause: error });
 }

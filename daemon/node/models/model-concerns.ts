@@ -8,7 +8,8 @@ import { listConfiguredProviders } from './model-plan.ts';
 export function findPriceConcerns({ model, node }: Pick<Config, 'model' | 'node'>): Concern[] {
   // Orchestrators call models for coding agents.
   const callsModels = node.roles.includes('general') || node.roles.includes('orchestrator');
-  if (!callsModels || listLimits(model.budgets).every(({ usd }) => usd === undefined)) return [];
+  const limits = [...listLimits(model.budgets), model.budgets.outsiders];
+  if (!callsModels || limits.every((limit) => limit?.usd === undefined)) return [];
   const models = listConfiguredProviders(model).flatMap(({ models }) => models);
   return models
     .filter(({ isUnpriced, isBilled }) => isUnpriced && !isBilled)

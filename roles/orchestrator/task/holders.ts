@@ -1,4 +1,5 @@
 import type { PeerId } from '#protocols/ids.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { MAX_ATTEMPTS } from '#protocols/work/dispatch.ts';
 import { BACKOFF_CAP_MS, backoffMs } from '../../policy/backoff.ts';
 import { usesAttempt } from '../../policy/failure.ts';
@@ -32,7 +33,7 @@ export function applyRecords(before: TaskState, task: Task, context: TransitionC
     outageAttempts: countOutageAttempts(task),
     handedBack,
   };
-  const state = { ...clearUndecided(before), ranked, ...counts };
+  const state = { ...clearUndecided(before), ranked, ...counts, ...awaitAllowance(before, task, context) };
   const { lease } = before;
   switch (before.phase) {
     case 'held': {
@@ -58,6 +59,14 @@ export function applyRecords(before: TaskState, task: Task, context: TransitionC
     case 'ended':
       return stay(state);
   }
+}
+
+/** A task has a day after each renewal of the allowance. Its general ends the wait, so that it is no dead letter. */
+function awaitAllowance(state: TaskState, task: Task, { now, wall }: TransitionContext): Partial<TaskState> {
+  const failure = findLastFailure(task);
+  if (failure?.code !== 'allowance-spent') return state.lacksAllowance ? { lacksAllowance: false } : {};
+  const end = now + Math.max(0, (failure.notBefore ?? 0) - wall) + DAY_MS;
+  return { lacksAllowance: true, giveUpAt: Math.max(state.giveUpAt, end), abandonAt: Math.max(state.abandonAt, end) };
 }
 
 /** A node may hold the task although no reply confirmed it: the reply was lost, or a former owner made the offer. */

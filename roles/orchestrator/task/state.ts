@@ -60,6 +60,8 @@ export interface TaskState {
   readonly isUndecided?: true;
   /** The task is put off until a budget is renewed. */
   readonly isPostponed?: true;
+  /** The last execution found the outsiders' allowance used up. */
+  readonly lacksAllowance?: boolean;
   /** Deadline for retries, and while an outage lasts. */
   readonly giveUpAt: number;
   /** Deadline while the task waits for a node, or for room on one. */

@@ -264,7 +264,7 @@ function isSupersededBy(older: TaskEntry, newer: TaskEntry): boolean {
   return newer.assignment.number > older.assignment.number && supersedes(newer.head, older.head);
 }
 
-function toQueueStatus({ phase, isUndecided }: TaskState): QueueStatus {
+function toQueueStatus({ phase, isUndecided, lacksAllowance }: TaskState): QueueStatus {
   switch (phase) {
     case 'ready':
     case 'offering':
@@ -273,7 +273,8 @@ function toQueueStatus({ phase, isUndecided }: TaskState): QueueStatus {
     case 'waiting':
       return isUndecided ? 'undecided' : 'aside';
     case 'put-off':
-      return 'delayed';
+      // Otherwise an outsider could hold up the members' tasks of the subject.
+      return lacksAllowance ? 'aside' : 'delayed';
     case 'dying':
     case 'ended':
       return 'aside';

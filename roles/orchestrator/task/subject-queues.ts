@@ -9,7 +9,7 @@ import { type SortedEntry, SortedQueue } from './sorted-queue.ts';
  * - offering: an offer is out
  * - held: a node works on the task or has it in its inbox
  * - delayed: has failed, and keeps its position until its next attempt
- * - aside: waits for room or for a node, or is ending. The scheduler decides whether later tasks wait for it
+ * - aside: waits for room, a node or the allowance, or is ending. The scheduler decides whether later tasks wait for it
  */
 export type QueueStatus = 'ready' | 'undecided' | 'delayed' | 'offering' | 'held' | 'aside';
 

@@ -19,6 +19,11 @@ export function isFromForge({ id }: Pick<MeshEvent, 'id'>): boolean {
   return FORGES.some(({ source }) => id.startsWith(`${source}:`));
 }
 
+/** Whether the event reports something that happened on a forge. Unlike `isFromForge`, also true for a retry of it. */
+export function hasForgeType(event: TypedEvent): boolean {
+  return findForge(event) !== undefined;
+}
+
 /** Whether a poll found the event. It then shows its subject as of the poll, not at `time`. */
 export function isPolled({ id }: Pick<MeshEvent, 'id'>): boolean {
   return id.includes(POLLED_ID_MARK);

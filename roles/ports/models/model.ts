@@ -79,6 +79,8 @@ export interface Spender {
   readonly repository: string;
   /** Its calls get only a part of the organisation's budget, and of a rate limit. */
   readonly isBackground?: boolean;
+  /** The account without write access that caused the call, and whose allowance pays for it. */
+  readonly outsider?: string;
 }
 
 /** Token limit of the task that a turn belongs to. */
@@ -138,7 +140,7 @@ export interface Model {
    * Returns one answer, or the tool calls that the model requests.
    * @throws MeshError `model-unavailable` if waiting (`retryAt`) or another attempt (`isTooSlow`) may help,
    * `model-refused` if neither does, `model-nonsense` or `model-cut` after further tries, or `budget-exceeded`,
-   * `budget-too-small` and `session-over-budget` before a call that would exceed a limit
+   * `budget-too-small`, `allowance-spent` and `session-over-budget` before a call that would exceed a limit
    */
   turn<T>(request: TurnRequest<T>): Promise<TurnReply<T>>;
   /**
@@ -193,5 +195,6 @@ const MODEL_FAILURES = [
   'model-cut',
   'budget-exceeded',
   'budget-too-small',
+  'allowance-spent',
   'session-over-budget',
 ] as const;

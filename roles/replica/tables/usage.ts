@@ -13,7 +13,7 @@ import { getRow, type Row, rangeRows } from './rows.ts';
  */
 export const USAGE: Projection = {
   name: 'usage',
-  version: 2,
+  version: 3,
   tables: ['usage', 'usage_totals', 'spent'],
   keeps: (_table, key) =>
     [USAGE_CUT, USAGE_BY_CHANGE, USAGE_RECORDED].some((section) => key.startsWith(tableKey(section, ''))),
@@ -187,9 +187,11 @@ function buildUsageOps(
 function listBudgetScopes({
   general,
   repository,
-}: Pick<UsageRecord, 'general' | 'repository'>): readonly (readonly [scope: string, name: string])[] {
+  outsider,
+}: Pick<UsageRecord, 'general' | 'repository' | 'outsider'>): readonly (readonly [scope: string, name: string])[] {
   const repositoryScopes = repository === '' ? [] : [['repository', repository] as const];
-  return [['day', ''], ['general', general], ...repositoryScopes];
+  const outsiderScopes = outsider === undefined ? [] : ['', outsider].map((name) => ['outsiders', name] as const);
+  return [['day', ''], ['general', general], ...repositoryScopes, ...outsiderScopes];
 }
 
 function toUsageRow({ promptTokens, completionTokens, costNanoUsd }: UsageRecord): Row<'usage'> {

@@ -1,5 +1,6 @@
 import { LESSON_LIMITS, type Lesson } from '#protocols/records/lesson-record.ts';
 import { formatFindingId } from '#protocols/work/finding-id.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderBlocks, renderCode, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
@@ -9,6 +10,7 @@ const MAX_REPLY_CHARS = 6_000;
 
 /** Public, so it mentions neither costs nor service errors. */
 export const NO_ANSWER = 'I cannot answer right now, and have not changed anything. Please ask again later.';
+export const NO_ALLOWANCE = `I cannot answer today, because ${formatCause({ cause: 'allowance' })}. Ask again tomorrow. A maintainer can still ask.`;
 
 /** What was recorded, as opposed to what the model says. */
 export interface Consequences {

@@ -11,7 +11,7 @@ import { grantTools } from '../../../runtime/loop/toolbox.ts';
 import { NO_MODEL } from '../../../runtime/rules/offline-rules.ts';
 import { toToolSpecs } from '../../../runtime/tools/tools.ts';
 import { buildPrompt, listReadingTools } from './prompt.ts';
-import { NO_ANSWER } from './reply-text.ts';
+import { NO_ALLOWANCE, NO_ANSWER } from './reply-text.ts';
 import { type ConversationState, VerdictSchema } from './state.ts';
 
 /** Upper limits: a manifest may allow less. */
@@ -68,10 +68,11 @@ export async function callTools(state: ConversationState, step: StepContext): Pr
 
 function giveUp(state: ConversationState, { cause, reason }: StopReason): StepResult<ConversationState> {
   const incomplete = { state: 'not-done', cause, problem: reason } as const;
-  const analysis = { ...createNoteAnalysis(NO_ANSWER), usage: state.transcript.usage, incomplete };
+  const text = cause === 'allowance' ? NO_ALLOWANCE : NO_ANSWER;
+  const analysis = { ...createNoteAnalysis(text), usage: state.transcript.usage, incomplete };
   return {
     to: 'reply',
-    state: { ...state, text: NO_ANSWER, transcript: { ...state.transcript, messages: [], analysis } },
+    state: { ...state, text, transcript: { ...state.transcript, messages: [], analysis } },
   };
 }
 

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { listOf, TYPE_HINTS } from '#protocols/settings/type-hints.ts';
 import { duration, slug, tokenCount } from '#protocols/settings/values.ts';
+import { ALLOWANCE } from '#protocols/work/allowance.ts';
 import { SecretRefSchema } from '../secret.ts';
 import { webUrl } from '../values.ts';
 import { pricesSchema } from './model-catalog.ts';
@@ -126,6 +127,9 @@ export const budgetsSchema = z
     perRepository: LimitSchema.optional().describe('Spending limit for the events of each repository per day.'),
     repositories: limits.describe(
       'Spending limits for particular repositories, `owner/name` or a pattern, per day, instead of perRepository.',
+    ),
+    outsiders: LimitSchema.optional().describe(
+      `Spending limit per day for all work that people without write access cause. One person may use ${ALLOWANCE.authorShare * 100}% of it. \`{}\` removes the limit. Default: ${ALLOWANCE.defaultLimit.tokens / 1e6} million tokens.`,
     ),
   })
   .prefault({});
