@@ -25,6 +25,7 @@ import { getAnswerer } from '#protocols/work/answerer.ts';
 import { type Answer, IncompleteSchema, type LentBy, type Result, type ReviewNote } from '#protocols/work/result.ts';
 import { deriveRunId, type RunId } from '#protocols/work/run.ts';
 import { fitAnswer } from '../policy/fit-answer.ts';
+import { computeOfferDeadline } from '../policy/offer-deadline.ts';
 import { parsePriority } from '../policy/priority.ts';
 import { buildOrderRecords } from '../policy/session-order.ts';
 import type { Border } from '../ports/orgs/border.ts';
@@ -191,7 +192,8 @@ async function loadTerms({ eventId, slot }: { eventId: EventId; slot: SlotId }, 
   const { distribution } = await loadEventHistory(eventId, parts);
   const plan = distribution?.slots.find((each) => each.slot === slot);
   const priority = parsePriority(plan?.priority ?? distribution?.priority ?? 'normal');
-  return { priority, deadline: distribution?.deadline ?? timestamp(parts.runtime) + DAY_MS };
+  const now = timestamp(parts.runtime);
+  return { priority, deadline: computeOfferDeadline(distribution?.deadline ?? now + DAY_MS, now) };
 }
 
 async function fetchResult(

@@ -5,7 +5,7 @@ import { buildSlotId, type EventId, type SlotId } from '#protocols/ids.ts';
 import { isSlotOfGeneral } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord, MeshRecord } from '#protocols/records/record.ts';
 import { withVersion } from '#protocols/records/version.ts';
-import { timestamp } from '#protocols/time.ts';
+import { HOUR_MS, timestamp } from '#protocols/time.ts';
 import { getPlan } from '../policy/alerts.ts';
 import { getPushHeadState } from '../policy/supersede.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
@@ -26,6 +26,9 @@ import { isRanked } from './routing/distribution.ts';
 import type { ActDeduplicator } from './same-act.ts';
 import { findHolder } from './task/holders.ts';
 import type { TaskScheduler } from './task/scheduler.ts';
+
+/** How long a task whose deadline passed while nodes were off waits for its last attempt (W4). */
+export const LAST_CHANCE_MS = HOUR_MS;
 
 export interface EventWorkerOptions {
   /** How long to keep trying a slot. */
@@ -52,10 +55,15 @@ export interface EventWorkerParts {
 export class EventWorker {
   readonly #options: EventWorkerOptions;
   readonly #parts: EventWorkerParts;
+  readonly #lastChanceMs: number;
+  /** Monotonic milliseconds. */
+  readonly #startedAt: number;
 
   constructor(options: EventWorkerOptions, parts: EventWorkerParts) {
     this.#options = options;
     this.#parts = parts;
+    this.#lastChanceMs = Math.min(LAST_CHANCE_MS, options.deadlineMs, options.waitingDeadlineMs);
+    this.#startedAt = parts.runtime.monotonic();
   }
 
   /**
@@ -139,7 +147,7 @@ export class EventWorker {
     const { event, distribution } = history;
     const startsAt = open.postponedUntil;
     if (startsAt !== undefined) return this.#toMonotonic(startsAt);
-    if (distribution !== undefined) return distribution.waiting.length > 0 ? this.#abandonDeadline(history) : undefined;
+    if (distribution !== undefined) return distribution.waiting.length > 0 ? this.#waitingDeadline(history) : undefined;
     // The wait may have ended since the step, and nothing else would wake the event.
     return event && (this.#decisionDeadline(history) ?? this.#parts.runtime.monotonic());
   }
@@ -178,7 +186,7 @@ export class EventWorker {
     if (cancelled.length > 0) return planner.giveUpWaiting(distribution, cancelled);
     event.replan = false;
     const revised = planner.revise(distribution, history.event, this.#listTakenSlots(history));
-    if (revised !== undefined || !isWaiting || runtime.monotonic() < this.#abandonDeadline(history)) return revised;
+    if (revised !== undefined || !isWaiting || runtime.monotonic() < this.#waitingDeadline(history)) return revised;
     for (const { general, reason } of distribution.waiting) {
       runtime.log.warn(
         { eventId: event.id, general, reason },
@@ -255,7 +263,8 @@ export class EventWorker {
         deadlines: () => {
           const abandonAt = this.#abandonDeadline(history, task.retried?.at);
           // The briefs of a campaign are approved together, and may be queued for days.
-          return { giveUpAt: needs?.proposal ? abandonAt : this.#retryDeadline(event, task, history), abandonAt };
+          const giveUpAt = needs?.proposal ? abandonAt : this.#retryDeadline(event, task, history);
+          return { giveUpAt, abandonAt, lastChanceMs: this.#lastChanceMs };
         },
       });
     }
@@ -281,6 +290,11 @@ export class EventWorker {
     const rankedAt = findFirstRankedTime(this.#parts.events.factsOf(event), slot);
     if (rankedAt === undefined) return this.#abandonDeadline(history, retried?.at);
     return this.#toMonotonic(Math.max(rankedAt, retried?.at ?? 0) + this.#options.deadlineMs);
+  }
+
+  /** If the deadline passed while this node was off, the node of a missing general may be about to start too. */
+  #waitingDeadline(history: EventHistory): number {
+    return Math.max(this.#abandonDeadline(history), this.#startedAt + this.#lastChanceMs);
   }
 
   #abandonDeadline({ receivedAt }: EventHistory, retriedAt = 0): number {

@@ -3,7 +3,7 @@ import type { Priority } from '#protocols/work/dispatch.ts';
 import type { HeadState } from '../../policy/supersede.ts';
 import type { TaskNeeds } from '../routing/needs.ts';
 import type { Assignment } from './offer-sender.ts';
-import type { TaskState } from './state.ts';
+import type { TaskDeadlines, TaskState } from './state.ts';
 
 /** One task of an event that this node owns. */
 export interface TaskEntry {
@@ -30,7 +30,7 @@ export interface TaskTerms {
   /** Absent until the event itself has arrived. */
   readonly needs?: TaskNeeds;
   /** Monotonic deadlines for retries; called only for a new task. */
-  readonly deadlines: () => { readonly giveUpAt: number; readonly abandonAt: number };
+  readonly deadlines: () => TaskDeadlines;
 }
 
 export function taskKey(eventId: EventId, slot: SlotId): string {

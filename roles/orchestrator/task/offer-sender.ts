@@ -9,6 +9,7 @@ import type { Offer, OfferReply, Priority } from '#protocols/work/dispatch.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
 import type { ReviewTeam } from '#protocols/work/review-team.ts';
 import { BACKOFF_CAP_MS } from '../../policy/backoff.ts';
+import { computeOfferDeadline } from '../../policy/offer-deadline.ts';
 import type { Dispatcher } from '../../ports/mesh/dispatcher.ts';
 import type { Meter, Runtime } from '../../ports/runtime.ts';
 import type { FullMarks } from './full-marks.ts';
@@ -55,8 +56,6 @@ export interface OfferSenderParts {
 
 /** Offers in flight to one peer. More wait here. A larger value lets a slow peer hold more of them. */
 const MAX_OFFERS_PER_PEER = 64;
-/** How long an offer made after its deadline stays valid: longer than an answer takes, including clock differences. */
-const LATE_MARGIN_MS = 120_000;
 
 /** Sends offers and reports the replies. */
 export class OfferSender {
@@ -115,9 +114,7 @@ export class OfferSender {
     state: TaskState,
     event: MeshEvent,
   ): Offer {
-    // Offers are made after the deadline only if no node could be asked before (W4). A node that appears then gets time
-    // to answer.
-    const deadline = Math.max(assignment.deadline, timestamp(this.#parts.runtime) + LATE_MARGIN_MS);
+    const deadline = computeOfferDeadline(assignment.deadline, timestamp(this.#parts.runtime));
     const attempts = countPriorAttempts(state, peer);
     const task = { ...assignment, deadline, slot, general: state.general, priority, attempts, after };
     return { type: 'offer', ...task, actorPermission: this.#parts.getActorPermission(event.id), event };

@@ -82,17 +82,28 @@ function byTrackRecord({ failures, lapsed }: TaskState): (a: PeerId, b: PeerId) 
  */
 function backOff(state: TaskState, view: PeerAvailability, { now, random }: TransitionContext): TransitionResult {
   const isStuck = view.askable.length > 0 || view.outage !== undefined;
-  const end = isStuck || now < state.giveUpAt ? state.giveUpAt : state.abandonAt;
+  const deadline = isStuck || now < state.giveUpAt ? state.giveUpAt : state.abandonAt;
+  const lastChance = isStuck || view.hasLiveNode ? state.lastChance : renewLastChance(state, now);
+  const end = state.attempts > lastChance.attempts ? deadline : Math.max(deadline, lastChance.until);
   if (now >= end) return endAsDeadLetter(state, formatDeadlineReason(state, view));
   const wait = Math.max(backoffMs(state.tries, random), state.retryAfterMs);
   return stay({
     ...clearPhaseFields(state),
     phase: 'waiting',
+    lastChance,
     tries: state.tries + 1,
     declined: [],
     retryAfterMs: 0,
     dueAt: Math.min(now + wait, end),
   });
+}
+
+/** No node is live. One that returns may be busy at first, which must not end the task. */
+function renewLastChance(
+  { attempts, lastChance, lastChanceMs, abandonAt }: TaskState,
+  now: number,
+): TaskState['lastChance'] {
+  return { attempts, until: Math.max(lastChance.until, Math.min(now + lastChanceMs, abandonAt)) };
 }
 
 function formatDeadlineReason({ waitsFor }: TaskState, { askable, hasLiveNode, outage }: PeerAvailability): string {

@@ -17,7 +17,16 @@ import type { Task } from '../../replica/tables/event-history.ts';
  */
 export type TaskPhase = 'ready' | 'offering' | 'held' | 'waiting' | 'put-off' | 'dying' | 'ended';
 
-export interface TaskState {
+export interface TaskDeadlines {
+  /** Deadline for retries, and while an outage lasts. */
+  readonly giveUpAt: number;
+  /** Deadline while the task waits for a node, or for room on one. */
+  readonly abandonAt: number;
+  /** Length of a last chance. */
+  readonly lastChanceMs: number;
+}
+
+export interface TaskState extends TaskDeadlines {
   readonly slot: SlotId;
   readonly general: string;
   readonly phase: TaskPhase;
@@ -62,10 +71,11 @@ export interface TaskState {
   readonly isPostponed?: true;
   /** The last execution found the outsiders' allowance used up. */
   readonly lacksAllowance?: boolean;
-  /** Deadline for retries, and while an outage lasts. */
-  readonly giveUpAt: number;
-  /** Deadline while the task waits for a node, or for room on one. */
-  readonly abandonAt: number;
+  /**
+   * Nobody could try the task while its owner or its nodes were off. So no deadline ends it before `until`, unless more
+   * than `attempts` executions have begun (W4).
+   */
+  readonly lastChance: { readonly attempts: number; readonly until: number };
 }
 
 /** Nodes that can be asked at this moment. */
@@ -125,10 +135,8 @@ export interface TransitionResult {
   readonly effects: readonly TaskEffect[];
 }
 
-export function createTaskState(
-  task: Task,
-  deadlines: { readonly giveUpAt: number; readonly abandonAt: number },
-): TaskState {
+/** @param now monotonic milliseconds at which this node begins to drive the task */
+export function createTaskState(task: Task, deadlines: TaskDeadlines, now: number): TaskState {
   return {
     slot: task.slot,
     general: task.general,
@@ -147,6 +155,7 @@ export function createTaskState(
     tries: 0,
     retryAfterMs: 0,
     ...deadlines,
+    lastChance: { attempts: task.attempts.length, until: now + deadlines.lastChanceMs },
   };
 }
 

@@ -51,9 +51,10 @@ export class TaskStore {
   open(assignment: Assignment, task: Task, { head, needs, repository = '', deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
+    const now = this.#parts.runtime.monotonic();
     // Background work must not overtake other tasks by waiting.
-    const since = this.#parts.runtime.monotonic() + (needs?.isBackground ? DAY_MS : 0);
-    const state = createTaskState(task, deadlines());
+    const since = now + (needs?.isBackground ? DAY_MS : 0);
+    const state = createTaskState(task, deadlines(), now);
     const priority = parsePriority(plan.priority);
     const entry = { key, slot, cluster, head, needs, repository, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);

@@ -73,7 +73,9 @@ async function setUp(eventBy: () => Promise<MeshEvent | undefined> = async () =>
   });
   const update = async (number: number, ranked: readonly PeerId[], fields: Partial<Task> = {}, subject = SUBJECT) => {
     const assignment = { eventId: idOf(number), subject, number, deadline: 1e15 };
-    scheduler.update(assignment, taskOf(ranked, fields), { deadlines: () => ({ giveUpAt: 1e9, abandonAt: 1e9 }) });
+    scheduler.update(assignment, taskOf(ranked, fields), {
+      deadlines: () => ({ giveUpAt: 1e9, abandonAt: 1e9, lastChanceMs: 0 }),
+    });
     await settled();
   };
   const announce = async (...names: string[]) => {

@@ -22,6 +22,7 @@ const C = peerNamed('c');
 const SLOT = buildSlotId('triage-general');
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
+const DEADLINES = { giveUpAt: DAY, abandonAt: 7 * DAY, lastChanceMs: HOUR };
 /** Wall-clock time when the monotonic clock is at 0. */
 const WALL = 1_700_000_000_000;
 const NEWER = buildEventId('github', 'newer');
@@ -81,7 +82,7 @@ const ACCEPT: OfferReply = { type: 'accept' };
 /** Applies facts one after the other, each at its given time (default 0) and with chance ½. */
 function after(...facts: (TaskFact | [now: number, fact: TaskFact])[]): TransitionResult {
   const first: TransitionResult = {
-    state: createTaskState(task(), { giveUpAt: DAY, abandonAt: 7 * DAY }),
+    state: createTaskState(task(), DEADLINES, 0),
     effects: [],
   };
   return facts.reduce<TransitionResult>((step, each) => {
@@ -562,6 +563,12 @@ const CASES: readonly Case[] = [
     effects: [{ type: 'offer', peer: A }],
   },
   {
+    id: 'a node that returns after the deadline may be busy at first',
+    facts: [recorded(), [2 * DAY, go([], [A])], [2 * DAY + 100, go([A])], [2 * DAY + 100, answer(A, BUSY, [A])]],
+    phase: 'waiting',
+    due: 2 * DAY + 3_100,
+  },
+  {
     id: 'after seven days without such a node the task ends',
     facts: [recorded(), [7 * DAY, go([], [A])]],
     phase: 'dying',
@@ -576,6 +583,28 @@ for (const { id, facts, phase, effects = [], due, isUndecided } of CASES) {
     assert.deepEqual(step.effects, effects);
     assert.equal(nextDueTime(step.state), due);
     assert.equal(step.state.isUndecided, isUndecided);
+  });
+}
+
+for (const days of [3, 30]) {
+  test(`orchestrator / task / a task that is taken over after ${days} days gets one more attempt, and only one (W4)`, () => {
+    const context = { now: days * DAY, wall: WALL + days * DAY, random: 0.5 };
+    const apply = (state: TaskState, ...facts: TaskFact[]) =>
+      facts.reduce((each, fact) => transition(each, fact, context).state, state);
+    const outages = (count: number) => ({
+      state: 'failed' as const,
+      attempts: Array.from({ length: count }, (_, i) => waited(A, i + 1)),
+    });
+    const taken = createTaskState(task(outages(1)), DEADLINES, context.now);
+    const waiting = apply(taken, recorded(outages(1)), go([A]), answer(A, BUSY, [A]));
+    assert.equal(waiting.phase, 'waiting');
+
+    const tried = apply(waiting, go([A]), answer(A, ACCEPT, [A]));
+    assert.equal(tried.phase, 'held');
+    assert.equal(apply(tried, recorded(outages(2)), go([A])).phase, 'dying');
+
+    context.now += HOUR;
+    assert.equal(apply(waiting, go([A]), answer(A, BUSY, [A])).phase, 'dying', 'the wait for it has an end');
   });
 }
 
@@ -597,7 +626,7 @@ test('orchestrator / task / after an operator’s retry earlier executions do no
   const again = (count: number) =>
     recorded({ state: 'failed', round: 1, retried: { at: 1, attempts: 8 }, attempts: failures(count) });
   const begin = { ...task(), round: 1, retried: { at: 1, attempts: 8 } };
-  const first = createTaskState(begin, { giveUpAt: DAY, abandonAt: 7 * DAY });
+  const first = createTaskState(begin, DEADLINES, 0);
   const step = (count: number) => transition(first, again(count), { now: 0, wall: WALL, random: 0.5 });
   assert.deepEqual([step(8).state.phase, step(8).state.dueAt], ['put-off', 500]);
   assert.deepEqual([step(10).state.phase, step(10).state.dueAt], ['put-off', 1_000]);
@@ -608,7 +637,7 @@ test('orchestrator / task / after an operator’s retry earlier executions do no
 test('orchestrator / task / an operator’s retry ends a postponement', () => {
   const attempts = [{ ...failed(A, 1), failed: { at: 100, ...SPENT, notBefore: WALL + HOUR } }];
   const retried = { round: 1, retried: { at: 1, attempts: 1 } };
-  const first = createTaskState({ ...task(), ...retried }, { giveUpAt: DAY, abandonAt: 7 * DAY });
+  const first = createTaskState({ ...task(), ...retried }, DEADLINES, 0);
   const again = recorded({ state: 'failed', ...retried, attempts });
   const { state } = transition(first, again, { now: 0, wall: WALL, random: 0.5 });
   assert.deepEqual([state.phase, state.dueAt], ['put-off', 500]);
