@@ -24,7 +24,6 @@ http:
   general: { port: 8080 }
 
 ingest:
-  ack: disk
   github:
     # Any of these secrets is accepted. During a rotation, list the new and the old one.
     secrets:

@@ -8,6 +8,7 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { SOURCES } from '#protocols/names.ts';
 import { CONSTANT_FLAGS, type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
+import { Acknowledger } from '#roles/aggregator/acknowledger.ts';
 import { withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '#roles/membership/announcer.ts';
 import { MeshRoster } from '#roles/membership/roster.ts';
@@ -89,6 +90,7 @@ export interface Core extends OrgMembership {
   readonly orgPeers: OrgPeers;
   readonly revoked: RevokedNodes;
   readonly logSync: LogSync;
+  readonly acknowledger: Acknowledger;
   readonly retention: Retention;
   readonly blobs: Blobs;
   readonly bodies: BodySync;
@@ -301,6 +303,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     roster,
     announcer,
     logSync,
+    acknowledger: new Acknowledger(config.ingest, { copies: logSync.copies, runtime, meter: metrics }),
     retention,
     blobs,
     bodies,

@@ -76,7 +76,7 @@ export interface Roles {
 export async function composeRoles(config: Config, core: Core): Promise<Roles> {
   const routes = composeRouteSource(config, core);
   const has = (role: string) => config.node.roles.some((each) => each === role);
-  const aggregator = has('aggregator') ? await composeAggregator(config, core) : undefined;
+  const aggregator = has('aggregator') ? await composeAggregator(core) : undefined;
   const sweeper = aggregator && composeSweeper(config, core);
   const poller = aggregator && composePoller(config, core, aggregator);
   const reconciler = composeReconciler(config, core, poller);
@@ -155,10 +155,9 @@ function toSteps(name: string, service: Sweeper | Poller | Reconciler | Endpoint
   return service ? [{ name, start: () => service.start(), stop: () => service.stop() }] : [];
 }
 
-async function composeAggregator({ ingest }: Config, core: Core): Promise<Aggregator> {
-  const { replica, store, blobs, runtime, metrics, logSync } = core;
-  const copies = ingest.ack === 'peer' ? { copies: logSync.copies } : {};
-  const parts = { journal: replica, tables: store.tables, blobs, runtime, meter: metrics, ...copies };
+async function composeAggregator(core: Core): Promise<Aggregator> {
+  const { replica, store, blobs, runtime, metrics, acknowledger } = core;
+  const parts = { journal: replica, tables: store.tables, blobs, runtime, meter: metrics, acknowledger };
   const aggregator = new Aggregator(
     {},
     { ...parts, completer: composeCompleter(core), matcher: await composeActMatcher(core) },

@@ -7,13 +7,13 @@ import { timestamp } from '#protocols/time.ts';
 import type { Delivery, DeliveryRefusal, Ingest, IngestOutcome, IngestStats } from '../ports/ingest.ts';
 import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Blobs } from '../ports/store/blobs.ts';
-import type { Copies } from '../ports/store/copies.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
 import { macId } from '../replica/tables/events.ts';
 import { repositoryIdKey } from '../replica/tables/repository-keys.ts';
 import { withKnownName } from '../replica/tables/repository-names.ts';
 import { getRow } from '../replica/tables/rows.ts';
+import type { Acknowledger } from './acknowledger.ts';
 import { dedupeAlerts } from './alerts/known-alerts.ts';
 import { ReportedWorkflows } from './github/reported-workflows.ts';
 import type { ActMatcher } from './poll/act-matcher.ts';
@@ -25,9 +25,6 @@ import { readStats } from './stats.ts';
  * returns 503 instead of filling its memory.
  */
 const IN_FLIGHT_LIMIT = 4_096;
-
-/** GitHub waits 10 s for a response; a running node stores a record within milliseconds (I1). */
-export const REPLICATION_TIMEOUT_MS = 5_000;
 
 /** Size of the cache of repository names, 100 bytes each. */
 const MAX_CACHED_NAMES = 10_000;
@@ -43,11 +40,8 @@ export interface AggregatorParts {
   readonly blobs: Pick<Blobs, 'keep'>;
   readonly runtime: Runtime;
   readonly meter: Meter;
-  /**
-   * With `ack: peer`, nothing is acknowledged before another node has stored it too. Absent: this disk is enough (`ack:
-   * disk`).
-   */
-  readonly copies?: Copies;
+  /** Waits for a second disk. Absent: this disk is enough. */
+  readonly acknowledger?: Acknowledger;
   /** If absent, a partial delivery is stored as it is. */
   readonly completer?: Completer;
   /** Absent if nothing is polled. */
@@ -71,7 +65,12 @@ interface InFlightEvent {
   readonly stored: Promise<Position | undefined>;
 }
 
-type AckOutcome = Extract<IngestOutcome, { status: 'accepted' | 'duplicate' }>;
+/** The outcome of a delivery as far as this disk is concerned. */
+interface Admission {
+  readonly outcome: IngestOutcome;
+  /** The records that hold its events. */
+  readonly positions: readonly Position[];
+}
 
 /** Stores what `readDelivery` has verified, once, and acknowledges it only when it is synced (I1, I2). */
 export class Aggregator implements Ingest {
@@ -83,9 +82,9 @@ export class Aggregator implements Ingest {
   /** Repositories whose current name is also the one in their subjects, which is true for most events. */
   readonly #names = new BoundedMap<string, string>(MAX_CACHED_NAMES);
   /** Deliveries that are on this disk and await replication to another node. */
-  readonly #unreplicated = new Set<Promise<boolean>>();
-  /** Partial deliveries that are still being completed. */
-  readonly #completing = new Set<Promise<unknown>>();
+  #unreplicated = 0;
+  /** Deliveries that have no outcome yet. */
+  readonly #pending = new Set<Promise<IngestOutcome>>();
   readonly #workflows = new ReportedWorkflows();
   readonly #closeReasons = new Set<string>();
   readonly #deliveries = { accepted: 0, duplicate: 0, ping: 0, 'not-ours': 0, refused: 0 };
@@ -98,14 +97,15 @@ export class Aggregator implements Ingest {
   get closed(): string | undefined {
     const [reason] = this.#closeReasons;
     if (reason !== undefined) return reason;
-    if (this.#unreplicated.size >= this.#inFlightLimit)
+    // A short wait for copies ends by itself, and must not turn a slow peer into refused webhooks.
+    if (this.#parts.acknowledger?.isCopyRequired && this.#unreplicated >= this.#inFlightLimit)
       return 'too many events are waiting for replication to other nodes';
     return this.#writing >= this.#inFlightLimit ? 'too many events are waiting for the disk' : undefined;
   }
 
   /** Deliveries that are not acknowledged yet. */
   get waiting(): { readonly disk: number; readonly copy: number } {
-    return { disk: this.#writing, copy: this.#unreplicated.size };
+    return { disk: this.#writing, copy: this.#unreplicated };
   }
 
   /** Rejects all events until `open` is called with the same reason, such as a full disk or a shutdown. */
@@ -119,15 +119,11 @@ export class Aggregator implements Ingest {
 
   /** Resolves once all pending writes and replications have completed or timed out. */
   async drained(): Promise<void> {
-    await Promise.allSettled(this.#completing);
-    await this.#parts.matcher?.drained();
-    while (this.#inFlight.size + this.#unreplicated.size > 0) {
-      await Promise.all([...[...this.#inFlight.values()].map(({ stored }) => stored), ...this.#unreplicated]);
-    }
+    while (this.#pending.size > 0) await Promise.allSettled(this.#pending);
   }
 
   async admit(delivery: Delivery, source: Source | 'slack'): Promise<IngestOutcome> {
-    const outcome = delivery.status === 'event' ? await this.#admitEvent(delivery) : delivery;
+    const outcome = delivery.status === 'event' ? await this.#track(this.#storeAndConfirm(delivery)) : delivery;
     this.#deliveries[outcome.status] += 1;
     this.#parts.meter.count('mindmesh_ingest_deliveries_total', { source, outcome: outcome.status });
     if (outcome.status === 'refused') this.#parts.meter.count('mindmesh_ingest_refused_total', { code: outcome.code });
@@ -138,31 +134,51 @@ export class Aggregator implements Ingest {
     return readStats(this.#parts.tables, this.#deliveries);
   }
 
+  #track(admitting: Promise<IngestOutcome>): Promise<IngestOutcome> {
+    this.#pending.add(admitting);
+    return admitting.finally(() => this.#pending.delete(admitting));
+  }
+
+  /** The wait for a second disk comes last, so that deliveries that are stored one after another wait together. */
+  async #storeAndConfirm(delivery: EventDelivery): Promise<IngestOutcome> {
+    const { acknowledger } = this.#parts;
+    const { outcome, positions } = await this.#admitEvent(delivery);
+    if (acknowledger === undefined || outcome.status === 'refused') return outcome;
+    this.#unreplicated += 1;
+    try {
+      await Promise.all(positions.map((position) => acknowledger.confirm(position)));
+      return outcome;
+    } catch (error) {
+      return toRefusal(error);
+    } finally {
+      this.#unreplicated -= 1;
+    }
+  }
+
   /**
    * There must be no `await` between the first check and adding the event to those in flight, or two copies could both
    * find nothing.
    */
-  #admitEvent(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
+  #admitEvent(delivery: EventDelivery): Admission | Promise<Admission> {
     const reason = this.closed;
-    if (reason !== undefined) return { status: 'refused', code: 'overloaded', facts: { reason } };
+    if (reason !== undefined)
+      return { outcome: { status: 'refused', code: 'overloaded', facts: { reason } }, positions: [] };
     const { completer } = this.#parts;
     if (delivery.partial !== undefined && completer !== undefined) return this.#admitPartial(delivery, completer);
     return delivery.alerts === undefined ? this.#admitAct(delivery) : this.#admitAlerts(delivery, delivery.alerts);
   }
 
   /** Acknowledges only once all its events are stored, such as a review and each of its remarks. */
-  #admitPartial(delivery: EventDelivery, completer: Completer): Promise<IngestOutcome> {
-    const admitting = completer.complete(delivery).then(async ([first, ...others]) => {
-      const outcomes = await Promise.all([this.#admitAct(first), ...others.map((each) => this.#admitAct(each))]);
-      const find = (wanted: IngestOutcome['status']) => outcomes.find(({ status }) => status === wanted);
-      return find('refused') ?? find('accepted') ?? outcomes[0];
-    });
-    this.#completing.add(admitting);
-    return admitting.finally(() => this.#completing.delete(admitting));
+  async #admitPartial(delivery: EventDelivery, completer: Completer): Promise<Admission> {
+    const [first, ...others] = await completer.complete(delivery);
+    const admissions = await Promise.all([this.#admitAct(first), ...others.map((each) => this.#admitAct(each))]);
+    const find = (wanted: IngestOutcome['status']) => admissions.find(({ outcome }) => outcome.status === wanted);
+    const { outcome } = find('refused') ?? find('accepted') ?? admissions[0];
+    return { outcome, positions: admissions.flatMap(({ positions }) => positions) };
   }
 
   /** An alert notification is compared with the previous one of its group, so that one must be stored first. */
-  #admitAlerts(delivery: EventDelivery, alerts: AlertsState): IngestOutcome | Promise<IngestOutcome> {
+  #admitAlerts(delivery: EventDelivery, alerts: AlertsState): Admission | Promise<Admission> {
     const { id, subject } = delivery.event;
     const pending = this.#inFlight.get(groupKey(subject));
     if (pending !== undefined) return pending.stored.then(() => this.#admitEvent(delivery));
@@ -171,81 +187,54 @@ export class Aggregator implements Ingest {
     const isKnown = getRow(tables, 'ids', id) !== undefined;
     const changed = dedupeAlerts({ ...delivery, alerts }, { last, isKnown, now: timestamp(runtime) });
     if (changed !== undefined || last === undefined) return this.#admitOnce(changed ?? delivery);
-    const duplicate = { status: 'duplicate', eventId: last.eventId } as const;
     // The event of a standing alert expires, and then no peer can confirm a copy of it.
-    return getRow(tables, 'ids', last.eventId) === undefined ? duplicate : this.#acknowledge(last, duplicate);
+    return toDuplicate(last.eventId, getRow(tables, 'ids', last.eventId) && last);
   }
 
-  #admitAct(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
+  #admitAct(delivery: EventDelivery): Admission | Promise<Admission> {
     return this.#parts.matcher?.run(delivery, (keyed) => this.#admitOnce(keyed)) ?? this.#admitOnce(delivery);
   }
 
-  #admitOnce(delivery: EventDelivery): IngestOutcome | Promise<IngestOutcome> {
+  #admitOnce(delivery: EventDelivery): Admission | Promise<Admission> {
     const { event, mac, act } = delivery;
     const first = listDedupKeys(delivery).flatMap((key) => this.#inFlight.get(key) ?? [])[0];
     if (first !== undefined) return this.#awaitFirst(first, delivery);
     const { tables } = this.#parts;
     const known = getRow(tables, 'ids', event.id);
-    if (known) return this.#acknowledge(known, { status: 'duplicate', eventId: event.id });
+    if (known) return toDuplicate(event.id, known);
     const copy = getRow(tables, 'ids', macId(mac));
-    if (copy) return this.#acknowledgeDuplicate(copy, event.id);
+    if (copy) return this.#identifyDuplicate(copy, event.id);
     const [original] = (act && getRow(tables, 'acts', act)) || [];
     const position = original && getRow(tables, 'ids', original);
-    return position ? this.#acknowledge(position, { status: 'duplicate', eventId: original }) : this.#append(delivery);
+    return position ? toDuplicate(original, position) : this.#append(delivery);
   }
 
   /**
    * Acknowledges a duplicate only once the first delivery is durable. If the first one fails, each duplicate retries on
    * its own.
    */
-  async #awaitFirst({ stored, eventId }: InFlightEvent, delivery: EventDelivery): Promise<IngestOutcome> {
+  async #awaitFirst({ stored, eventId }: InFlightEvent, delivery: EventDelivery): Promise<Admission> {
     const position = await stored;
-    return position ? this.#acknowledge(position, { status: 'duplicate', eventId }) : this.#admitEvent(delivery);
+    return position ? toDuplicate(eventId, position) : this.#admitEvent(delivery);
   }
 
   /** The same body was stored before: responds with the id of the stored event. */
-  async #acknowledgeDuplicate(position: Position, fallbackId: EventId): Promise<IngestOutcome> {
+  async #identifyDuplicate(position: Position, fallbackId: EventId): Promise<Admission> {
     const decoded = await this.#parts.journal.read(position);
     const isEvent = decoded?.ok && decoded.record.type === 'event';
-    return this.#acknowledge(position, {
-      status: 'duplicate',
-      eventId: isEvent ? decoded.record.event.id : fallbackId,
-    });
+    return toDuplicate(isEvent ? decoded.record.event.id : fallbackId, position);
   }
 
-  /**
-   * The record is on this disk. With `ack: peer` it is acknowledged only once another node has stored it too (I1), but
-   * it stays here either way.
-   */
-  #acknowledge(position: Position, outcome: AckOutcome): IngestOutcome | Promise<IngestOutcome> {
-    const { copies } = this.#parts;
-    return copies === undefined ? outcome : this.#awaitReplication(copies, position, outcome);
-  }
-
-  async #awaitReplication(copies: Copies, position: Position, outcome: AckOutcome): Promise<IngestOutcome> {
-    const { runtime, meter } = this.#parts;
-    const ms = REPLICATION_TIMEOUT_MS;
-    const waiting = copies.stored(position, { peers: 1, withinMs: ms });
-    this.#unreplicated.add(waiting);
-    const started = runtime.monotonic();
-    try {
-      return (await waiting) ? outcome : { status: 'refused', code: 'copy-missing', facts: { ms } };
-    } finally {
-      this.#unreplicated.delete(waiting);
-      meter.observe('mindmesh_ingest_copy_seconds', (runtime.monotonic() - started) / 1_000);
-    }
-  }
-
-  async #append(delivery: EventDelivery): Promise<IngestOutcome> {
+  async #append(delivery: EventDelivery): Promise<Admission> {
     const { event } = delivery;
     const writing = this.#write(this.#resolveName(withEvent(delivery, this.#workflows.dedupeAlarm(event))));
     const keys = listDedupKeys(delivery);
     const entry = { eventId: event.id, stored: this.#trackWrite(writing, keys) };
     for (const key of keys) this.#inFlight.set(key, entry);
     try {
-      return await this.#acknowledge(await writing, { status: 'accepted', eventId: event.id });
+      return { outcome: { status: 'accepted', eventId: event.id }, positions: [await writing] };
     } catch (error) {
-      return toRefusal(error);
+      return { outcome: toRefusal(error), positions: [] };
     }
   }
 
@@ -301,6 +290,10 @@ function listDedupKeys({ event, mac, act, alerts }: EventDelivery): string[] {
 
 function groupKey(subject: string): string {
   return `alerts:${subject}`;
+}
+
+function toDuplicate(eventId: EventId, position: Position | undefined): Admission {
+  return { outcome: { status: 'duplicate', eventId }, positions: position === undefined ? [] : [position] };
 }
 
 function toRefusal(error: unknown): DeliveryRefusal {

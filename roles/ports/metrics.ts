@@ -39,7 +39,10 @@ export const METRICS = {
   mindmesh_ingest_refused_total: counter('Webhooks rejected, by error code.', 'code'),
   mindmesh_ingest_buffered_bytes: gauge('Bytes of request bodies currently being received.'),
   mindmesh_ingest_waiting_events: gauge('Events not acknowledged yet, by the step they are waiting for.', 'for'),
-  mindmesh_ingest_copy_seconds: histogram('Time until another node has a copy (with `ack: peer`).'),
+  mindmesh_ingest_copy_seconds: histogram('Time that a response waited for another node to have a copy.'),
+  mindmesh_ingest_late_copies_total: counter(
+    'Requests acknowledged from one disk, because no peer had a copy in time.',
+  ),
   mindmesh_polls_total: counter('Polls of a repository, by outcome.', 'outcome'),
   mindmesh_sweeps_total: counter('Checks of GitHub’s recent deliveries for missed webhooks, by outcome.', 'outcome'),
   mindmesh_sweep_redeliveries_total: counter('Redeliveries requested from GitHub, by outcome.', 'outcome'),

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import type { AckMode } from '../../protocols/settings/ack.ts';
 import { decodeFrame } from '../../protocols/wire/frames.ts';
+import { Acknowledger } from '../../roles/aggregator/acknowledger.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import type { IngestOutcome } from '../../roles/ports/ingest.ts';
 import { peerNamed } from '../fakes/cards.ts';
@@ -20,16 +22,18 @@ const delivery = (id: string) =>
 class Ingest {
   readonly #sim: SimReplicas;
   readonly answers = new Map<string, { readonly said: string; readonly at: number }>();
+  readonly #ack: AckMode;
   #aggregator: Aggregator;
 
-  constructor(sim: SimReplicas) {
+  constructor(sim: SimReplicas, ack: AckMode = 'peer') {
+    this.#ack = ack;
     this.#sim = sim;
-    this.#aggregator = aggregatorOn(sim.node('a'));
+    this.#aggregator = aggregatorOn(sim.node('a'), ack);
   }
 
   /** Switches to the restarted process. */
   restarted(): void {
-    this.#aggregator = aggregatorOn(this.#sim.node('a'));
+    this.#aggregator = aggregatorOn(this.#sim.node('a'), this.#ack);
   }
 
   post(id: string, as = id): void {
@@ -45,8 +49,9 @@ class Ingest {
   }
 }
 
-function aggregatorOn({ replica, disk, runtime, meter, sync }: SimReplica): Aggregator {
-  return new Aggregator({}, { journal: replica, tables: disk, blobs: keeperOf(), runtime, meter, copies: sync.copies });
+function aggregatorOn({ replica, disk, runtime, meter, sync }: SimReplica, ack: AckMode): Aggregator {
+  const acknowledger = new Acknowledger({ ack }, { copies: sync.copies, runtime, meter });
+  return new Aggregator({}, { journal: replica, tables: disk, blobs: keeperOf(), runtime, meter, acknowledger });
 }
 
 function wordOf(outcome: IngestOutcome): string {
@@ -61,6 +66,30 @@ async function meshOf(...names: readonly string[]): Promise<{ sim: SimReplicas; 
   await sim.bootAll(...names);
   return { sim, ingest: new Ingest(sim) };
 }
+
+describe('sim / ack auto', () => {
+  test('without a peer an event is acknowledged at once (I1)', async () => {
+    const { sim } = await meshOf('a');
+    const ingest = new Ingest(sim, 'auto');
+    ingest.post('one');
+    await sim.clock.advance(1);
+    assert.equal(ingest.said('one'), 'accepted');
+  });
+
+  test('an event and its duplicate wait a second for a peer that stores nothing (I1)', async () => {
+    const { sim } = await meshOf('a', 'b');
+    const ingest = new Ingest(sim, 'auto');
+    sim.node('b').sync.stopReading();
+    ingest.post('one');
+    await sim.clock.advance(500);
+    ingest.post('one', 'repeat');
+    await sim.clock.advance(2_000);
+    assert.deepEqual(Object.fromEntries(ingest.answers), {
+      one: { said: 'accepted', at: 1_000 },
+      repeat: { said: 'duplicate', at: 1_000 },
+    });
+  });
+});
 
 describe('sim / ack peer', () => {
   test('an event is acknowledged as soon as another node has it', async () => {

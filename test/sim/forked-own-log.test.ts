@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import type { Epoch, PeerId } from '../../protocols/ids.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { QUARANTINED_LENGTH } from '../../protocols/wire/log-sync.ts';
+import { Acknowledger } from '../../roles/aggregator/acknowledger.ts';
 import { Aggregator } from '../../roles/aggregator/aggregator.ts';
 import { emptyTip, extendTip, signHead } from '../../roles/replica/log/chain.ts';
 import { decodeLogFrame, encodeHave } from '../../roles/replica/sync/frames.ts';
@@ -70,7 +71,8 @@ describe('sim / an abandoned log', () => {
     const a = await sim.boot('a');
     const b = await sim.boot('b');
     const post = async ({ replica, disk, runtime, meter, sync }: SimReplica) => {
-      const parts = { journal: replica, tables: disk, blobs: keeperOf(), runtime, meter, copies: sync.copies };
+      const acknowledger = new Acknowledger({ ack: 'peer' }, { copies: sync.copies, runtime, meter });
+      const parts = { journal: replica, tables: disk, blobs: keeperOf(), runtime, meter, acknowledger };
       const payload = { action: 'opened', issue: { number: 7, title: 'one' } };
       const answer = new Aggregator({}, parts).admit(readWebhook({ event: 'issues', payload }, 'one'), 'github');
       await sim.clock.advance(6_000);

@@ -20,6 +20,10 @@ export const CORRECTIONS: readonly Correction[] = [
     change: `configuration: ${key}: default "${image}:0.5.0" is now "${image}:0.6.0"`,
     because: OWN_IMAGES,
   })),
+  ...['ingest.ack: default', 'defaults.ingest.ack:'].map((key) => ({
+    change: `configuration: ${key} "disk" is now "auto"`,
+    because: 'A lost disk cost accepted webhooks although a peer was connected. Responses keep their status codes.',
+  })),
   ...['definitions-unsupported', 'git-conflict', 'org-undecided', 'run-awaited', 'session-paused'].map((code) => ({
     change: `errors: ${code}: removed`,
     because: 'Nothing throws it between supported versions, and records store codes as text.',

@@ -153,7 +153,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       const facts = roles.partnerServices.partners();
       return loadPartnersView({ since, now: runtime.wall() }, { ...logs, facts, members: core.roster.members() });
     },
-    onAction: (act) => recordOperatorAction(act, logs),
+    onAction: async (act) => {
+      await recordOperatorAction(act, logs);
+      // The request may have created an event, such as a question or a replay (I1).
+      await core.acknowledger.waitForAll();
+    },
     tokens: async () => tokens.list(),
     createToken: (request) => tokens.create(request),
     revokeToken: (name) => tokens.revoke(name),

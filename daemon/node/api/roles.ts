@@ -24,9 +24,6 @@ import type { OrchestratorApi } from '../../web/http/routes/orchestrator.ts';
 import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 
-/** How long a sender waits for the event to be replicated to another node (I1). */
-const REPLICATION_TIMEOUT_MS = 5_000;
-
 interface OrchestratorApiParts {
   readonly config: Config;
   readonly orchestrator: Orchestrator;
@@ -38,7 +35,7 @@ interface OrchestratorApiParts {
 /** `ingest.ack` decides when an event is acknowledged to its sender. */
 export function composeOrchestratorApi(
   core: Core,
-  { config, orchestrator, queries, operator }: OrchestratorApiParts,
+  { orchestrator, queries, operator }: OrchestratorApiParts,
 ): OrchestratorApi {
   return {
     ...operator,
@@ -47,9 +44,7 @@ export function composeOrchestratorApi(
       if (reason !== undefined) throw new MeshError('overloaded', { reason });
       const event = withKnownName(eventFromDistributeRequest(request, createEventContext(core)), core.store.tables);
       const decision = await orchestrator.distribute(event);
-      if (config.ingest.ack === 'peer' && !(await core.logSync.waitForReplication(REPLICATION_TIMEOUT_MS))) {
-        throw new MeshError('copy-missing', { ms: REPLICATION_TIMEOUT_MS });
-      }
+      await core.acknowledger.confirmAll();
       return toDistributeResult(decision, queries.nameOf);
     },
     status: () => queries.mindosStatus(),

@@ -167,12 +167,12 @@ function checkClasses({ provider, name, providers, classes }: Settings['model'])
 /** Without another node, no event would ever be acknowledged. */
 function checkAck({ ingest, mesh, overlay, node }: Settings): ConfigConflict[] {
   const canDiscoverPeers = mesh.join.length > 0 || overlay.tailscaled !== undefined || overlay.headscale !== undefined;
-  if (ingest.ack === 'disk' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || canDiscoverPeers)
+  if (ingest.ack !== 'peer' || !node.roles.includes('aggregator') || mesh.peers.length > 0 || canDiscoverPeers)
     return [];
   return [
     {
       key: 'ingest.ack',
-      text: 'is set to "peer", but mesh.peers lists no other node; add a peer, or set it to "disk"',
+      text: 'is set to "peer", but mesh.peers lists no other node; add a peer, or set it to "auto"',
     },
   ];
 }

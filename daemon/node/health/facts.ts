@@ -87,6 +87,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     ...(!core.isReady() && { awaited: { logs: logSync.stats().behind, links: logSync.stats().links } }),
     room: { ...pressure.facts, stage: pressure.now.stage },
     copiesWanted: roles.aggregator !== undefined && config.ingest.ack === 'peer',
+    areCopiesLate: core.acknowledger.areCopiesLate,
     draining: roster.members().some(({ peer, presence }) => peer === card.peer && presence.draining),
     sweeps: (roles.sweeper?.report() ?? []).flatMap(({ hook, problem, fix }) =>
       problem === undefined || fix === undefined ? [] : [{ hook, problem, fix }],

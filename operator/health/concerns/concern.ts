@@ -142,6 +142,8 @@ export interface ConcernFacts {
   readonly room: Omit<PressureFacts, 'openEvents' | 'storeBytes'> & { readonly stage: PressureStage };
   /** This aggregator acknowledges an event only once another node has a copy (I1). */
   readonly copiesWanted: boolean;
+  /** Events were acknowledged that no connected peer has copied yet (I1). */
+  readonly areCopiesLate?: boolean;
   readonly draining: boolean;
   /** Why this aggregator refuses webhooks; absent while it accepts them. */
   readonly closed?: string;

@@ -6,6 +6,7 @@ import { type ConcernCheck, type ConcernFacts, error, sortErrorsFirst, warning }
 import { checkCredential, checkIssuingKey, checkUnprovenNodes } from './credential.ts';
 import {
   checkIngest,
+  checkLateCopies,
   checkLatePolls,
   checkMissingAggregator,
   checkMissingCopies,
@@ -135,6 +136,7 @@ const NODE_CHECKS: Checks = {
   'partner-quotas': checkPartnerQuotas,
   'name-collisions': checkNameCollisions,
   'missing-copies': checkMissingCopies,
+  'late-copies': checkLateCopies,
   'disk-space': checkDiskSpace,
   ballast: checkBallast,
   logs: checkLogs,

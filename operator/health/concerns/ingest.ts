@@ -92,7 +92,15 @@ export function checkMissingCopies({ self, members, copiesWanted, uptimeMs }: Co
   const others = members.filter(({ peer, presence: { card } }) => peer !== self.peer && card.org === self.org);
   if (!copiesWanted || others.some(({ connected }) => connected)) return [];
   const problem = `ingest.ack is set to "peer", but no other node of ${self.org} is connected: events are stored, but senders get HTTP 503`;
-  return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to "disk".')];
+  return [error('ingest', problem, 'Start another node, fix the connection to it, or set ingest.ack to "auto".')];
+}
+
+export function checkLateCopies({ areCopiesLate }: ConcernFacts): Concern[] {
+  if (!areCopiesLate) return [];
+  const problem =
+    'copies are late: accepted events are only on this disk, because no connected node has stored them yet';
+  const fix = 'Run `mindmesh peers`, and check the load, the disks and the connections of the other nodes.';
+  return [warning('ingest', problem, fix)];
 }
 
 /** Warns only without an orchestrator: deployments set `forwardTo` in a working mesh, where it is harmless. */

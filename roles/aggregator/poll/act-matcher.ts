@@ -4,7 +4,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { compareText, computeDigest, type EventId } from '#protocols/ids.ts';
 import type { Source } from '#protocols/names.ts';
 import { isFromForge, isNewHead, isPolled, POLLED_ID_MARK, shortTypeOf } from '../../policy/forges/forges.ts';
-import type { IngestOutcome, PollOrigin } from '../../ports/ingest.ts';
+import type { PollOrigin } from '../../ports/ingest.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { loadStoredEvent } from '../../replica/queries/stored-records.ts';
@@ -28,8 +28,6 @@ export interface ActMatcherParts {
   /** Whether any aggregator of the org polls the repository. */
   isPolled(repository: string): boolean;
 }
-
-type Admit = (delivery: EventDelivery) => IngestOutcome | Promise<IngestOutcome>;
 
 interface StoredAct {
   readonly key: string;
@@ -59,7 +57,7 @@ export class ActMatcher {
   }
 
   /** Admits the delivery under the key of its act. Deliveries from repositories that are not polled pass unchanged. */
-  run(delivery: EventDelivery, admit: Admit): ReturnType<Admit> {
+  run<T>(delivery: EventDelivery, admit: (delivery: EventDelivery) => T | Promise<T>): T | Promise<T> {
     const signature = this.#isPolled(delivery) ? computeActSignature(delivery.event) : undefined;
     if (signature === undefined) return admit(delivery);
     const { subject } = delivery.event;
@@ -71,10 +69,6 @@ export class ActMatcher {
     return outcome.finally(() => {
       if (this.#queues.get(subject) === outcome) this.#queues.delete(subject);
     });
-  }
-
-  async drained(): Promise<void> {
-    await Promise.allSettled(this.#queues.values());
   }
 
   #isPolled({ event, polled }: EventDelivery): boolean {

@@ -23,4 +23,10 @@ export interface Copies {
    * record of another node's log only that node counts, because nothing is known about further copies.
    */
   stored(position: Position, requirement: CopyRequirement): Promise<boolean>;
+  /** Whether another node has the record now. */
+  has(position: Position): boolean;
+  /** Whether a node is connected whose copy would count. */
+  hasPeer(): boolean;
+  /** Returns the position of the last record that this node wrote. */
+  newest(): Position;
 }

@@ -111,7 +111,7 @@ export class LogSync {
       monotonic: () => runtime.monotonic(),
       lengthOf: (log) => (replica.pastLengthOf(log) > 0 ? 0 : replica.lengthOf(log)),
     });
-    this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg });
+    this.#copies = new StoredCopies(self, { replica, runtime, isOfOrg, connected: () => mesh.connected() });
     this.#turn = new CatchUpQueue(runtime);
     this.#exchangeTimer = new ExchangeTimer(runtime, () => {
       const peer = pickRandom(mesh.connected(), runtime.random());

@@ -9,6 +9,7 @@ export interface StoredCopiesParts {
   readonly runtime: Pick<Runtime, 'after'>;
   /** True for nodes of this node's own org. Only they count. */
   isOfOrg(peer: PeerId): boolean;
+  connected(): readonly PeerId[];
 }
 
 interface Waiter {
@@ -35,6 +36,21 @@ export class StoredCopies implements Copies {
     const { origin, epoch, seq } = this.#parts.replica.resolvePosition(position);
     if (origin !== this.#self) return requirement.peers <= 1;
     return this.whenStored({ origin, epoch, length: seq + 1 }, requirement);
+  }
+
+  has(position: Position): boolean {
+    const { origin, epoch, seq } = this.#parts.replica.resolvePosition(position);
+    return origin !== this.#self || this.#isStored({ origin, epoch, length: seq + 1 }, 1);
+  }
+
+  hasPeer(): boolean {
+    return this.#parts.connected().some((peer) => this.#parts.isOfOrg(peer));
+  }
+
+  newest(): Position {
+    const { replica } = this.#parts;
+    const log = { origin: this.#self, epoch: replica.epoch };
+    return { ...log, seq: replica.lengthOf(log) - 1 };
   }
 
   /** Like `stored`, for everything before the end of a log. */

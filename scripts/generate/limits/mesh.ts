@@ -2,10 +2,11 @@ import { REVIEW_TTL_MS } from '../../../agents/review/tables/expire-reviews.ts';
 import { LIMITS } from '../../../protocols/names.ts';
 import { SESSION_STATE_BYTES } from '../../../protocols/records/record.ts';
 import { LEASE_MS, MAX_ATTEMPTS } from '../../../protocols/work/dispatch.ts';
-import { REPLICATION_TIMEOUT_MS } from '../../../roles/aggregator/aggregator.ts';
+import { REQUIRED_COPY_WAIT_MS, SHORT_COPY_WAIT_MS } from '../../../roles/aggregator/acknowledger.ts';
 import { DRAIN_MS } from '../../../roles/general/general.ts';
 import { MAX_RESUMES } from '../../../roles/general/workflow/session.ts';
 import { CARD_TTL_MS } from '../../../roles/orchestrator/cluster-view.ts';
+import { LAST_CHANCE_MS } from '../../../roles/orchestrator/event-worker.ts';
 import { AGEING_MS } from '../../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../../roles/replica/retention/expire-nodes.ts';
 import { MAX_LINKS } from '../../../roles/replica/sync/choose-links.ts';
@@ -17,7 +18,8 @@ export const MESH_LIMITS: Limits = {
   'Log replication': [
     ['Size of a record', size(LIMITS.recordBytes), 'The record is rejected. Large webhook bodies are stored as blobs.'],
     ['Peers from which a node reads logs', count(MAX_LINKS), 'The logs of other nodes arrive through these peers.'],
-    ['Wait for a second disk (`ingest.ack: peer`)', duration(REPLICATION_TIMEOUT_MS), 'The webhook gets 503.'],
+    ['Wait for a second disk', duration(SHORT_COPY_WAIT_MS), 'The webhook gets 202, and `status` reports late copies.'],
+    ['Wait for a second disk with `ingest.ack: peer`', duration(REQUIRED_COPY_WAIT_MS), 'The webhook gets 503.'],
   ],
   'Retention of records': [
     ['Wait for a peer that is missing old records', duration(MAX_PEER_HOLD_MS), 'The records are dropped anyway.'],
@@ -35,6 +37,11 @@ export const MESH_LIMITS: Limits = {
   ],
   'Task scheduling': [
     ['Attempts of a task', count(MAX_ATTEMPTS), 'The task becomes a dead letter.'],
+    [
+      'Wait for the last attempt of a task whose deadline passed while nodes were off',
+      duration(LAST_CHANCE_MS),
+      'The task becomes a dead letter.',
+    ],
     ['Lease of a task whose node does not report', duration(LEASE_MS), 'The task is reassigned.'],
     ['Interruptions of one step of a session', count(MAX_RESUMES), 'The task starts over with a new attempt.'],
     ['State of a session in one record', size(SESSION_STATE_BYTES), 'The state is copied to other nodes separately.'],

@@ -12,6 +12,7 @@ import type { BorderReply, BorderRequest } from '../../../protocols/orgs/border.
 import { orgUsageAccount, parseRequestingOrg } from '../../../protocols/orgs/lent-work.ts';
 import type { NodeCard } from '../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
+import { Acknowledger } from '../../../roles/aggregator/acknowledger.ts';
 import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { LentCodes } from '../../../roles/border/lent-codes.ts';
 import { OfferCounter } from '../../../roles/border/offer-counter.ts';
@@ -123,9 +124,8 @@ export async function orgNode(parts: OrgNodeParts): Promise<OrgNode> {
   const blobs = new BlobSync({ store: parts.blobs, mesh, runtime, writersOf });
   if (roles.includes('orchestrator')) replicateKeys(replica, blobs);
   const common = { journal: replica, tables, runtime, meter, blobs };
-  const aggregator = roles.includes('aggregator')
-    ? new Aggregator({}, { ...common, copies: logSync.copies })
-    : undefined;
+  const acknowledger = new Acknowledger({ ack: 'peer' }, { copies: logSync.copies, runtime, meter });
+  const aggregator = roles.includes('aggregator') ? new Aggregator({}, { ...common, acknowledger }) : undefined;
   const orchestrator = roles.includes('orchestrator')
     ? new Orchestrator(
         { self: card, routes: routesOf(org) },

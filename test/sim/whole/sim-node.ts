@@ -23,6 +23,7 @@ import type { GeneralLoad, NodeCard } from '../../../protocols/presence.ts';
 import { NO_REVIEW_DEFAULTS } from '../../../protocols/repositories/review-defaults.ts';
 import { DAY_MS } from '../../../protocols/time.ts';
 import type { Note, Offer } from '../../../protocols/work/dispatch.ts';
+import { Acknowledger } from '../../../roles/aggregator/acknowledger.ts';
 import { Aggregator } from '../../../roles/aggregator/aggregator.ts';
 import { Sweeper } from '../../../roles/aggregator/github/sweeper.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
@@ -256,8 +257,9 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const journal = plantedJournal(plant, isNext ? nextBuild(replica, { ...card, peer: peerNamed('nobody') }) : replica);
   const common = { journal: office?.journal?.(journal) ?? journal, tables: replica.tables, runtime, meter };
   const has = (role: NodeCard['roles'][number]) => card.roles.includes(role);
-  const copies = mode === 'copied' ? { copies: logSync.copies } : {};
-  const aggregator = has('aggregator') ? new Aggregator({}, { ...common, blobs: keeperOf(), ...copies }) : undefined;
+  const ack = mode === 'copied' ? 'peer' : 'disk';
+  const acknowledger = new Acknowledger({ ack }, { copies: logSync.copies, runtime, meter });
+  const aggregator = has('aggregator') ? new Aggregator({}, { ...common, blobs: keeperOf(), acknowledger }) : undefined;
   const sweeper =
     aggregator && mode === 'swept' && plant !== 'no sweeper'
       ? new Sweeper(

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { ACK_MODES } from '#protocols/settings/ack.ts';
 import { listOf } from '#protocols/settings/type-hints.ts';
 import { duration } from '#protocols/settings/values.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
@@ -39,10 +40,10 @@ function webhookPath(path: string) {
 const schema = z
   .strictObject({
     ack: z
-      .enum(['disk', 'peer'])
-      .default('disk')
+      .enum(ACK_MODES)
+      .default('auto')
       .describe(
-        'When a webhook is acknowledged with 202. disk: after it is synced to this node’s disk. peer: after it is also synced to another node’s disk. If that takes more than 5 s, the response is 503, but the event is kept. A redelivery gets 200 when the copy exists.',
+        'When a webhook is acknowledged with 202. It is always synced to this node’s disk first. auto: while a peer is connected, the node waits up to 1 s for a second disk. disk: it never waits. peer: a second disk is required. If that takes more than 5 s, the response is 503, but the event is kept. A redelivery gets 200 when the copy exists.',
       ),
     github: z
       .strictObject({
@@ -123,7 +124,7 @@ export const ingestSection = {
     { name: 'MINDOS_URL', key: 'ingest.forwardTo', parse: asText },
   ],
   flags: [
-    { name: 'ack', key: 'ingest.ack', parse: asText, value: 'disk|peer', help: 'when a webhook is acknowledged' },
+    { name: 'ack', key: 'ingest.ack', parse: asText, value: 'auto|disk|peer', help: 'when a webhook is acknowledged' },
     {
       name: 'webhook-secret-file',
       key: 'ingest.github.secrets',

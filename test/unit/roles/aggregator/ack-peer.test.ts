@@ -1,14 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { AckMode } from '../../../../protocols/settings/ack.ts';
+import { Acknowledger } from '../../../../roles/aggregator/acknowledger.ts';
 import { Aggregator, type AggregatorOptions } from '../../../../roles/aggregator/aggregator.ts';
+import { ActMatcher } from '../../../../roles/aggregator/poll/act-matcher.ts';
 import type { IngestOutcome } from '../../../../roles/ports/ingest.ts';
 import { MemoryJournal } from '../../../fakes/journal.ts';
 import { keeperOf } from '../../../fakes/memory-blobs.ts';
 import { liteRuntime, settled, silentMeter } from '../../../fakes/runtime-lite.ts';
 import { readWebhook } from '../../../support/deliveries.ts';
+import { waitFor } from '../../../support/wait-for.ts';
 
 /** An aggregator for which the test decides what other nodes store. */
-function build(options: AggregatorOptions = {}, { held = false } = {}) {
+function build(
+  options: AggregatorOptions = {},
+  { held = false, ack = 'peer', isPolled = false }: { held?: boolean; ack?: AckMode; isPolled?: boolean } = {},
+) {
   const journal = new MemoryJournal({ held });
   const runtime = liteRuntime();
   const asked: { seq: number; peers: number; answer: (stored: boolean) => void }[] = [];
@@ -18,9 +25,14 @@ function build(options: AggregatorOptions = {}, { held = false } = {}) {
         asked.push({ seq, peers, answer });
         runtime.after(withinMs, () => answer(false));
       }),
+    has: () => false,
+    hasPeer: () => true,
+    newest: () => assert.fail('a delivery waits for its own record'),
   };
-  const parts = { journal, tables: journal.tables, blobs: keeperOf(), runtime, meter: silentMeter, copies };
-  return { aggregator: new Aggregator(options, parts), journal, runtime, asked };
+  const acknowledger = new Acknowledger({ ack }, { copies, runtime, meter: silentMeter });
+  const parts = { journal, tables: journal.tables, blobs: keeperOf(), runtime, meter: silentMeter, acknowledger };
+  const matcher = new ActMatcher({ ...parts, isPolled: () => isPolled });
+  return { aggregator: new Aggregator(options, { ...parts, matcher }), journal, runtime, asked };
 }
 
 const delivery = (id: string) =>
@@ -139,4 +151,32 @@ test('aggregator / ack peer / a node that leaves first answers the deliveries th
   asked[0]?.answer(true);
   await draining;
   assert.equal((await outcome).status, 'accepted');
+});
+
+test('aggregator / ack auto / a slow peer refuses no webhook, however many wait (I1)', async () => {
+  const { aggregator, runtime } = build({ inFlightLimit: 3 }, { ack: 'auto' });
+  const outcomes: Promise<IngestOutcome>[] = [];
+  for (const id of ['a', 'b', 'c', 'd', 'e']) {
+    outcomes.push(aggregator.admit(delivery(id), 'github'));
+    await settled();
+  }
+  await runtime.advance(1_000);
+  assert.deepEqual(new Set(await Promise.all(outcomes.map(stateOf))), new Set(['accepted']));
+});
+
+test('aggregator / ack auto / the events of one polled subject are stored in turn, but wait for their copies together', async () => {
+  const { aggregator, journal, runtime } = build({}, { ack: 'auto', isPolled: true });
+  const outcomes = ['a', 'b', 'c'].map((id) => {
+    const payload = {
+      action: 'labeled',
+      issue: { number: 7 },
+      label: { name: id },
+      repository: { full_name: 'acme/app' },
+    };
+    return aggregator.admit(readWebhook({ event: 'issues', payload }, id), 'github');
+  });
+  await waitFor('all three to be stored', () => aggregator.waiting.copy === 3);
+  assert.equal(journal.records.length, 3);
+  await runtime.advance(1_000);
+  assert.deepEqual(await Promise.all(outcomes.map(stateOf)), ['accepted', 'accepted', 'accepted']);
 });

@@ -22,6 +22,7 @@ function setUp() {
     replica: { lengthOf, epoch: LOG.epoch, resolvePosition: (position) => position },
     runtime,
     isOfOrg: (peer) => org.has(peer),
+    connected: () => [B, C],
   });
   const say = (peer: PeerId, length: number, log: LogId = LOG) => copies.recordReport(peer, ends(log, length), false);
   const sayAll = (peer: PeerId, stored: StoredLengths) => copies.recordReport(peer, stored, true);
