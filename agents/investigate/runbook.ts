@@ -10,6 +10,7 @@ import { cleanMarkdown, cleanPlain, presentMarkdown } from '#roles/text/markdown
 import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { gateForge } from '../context/gate/gate-forge.ts';
 import { followLinks } from '../context/settings/follow-links.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../context/settings/repository-settings.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
@@ -90,10 +91,11 @@ async function fetchRunbook(
   // Not from the cache of settings: this timeout would fail the other tasks that wait for the same read.
   const settings = await loadSettingsWithProblems({ repository, forge, reviewDefaults, signal });
   const patterns = requireReviewedPaths(settings, repository);
+  const gated = gateForge(forge, async () => patterns);
   const read = async (path: string) => {
     const found = await followLinks(
       path,
-      (each) => forge.file({ repository, path: each, ref: 'HEAD' }, signal),
+      (each) => gated.file({ repository, path: each, ref: 'HEAD' }, signal),
       (each) => isPathReadable(patterns, each),
     );
     return { path, found };

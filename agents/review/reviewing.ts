@@ -89,10 +89,11 @@ export async function startReview(step: StepContext): Promise<ReviewStart | unde
     return { skip: 'The pull request is closed.', leftOut: 'closed' };
   if (current === undefined || current.head.sha === '') return undefined;
   const paths = (await unlessRefused(toolContext.reviewedPaths?.(), signal)) ?? [];
+  const added = (await unlessRefused(toolContext.addedExclusions?.(), signal)) ?? [];
   const target: ReviewTarget = {
     head: current.head.sha,
     base: { ref: current.base.ref, sha: current.base.sha },
-    paths: digestPaths(paths),
+    paths: digestPaths(paths.filter((pattern) => !added.includes(pattern))),
   };
   const recorded = await loadPullRecords(event.subject, parts, assignment.eventId);
   const { reviews } = recorded;

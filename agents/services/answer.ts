@@ -11,7 +11,6 @@ import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { redactJson } from '#roles/text/secrets/redact.ts';
 import { isProposing } from '../context/prompts/proposing.ts';
 import { isLabelling, isNoReply } from '../context/prompts/reply.ts';
-import { createReadableFilter } from '../context/task/reviewed-paths.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 import { listSkippedFiles } from '../repository/diff/changed-files.ts';
@@ -102,6 +101,6 @@ async function locateFindings(answer: Answer, { change }: ReviewScope, { toolCon
   if (answer.findings.every(({ where }) => where === undefined || change.some(({ path }) => path === where)))
     return answer;
   const tree = await unlessRefused(forge?.paths({ repository, ref }, signal), signal);
-  const paths = tree?.items.filter(await createReadableFilter(toolContext)) ?? [];
+  const paths = tree?.items ?? [];
   return fitAnswer({ ...answer, findings: answer.findings.map((each) => locateFinding(each, change, paths)) });
 }

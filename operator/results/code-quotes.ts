@@ -5,6 +5,7 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { quoteLines } from '#roles/text/diff/quote-lines.ts';
+import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface CodeQuotesParts {
@@ -65,7 +66,7 @@ export class CodeQuotes {
     if (file.path.split(/[\\/]/).includes('..')) return { codeProblem: 'the path is outside the repository' };
     const late = () => new Error('the request to the forge timed out');
     const found = await runWithTimeout((signal) => forge.file(file, signal), { ms: TIMEOUT_MS, late }, runtime);
-    const code = found && quoteLines(redact(found.text), line, line);
+    const code = found && quoteLines(redact(maskKeys(file.path, found.text)), line, line);
     return code ? { code } : { codeProblem: 'the line was not found on the forge' };
   }
 }

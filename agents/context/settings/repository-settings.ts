@@ -14,6 +14,7 @@ import type { ReviewDefaults } from '#protocols/repositories/review-defaults.ts'
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import { type ShareRead, UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { bypassGate } from '../gate/gate-forge.ts';
 import { followLinks } from './follow-links.ts';
 
 /** Where the settings file is read; `branch` is the default branch. */
@@ -84,7 +85,7 @@ export async function fetchSettingsFile(
   ref: string,
 ): Promise<SettingsFile | undefined> {
   for (const path of REPOSITORY_SETTINGS_FILES) {
-    const found = await followLinks(path, (each) => forge.file({ repository, path: each, ref }, signal));
+    const found = await followLinks(path, (each) => bypassGate(forge).file({ repository, path: each, ref }, signal));
     if ('problem' in found) {
       if (found.problem === 'missing') continue;
       const problems = [`${path} is a symbolic link that does not point to a file in the repository`];

@@ -28,8 +28,8 @@ interface SearchResult extends GrepResult {
 }
 
 /**
- * The files that an agent sees: a commit, or the developer's working copy. Nothing is masked or excluded yet; the
- * tools do both. Methods throw `MeshError`.
+ * The files that an agent sees: a commit, or the developer's working copy. The tools read it behind the gate.
+ * Methods throw `MeshError`.
  */
 export interface FileView {
   listPaths(): Promise<Listing<string>>;

@@ -1,4 +1,4 @@
-import type { Trust } from '#protocols/events/event.ts';
+import type { MeshEvent, Trust } from '#protocols/events/event.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '#protocols/manifest.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
@@ -10,10 +10,12 @@ import type { Forge, ForgePullRequest, IssueRef } from '#roles/ports/forge/forge
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { isApprovedWork, resolveTrust } from '#roles/replica/tables/developed-pulls.ts';
 import { resolveManifest } from '../prompts/manifests.ts';
-import { loadSettingsWithProblems, requireReviewedPaths } from '../settings/repository-settings.ts';
+import type { ChangeAtHead } from '../settings/added-exclusions.ts';
+import { loadSettingsWithProblems } from '../settings/repository-settings.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { isTrustedAuthor } from './author-trust.ts';
 import { listMarkExemptions, listNamingPatterns } from './named-paths.ts';
+import { openGate } from './open-gate.ts';
 import { locateEvent, type ToolContext, toIssueRef } from './tool-context.ts';
 
 /** What all steps of one workflow share; rebuilt from the event for each step. */
@@ -42,7 +44,8 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   // For a release, other generals read the default branch.
   const tag = isProposalOutput(manifest.output) || manifest.tools.includes('list_commits') ? place.tag : undefined;
   const location = { ...place, tag, forge, reviewDefaults, share: reads?.forEvent(event), signal };
-  const reviewedPaths = async () => requireReviewedPaths(await loadSettingsWithProblems(location), location.repository);
+  const gateAt = (change: ChangeAtHead) => openGate({ ...location, git }, async () => change);
+  const gate = openGate({ ...location, git }, () => findChange(event, location));
   const namingPatterns = async () => listNamingPatterns((await loadSettingsWithProblems(location)).settings, manifest);
   const markExemptions = async () =>
     listMarkExemptions(
@@ -50,11 +53,11 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
       manifest,
       hasOwnManifest({ manifest, parts }),
     );
-  const paths = { reviewedPaths, namingPatterns, markExemptions };
+  const paths = { ...gate, gateAt, namingPatterns, markExemptions };
   const node = mayUseNodeTools(event)
     ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
     : undefined;
-  const toolContext = { ...location, ...paths, labels: manifest.labels, by, redact, search, git, node, code };
+  const toolContext = { ...location, ...paths, labels: manifest.labels, by, redact, search, node, code };
   // A caller on a connection waits for a single answer, so there are no tools.
   const tools = assignment === undefined ? [] : allowedTools(trust, manifest.tools);
   return {
@@ -67,6 +70,19 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
   };
 }
 
+/** A comment names no commit, so it is about the current head of its pull request. */
+async function findChange(
+  { data: { pullRequest, push } }: MeshEvent,
+  location: Pick<ToolContext, 'repository' | 'number' | 'isPullRequest' | 'sha' | 'forge' | 'share' | 'signal'>,
+): Promise<ChangeAtHead | undefined> {
+  const { repository, number, isPullRequest, sha, forge } = location;
+  if (!isPullRequest || number === undefined) return push && sha ? { head: sha } : undefined;
+  const pull = pullRequest?.head.sha
+    ? pullRequest
+    : forge && (await readSharedPull({ repository, number }, forge, location));
+  return pull && { number, head: pull.head.sha, base: pull.base.sha };
+}
+
 /** Whether a team wrote the general's `appliesTo` and `signals`. A general with any custom file inherits neither. */
 export function hasOwnManifest({ manifest: { name }, parts }: Pick<StepContext, 'manifest' | 'parts'>): boolean {
   return findGeneralKind(name) === undefined || parts.templates.hasOwnFiles?.(`generals/${name}`) === true;
@@ -76,7 +92,7 @@ export function hasOwnManifest({ manifest: { name }, parts }: Pick<StepContext, 
 export function readSharedPull(
   at: IssueRef,
   forge: Forge,
-  { share = UNSHARED, signal }: ToolContext,
+  { share = UNSHARED, signal }: Pick<ToolContext, 'share' | 'signal'>,
 ): Promise<ForgePullRequest> {
   const run = (signal: AbortSignal) => forge.pullRequest(at, signal);
   return share({ key: `pull ${at.repository}#${at.number}`, of: 'subject', run }, signal);
@@ -87,9 +103,17 @@ export function pinToHead(step: StepContext, reviewing: Pick<ReviewNote, 'head' 
   if (reviewing === undefined) return step;
   const { head, base } = reviewing;
   const commits = base && base.sha !== '' && { base: base.sha, head };
+  const { number, sha, gateAt } = step.toolContext;
+  const gate = head === sha ? undefined : gateAt?.({ number, head, base: base?.sha });
   return {
     ...step,
-    toolContext: { ...step.toolContext, sha: head, ref: head, ...(commits && { commits, baseBranch: base.ref }) },
+    toolContext: {
+      ...step.toolContext,
+      ...gate,
+      sha: head,
+      ref: head,
+      ...(commits && { commits, baseBranch: base.ref }),
+    },
   };
 }
 

@@ -11,6 +11,7 @@ import type { NodeTools } from '#roles/ports/node-tools.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { PatternLists } from '#roles/text/diff/naming.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { ChangeAtHead } from '../settings/added-exclusions.ts';
 import type { CodeSearch } from './code-search.ts';
 import type { FileView } from './file-view.ts';
 import type { ReadOutcome, ToolRefusal } from './tool-refusal.ts';
@@ -52,6 +53,7 @@ export interface ToolContext {
   /** Signature of everything written. */
   readonly by: { readonly general: string; readonly cluster: string };
   readonly redact: Redact;
+  /** Like `git`, it is behind the gate: excluded files do not exist, and keys are masked (T17). */
   readonly forge?: Forge;
   readonly reviewDefaults: ReviewDefaults;
   /** Shares reads with the other work on this event. */
@@ -62,6 +64,10 @@ export interface ToolContext {
   readonly workingFiles?: FileView;
   /** Patterns of files to review. Default: all files. @throws MeshError `exclusions-unknown` */
   readonly reviewedPaths?: () => Promise<readonly string[]>;
+  /** Those of `reviewedPaths` that only the change itself has. They withhold files, but excuse none from the check. */
+  readonly addedExclusions?: () => Promise<readonly string[]>;
+  /** Opens the gate for another head, which may add other exclusions. */
+  readonly gateAt?: (change: ChangeAtHead) => Partial<ToolContext>;
   /** Absent: no lock, generated or vendored file is read. */
   readonly namingPatterns?: () => Promise<PatternLists>;
   /** Absent: files that the base marks as generated are read. */

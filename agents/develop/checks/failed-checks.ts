@@ -7,8 +7,10 @@ import { LOG_GAP } from '#roles/text/ci-log.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { isPathSelected } from '#roles/text/patterns/selection.ts';
 import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
+import { toFileRules } from '../../context/gate/file-rules.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
+import { loadKeyMask } from '../../context/task/key-mask.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatTruncationCaveat, truncateAtLine } from '../../repository/briefing/document.ts';
@@ -69,9 +71,15 @@ export async function readFailedChecks(
   const { branch } = locateEvent(event);
   const read = await loadSettingsWithProblems({ repository, branch, forge, reviewDefaults, signal });
   const exclusions = read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!'));
+  const hideKeys = await loadKeyMask(
+    { repository, ref: head.sha },
+    toFileRules(read.settings.reviews.paths),
+    forge,
+    signal,
+  );
   // Masks before truncating, because a partial secret is not recognised.
   const clean = (text: string) =>
-    withoutExcluded(redact(cleanPlain(stripTerminalCodes(text)).value), exclusions).trim();
+    withoutExcluded(redact(hideKeys(cleanPlain(stripTerminalCodes(text)).value)), exclusions).trim();
   const jobs = failed.slice(0, MAX_NAMES).map((check, at) => {
     const { name, url } = check;
     const load = async () => {

@@ -8,6 +8,8 @@ import type { OwnCommits } from '#roles/ports/code/own-commits.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { gateForge } from '../../context/gate/gate-forge.ts';
+import { gateGit } from '../../context/gate/gate-git.ts';
 import { loadSettingsWithProblems, requireReviewedPaths } from '../../context/settings/repository-settings.ts';
 import { type CodeQuery, RevisionSchema } from '../../runtime/tools/code-tools.ts';
 import { createFileContext } from '../../runtime/tools/files/file-tool.ts';
@@ -134,8 +136,9 @@ async function createContext(
 ): Promise<RangeContext> {
   const settings = await loadSettingsWithProblems({ repository, forge, reviewDefaults, signal });
   const patterns = requireReviewedPaths(settings, repository);
-  // A cause may lie outside the paths that are reviewed, so only the exclusions apply.
-  const reviewedPaths = async () => patterns.filter((pattern) => pattern.startsWith('!'));
+  // A cause may lie outside the paths that are reviewed, so every path is selected.
+  const reviewedPaths = async () => ['**', ...patterns];
   const readOnly = { isPullRequest: false, since: '', labels: [], by: { general: '', cluster: self.cluster } };
-  return { ...readOnly, repository, ref, forge, git, ownCommits, redact, reviewDefaults, reviewedPaths, signal };
+  const ports = { forge: gateForge(forge, reviewedPaths), git: gateGit(git, reviewedPaths) };
+  return { ...readOnly, ...ports, repository, ref, ownCommits, redact, reviewDefaults, reviewedPaths, signal };
 }

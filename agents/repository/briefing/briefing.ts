@@ -2,6 +2,7 @@ import { BoundedMap } from '#lib/bounded-map.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
@@ -137,8 +138,10 @@ async function fetchOnce(
   forge: Forge,
 ): Promise<Fetched> {
   const { task, toolContext } = step;
-  const cache = CACHES.get(forge) ?? new BoundedMap<string, Promise<Fetched>>(MAX_CACHED);
-  CACHES.set(forge, cache);
+  // Each step has its own gate.
+  const owner = bypassGate(forge);
+  const cache = CACHES.get(owner) ?? new BoundedMap<string, Promise<Fetched>>(MAX_CACHED);
+  CACHES.set(owner, cache);
   // New exclusions apply at once.
   const paths = await toolContext.reviewedPaths?.();
   // The forge may list other patches for the same commits, and `widened` is shown in their place.

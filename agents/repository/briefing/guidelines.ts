@@ -3,6 +3,7 @@ import { listDirectories } from '#lib/list-directories.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { AGENT_FILES, COPILOT_FILE } from '../../context/settings/agent-files.ts';
 import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
@@ -84,7 +85,8 @@ async function openSource(ref: string, { repository, signal }: ToolContext, forg
   const cache = new Map<string, Promise<ForgeFile | undefined>>();
   const read = (path: string) =>
     getOrCreate(cache, path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
-  return { ref, read, tree: await unlessRefused(forge.paths({ repository, ref }, signal), signal) };
+  // The tree has excluded guidelines too, so that the review can name them as unread.
+  return { ref, read, tree: await unlessRefused(bypassGate(forge).paths({ repository, ref }, signal), signal) };
 }
 
 /** Returns the rules for other reviewers as one document, so that many of them do not displace the rest of a briefing. */

@@ -2,7 +2,6 @@ import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { type Hunk, matchesNewSide, parseHunks, splitLines } from '#roles/text/diff/hunks.ts';
 import { classifyUnnamed, rankFiles } from '#roles/text/diff/rank.ts';
-import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { detectLanguage, type Language } from './definitions.ts';
 
@@ -24,9 +23,8 @@ export async function loadChangedSources(
   git: GitReader,
 ): Promise<ChangedSource[]> {
   const { repository, ref, signal } = toolContext;
-  const isReadable = await createReadableFilter(toolContext);
   const sources = rankFiles(files)
-    .filter((file) => file.status !== 'added' && isReadable(file.path) && classifyUnnamed(file) === undefined)
+    .filter((file) => file.status !== 'added' && classifyUnnamed(file) === undefined)
     .flatMap((file) => {
       const language = detectLanguage(file.path);
       const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;

@@ -1,5 +1,6 @@
 import { formatMode, hasUnknownMode, isPointer } from '#protocols/repositories/file-mode.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import type { GatedFile } from '../../context/gate/gate-changes.ts';
 import { findSkipReason, lacksPatch } from './changed-files.ts';
 import { isIdentical, listHunks, toPlacement } from './hunk-places.ts';
 import type { PagedFile } from './pages.ts';
@@ -96,10 +97,12 @@ function withNewParts(file: ChangedFile, old: ChangedFile | undefined, isKnown: 
 }
 
 /** What a change does to a file, without what the base may change: line numbers, and an untouched executable bit. */
-export function describeEdit(file: ChangedFile): string {
-  const { path, previousPath, status, mode, previousMode, isBinary } = file;
+export function describeEdit(file: GatedFile): string {
+  const { path, previousPath, status, mode, previousMode, isBinary, keysDigest = [] } = file;
   const modes = mode === previousMode && mode !== 'unknown' && !isPointer(mode) ? [] : [previousMode, mode];
-  return JSON.stringify([path, previousPath, status, modes, isBinary, lacksPatch(file), digestHunks(file)]);
+  // A new value of a key leaves a masked patch as it was, and the fixed rules must check it.
+  const digests = digestHunks(file).concat(keysDigest);
+  return JSON.stringify([path, previousPath, status, modes, isBinary, lacksPatch(file), digests]);
 }
 
 /** Whether a reviewer reads hunks of this file that could also be elsewhere in it. */

@@ -4,9 +4,11 @@ import { parseReviewCommand } from '#roles/policy/review.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
+import type { GatedFile } from '../../context/gate/gate-changes.ts';
 import type { ReviewSettingsSource } from '../../context/settings/repository-settings.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
+import { openGate } from '../../context/task/open-gate.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { loadPushers } from './pushers.ts';
 import { findReviewExclusion } from './review-scope.ts';
@@ -45,10 +47,17 @@ export async function loadShareableChange(
   const exclusion = isRequested ? undefined : findReviewExclusion(reviews, { ...facts, pushers });
   if (exclusion !== undefined) return { leftOut: exclusion.setting, because: exclusion.because };
   const commits = { base: pull.base.sha, head: pull.head.sha };
-  const changed = await unlessRefused(forge.changedFiles({ repository, number, commits }, signal), signal);
+  // A file that only the change itself excludes stays without its patch, so that the partner's review cannot pass it.
+  const gate = openGate({ repository, branch: data.defaultBranch, forge, reviewDefaults, signal }, async () => ({
+    number,
+    ...commits,
+  }));
+  const changed = await unlessRefused(gate.forge?.changedFiles({ repository, number, commits }, signal), signal);
   if (changed === undefined) return REFUSED;
   const items = await replaceExcludedOrigins(
-    changed.items.filter(({ path }) => isPathSelected(reviews.paths, path)),
+    changed.items
+      .filter(({ path }) => isPathSelected(reviews.paths, path))
+      .map(({ keysDigest: _, ...file }: GatedFile) => file),
     (path) => isPathReadable(reviews.paths, path),
     // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
     async () => undefined,

@@ -9,6 +9,8 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Templates } from '#roles/ports/templates.ts';
 import { isPathReadable } from '#roles/text/patterns/selection.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { gateForge } from '../../context/gate/gate-forge.ts';
+import { loadAddedExclusions } from '../../context/settings/added-exclusions.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { createFileReader } from '../../repository/file-reader.ts';
@@ -102,8 +104,10 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const { model } = parts;
   const skip = (count: number, problem: string) => (count === 0 ? {} : { unchecked: { count, problem } });
   if (paths === undefined) return { verdicts: [], ...skip(remarks.length, 'reviews.paths could not be read') };
-  const isReadable = ({ path }: Remark) => path === undefined || isPathReadable(paths, path);
-  const source = await openSource({ repository, number, commits, paths }, parts, signal);
+  const added = await loadAddedExclusions({ number, ...commits }, paths, { repository, forge: parts.forge, signal });
+  const patterns = [...paths, ...added];
+  const isReadable = ({ path }: Remark) => path === undefined || isPathReadable(patterns, path);
+  const source = await openSource({ repository, number, commits, paths: patterns }, parts, signal);
   const system = parts.templates.render(TEMPLATE, { repository });
   await model.prepare?.({ modelClass: 'large', signal });
   const tokens = Math.min(MAX_PROMPT_TOKENS, model.promptTokens?.('large') ?? MAX_PROMPT_TOKENS);
@@ -138,9 +142,10 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
 
 async function openSource(
   { paths, ...pull }: IssueRef & { readonly commits: CommitRange; readonly paths: readonly string[] },
-  { forge, redact }: CheckParts,
+  { forge: ungated, redact }: CheckParts,
   signal: AbortSignal,
 ): Promise<EvidenceSource> {
+  const forge = gateForge(ungated, async () => paths);
   const { repository, commits } = pull;
   const isReadable = (path: string) => isPathReadable(paths, path);
   const { items } = await forge.changedFiles(pull, signal);
@@ -152,7 +157,7 @@ async function openSource(
   let readable: Promise<readonly string[]> | undefined;
   const listPaths = () => {
     readable ??= unlessRefused(forge.paths({ repository, ref: commits.head }, signal), signal).then((listing) => [
-      ...new Set([...(listing?.items.filter(isReadable) ?? []), ...files.map(({ path }) => path)]),
+      ...new Set([...(listing?.items ?? []), ...files.map(({ path }) => path)]),
     ]);
     return readable;
   };

@@ -3,6 +3,7 @@ import type { Syntax } from '#roles/ports/code/syntax.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { renderSuggestion } from '../../context/markdown/outgoing.ts';
 import type { ReadFile } from '../../repository/file-reader.ts';
@@ -59,7 +60,9 @@ export async function validateSuggestion(
   const old = sliceLines(text, suggestion);
   if (old !== sliceLines(reviewed, { from: line, to: fix.endLine })) return 'unverified';
   if (suggestion.lines.length > 0 && old.replaceAll(/\r$/gm, '') === suggestion.lines.join('\n')) return 'useless';
-  if (!isInOneHunk(suggestion, old, file) || !isExact(suggestion, text, source.redact)) return 'unverified';
+  const hasNoKey = sliceLines(maskKeys(file.path, text), suggestion) === old;
+  if (!hasNoKey || !isInOneHunk(suggestion, old, file) || !isExact(suggestion, text, source.redact))
+    return 'unverified';
   return (await findSyntaxProblem(file.path, text, suggestion, source.syntax)) ?? suggestion;
 }
 

@@ -4,6 +4,7 @@ import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import type { Listing } from '#roles/ports/forge/forge.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
+import { bypassGate } from '../../context/gate/gate-forge.ts';
 import { isMarkdownGeneral } from '../../context/prompts/definitions.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -109,7 +110,8 @@ async function scanChange(step: StepContext): Promise<Scan> {
   // Whether that leaves the review undone depends on the other nodes, which the workflow knows.
   if (forge === undefined)
     return { summary: 'fixed rules did not read the diff, because this node has no forge credential', findings: [] };
-  const change = await unlessRefused(loadChange(step, forge, topics), signal);
+  // The rules must see a committed key to report it. Their findings quote none.
+  const change = await unlessRefused(loadChange(step, bypassGate(forge), topics), signal);
   if (change === undefined)
     return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
   const findings = findFacts(change, topics).map(maskFact);
@@ -142,7 +144,7 @@ async function loadChange(
   topics: readonly FactTopic[],
 ): Promise<ChangeUnderReview & { readonly isCut: boolean; readonly lacksContext: boolean }> {
   const { repository, ref, signal } = toolContext;
-  const { items: files, cut: isCut } = await fetchChangedFiles(toolContext, forge);
+  const { items: files, cut: isCut } = await fetchChangedFiles({ ...toolContext, forge }, forge);
   const none: Listing<string> = { items: [], cut: false };
   const isTreeNeeded = files.length > 0 && needsPaths(topics);
   const paths = (isTreeNeeded ? await unlessRefused(forge.paths({ repository, ref }, signal), signal) : none)?.items;

@@ -3,6 +3,7 @@ import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { Retrieval, SearchHit } from '#roles/ports/code/retrieval.ts';
 import type { SourceRef, Sources } from '#roles/ports/code/sources.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
+import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import type { CodeSearch, SearchQuery, SearchTarget } from '../../context/task/code-search.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
 
@@ -94,7 +95,10 @@ export class IndexedCodeSearch implements CodeSearch {
       );
       const { read, kept } = await retrieval.update(
         target.repository,
-        files.filter(({ path }) => isReadable(path)),
+        // Also the keys of a file that the repository names: the index outlives its settings.
+        files
+          .filter(({ path }) => isReadable(path))
+          .map((file) => ({ ...file, read: async () => maskKeys(file.path, await file.read()) })),
       );
       this.#indexed.add(target.repository);
       runtime.log.info({ repository: target.repository, read, kept }, 'repository indexed');

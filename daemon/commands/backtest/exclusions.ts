@@ -1,9 +1,11 @@
+import { toFileRules } from '#agents/context/gate/file-rules.ts';
+import { gateChanges } from '#agents/context/gate/gate-changes.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { MAX_CHARS, readRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import type { Checkout } from '../review/checkout/checkout.ts';
-import { diffCommits } from '../review/checkout/checkout-forge.ts';
+import { diffCommits, readCommitFile } from '../review/checkout/checkout-forge.ts';
 import { readSettings } from '../review/checkout/settings.ts';
 import type { Change, Fix } from './history/history.ts';
 
@@ -62,8 +64,10 @@ export class Exclusions {
     const moved = exclusions.length > 0 ? await this.#listMoved(commit) : [];
     const added = [...exclusions, ...[...unselected, ...moved].map(toExclusion)];
     const paths = [...new Set([...settings.reviews.paths, ...added])];
-    const files = items.filter((file) => isPathSelected(paths, file.path) && isFileReadable(paths, file));
-    const omitted = items.filter((file) => !files.includes(file)).map(({ path }) => path);
+    const visible = items.filter((file) => isPathSelected(paths, file.path) && isFileReadable(paths, file));
+    const omitted = items.filter((file) => !visible.includes(file)).map(({ path }) => path);
+    const read = async (path: string) => (await readCommitFile(this.#checkout, commit, path))?.text;
+    const { items: files } = await gateChanges({ items: visible, cut: false }, toFileRules(paths), read);
     if (added.every((pattern) => settings.reviews.paths.includes(pattern))) return { files, omitted, paths };
     const settingsText = JSON.stringify({ reviews: { ...settings.reviews, paths } });
     if (readRepositorySettings(settingsText).problems.length > 0)

@@ -15,6 +15,7 @@ import type { ReviewFinding } from '#protocols/api/review.ts';
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { quoteLines } from '#roles/text/diff/quote-lines.ts';
+import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 
 export interface FindingsSource {
@@ -84,7 +85,9 @@ async function toFinding(remark: RemarkAtForge, head: string, read: ReadFile, re
   const line = suggestion?.from ?? remark.lineNow ?? (remark.head === head ? remark.line : undefined);
   const text = path !== undefined && line !== undefined && isInChange ? await read({ path, ref: head }) : undefined;
   const code =
-    text !== undefined && line !== undefined ? quoteLines(redact(text), line, suggestion?.to ?? line) : undefined;
+    text !== undefined && line !== undefined
+      ? quoteLines(redact(maskKeys(path ?? '', text)), line, suggestion?.to ?? line)
+      : undefined;
   return {
     id,
     kind: remark.isWish ? 'test' : 'defect',

@@ -1,12 +1,15 @@
 import { join } from 'node:path';
+import { loadSettingsWithProblems } from '#agents/context/settings/repository-settings.ts';
 import type { ReviewRequest } from '#protocols/api/review.ts';
 import { formatAuthorPermission } from '#protocols/display/explain-text.ts';
 import { errorMessage, hasCategory, MeshError } from '#protocols/errors.ts';
 import type { AuthorPermission } from '#protocols/repositories/permission.ts';
+import { NO_REVIEW_DEFAULTS } from '#protocols/repositories/review-defaults.ts';
 import { canWrite, mayBePrivateMember, UNKNOWN_ACCOUNT, WRITER_ASSOCIATION } from '#roles/policy/trust.ts';
 import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { CloneCache } from '../../adapters/git/reader/clone-cache.ts';
 import { withCache } from './cached-forge.ts';
+import { toExclusionLayers } from './exclusions.ts';
 import { connectToPull, toReadCredentials } from './pull-forge.ts';
 import type { ReviewTarget, TargetParts } from './target.ts';
 
@@ -57,6 +60,7 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
     change: { kind: 'pull-request', name, repository, url: pull.url, base: base.sha, head: expectedHead ?? head.sha },
     pull,
     forge,
+    exclusions: await loadDefaultExclusions(pull, forge, signal),
     directories: clones,
     source: { siteUrl, credentials, privateAccess: { forge: client.forge, credentials } },
     ...(destination && { destination }),
@@ -65,6 +69,20 @@ export async function openPullTarget(request: ReviewRequest, parts: TargetParts)
   if (expectedHead === undefined || expectedHead === head.sha) return target;
   const note = `The head of ${name} is ${head.sha}, not ${expectedHead}. Use the review of the newer commit, or omit --head.`;
   return { ...target, isUnknown: true, notes: [note] };
+}
+
+/** The base branch may be older than an exclusion. @throws MeshError `exclusions-unknown` */
+async function loadDefaultExclusions({ repository, base }: ForgePullRequest, forge: Forge, signal: AbortSignal) {
+  const branch = (await forge.names?.({ repository }, signal))?.defaultBranch;
+  if (branch === base.ref) return [];
+  const read = await loadSettingsWithProblems({
+    repository,
+    branch,
+    forge,
+    reviewDefaults: NO_REVIEW_DEFAULTS,
+    signal,
+  });
+  return toExclusionLayers(read, `the default branch of ${repository}`);
 }
 
 function suggestToken(error: unknown): unknown {

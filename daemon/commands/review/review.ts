@@ -178,7 +178,7 @@ async function reviewIn(
     findEndpoint: (await composeEndpoints(config)).find,
     offline,
     forge,
-    reviewDefaults: () => [{ source: 'the configuration', values: config.reviews }],
+    reviewDefaults: () => [...target.exclusions, { source: 'the configuration', values: config.reviews }],
     threads: destination?.threads,
   };
 

@@ -1,4 +1,5 @@
 import type { ReviewedChange } from '#protocols/api/review.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
 import type { EffectAdapters } from '#roles/ports/effects.ts';
 import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
@@ -17,6 +18,8 @@ export interface ReviewTarget {
   /** Where git finds its commits. */
   readonly directories: GitDirectories;
   readonly source: WorkspaceSource;
+  /** Exclusions from other places than the base branch. They apply too, whatever the base branch says. */
+  readonly exclusions: readonly ReviewLayer[];
   /** Set if the change cannot be determined. Nothing is reviewed then, and a note says why. */
   readonly isUnknown?: boolean;
   /** Set if the review is to be published. */

@@ -30,6 +30,13 @@ export function declaresSecret(text: string): boolean {
   return /^kind: *["']?\w*Secret/m.test(text);
 }
 
+/** Whether a patch may be within the data of a Secret, whose kind only the whole file shows. */
+export function needsWholeManifest(path: string, patch: string): boolean {
+  if (/\.json$/i.test(path))
+    return /"(?:data|stringData)"\s*:|": "(?:[A-Za-z0-9+/]{4}){2,}(?:\w\w==|\w\w\w=)?"/.test(patch);
+  return /\.ya?ml$/i.test(path) && !/^\.(?:github|gitea|forgejo)\/|(?:^|\/)(?:pnpm-lock|\.mindmesh)\.ya?ml$/.test(path);
+}
+
 function isBelow(line: string, depth: number): boolean {
   return UNINDENTED.test(line) || line.search(/\S/) > depth;
 }

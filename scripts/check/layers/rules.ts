@@ -233,7 +233,7 @@ export const LAYER_RULES: LayerRules = {
     jose: ['daemon/adapters/credentials/'],
     level: ['daemon/adapters/store/'],
     libp2p: ['daemon/adapters/mesh/'],
-    'lru-cache': ['daemon/', 'agents/repository/diff/'],
+    'lru-cache': ['daemon/', 'agents/context/gate/', 'agents/repository/diff/'],
     'markdown-it': ['roles/text/'],
     minisearch: ['daemon/adapters/git/retrieval/'],
     'node-diff3': ['daemon/commands/cli/'],

@@ -217,6 +217,6 @@ test('e2e / review command / untracked files for secrets are left out and named,
   const { change, notes } = await rig.json([]);
   assert.equal(change.files, 2);
   assert.match(notes.join(), /secrets: \.env\.prod\./);
-  assert.match(rig.prompts(), /testLine/);
+  assert.match(rig.prompts(), /SALT=\[a value of a key file\]/);
   assert.doesNotMatch(rig.prompts(), /prodLine/);
 });

@@ -1,5 +1,6 @@
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
-import { createReadableFilter, filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
+import { loadFileRules } from '../../../context/gate/file-rules.ts';
+import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 import { formatChange } from '../../../repository/diff/page-text.ts';
 import { viewCommit } from '../../../runtime/tools/files/view-files.ts';
@@ -28,14 +29,16 @@ export async function showDiff(review: ReviewFeedback, bytes: number, { toolCont
 /** Shows the lines that the remarks are about, which the diff may not contain. */
 export async function showRemarkLines(review: ReviewFeedback, bytes: number, step: DeveloperStep): Promise<string> {
   const { redact } = step.toolContext;
-  const isReadable = await createReadableFilter(step.toolContext);
+  const { isReadable, show } = await loadFileRules(step.toolContext);
   const excerpts: string[] = [];
   for (const place of new Set(review.remarks.flatMap((remark) => remark.place ?? []))) {
-    const [, path, first, last = first] = PLACE.exec(place) ?? [];
-    const text = path !== undefined && isReadable(path) ? await readAtHead(path, review, step) : undefined;
+    const [, path = '', first, last = first] = PLACE.exec(place) ?? [];
+    const text = path !== '' && isReadable(path) ? await readAtHead(path, review, step) : undefined;
     if (text === undefined) continue;
     // The whole file is masked, because the lines may be within a private key.
-    const lines = redact(cleanPlain(text).value).replace(/\n$/, '').split('\n');
+    const lines = redact(cleanPlain(show(path, text)).value)
+      .replace(/\n$/, '')
+      .split('\n');
     const from = Math.max(1, Number(first) - SURROUNDING_LINES);
     const numbered = lines.slice(from - 1, Number(last) + SURROUNDING_LINES).map((line, at) => `${from + at}: ${line}`);
     excerpts.push([`=== ${place}`, ...numbered].join('\n'));

@@ -1,4 +1,4 @@
-import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
+import { loadFileRules } from '../../../context/gate/file-rules.ts';
 import { classifyPath } from '../../../runtime/rules/paths.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { EMPTY_DRAFT, listOpenedFiles, toChanges } from '../tools/conversation.ts';
@@ -31,7 +31,7 @@ const READ_HINT = 'Use read_file for the lines that you need.';
 export async function showFiles(state: DeveloperState, query: FileQuery, step: DeveloperStep): Promise<ShownFiles> {
   const changes = [...state.changes, ...toChanges(state.dialogue?.draft ?? EMPTY_DRAFT, '')];
   const { files, base } = await applyToWorkspaceBase(changes, step.parts);
-  const isReadable = await createReadableFilter(step.toolContext);
+  const { isReadable, show } = await loadFileRules(step.toolContext);
   const requested = [...(state.wanted ?? []), ...(state.plan?.wants ?? [])];
   const generated = changes
     .slice(state.review?.proofSeeds)
@@ -59,7 +59,7 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
       omitted.push(`${path} (${reason})`);
       continue;
     }
-    texts.set(path, text);
+    texts.set(path, show(path, text));
     remaining -= Buffer.byteLength(text);
   }
   const { redact } = step.parts;

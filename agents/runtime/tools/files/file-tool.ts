@@ -3,8 +3,8 @@ import { MeshError } from '#protocols/errors.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { hasTooManyAlternatives, MAX_ALTERNATIVES } from '#roles/text/patterns/search-glob.ts';
+import { loadFileRules } from '../../../context/gate/file-rules.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
-import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
 import { defineTool, type TextResult, type Tool } from '../tool.ts';
@@ -81,7 +81,8 @@ async function resolveRef({
 }
 
 export async function createFileContext(toolContext: ToolContext): Promise<FileContext> {
-  return { ...toolContext, files: viewFiles(toolContext), isReadable: await createReadableFilter(toolContext) };
+  const rules = await loadFileRules(toolContext);
+  return { ...toolContext, files: viewFiles(toolContext, rules), isReadable: rules.isReadable };
 }
 
 /** Reports a failure, such as a bad pattern or a rejected fetch, to the model. The task waits for an outage. */

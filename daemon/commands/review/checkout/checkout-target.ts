@@ -15,7 +15,7 @@ import { CheckoutForge } from './checkout-forge.ts';
 import { exposeMarkers, listUnmerged, listUnresolved, rejectConflicts } from './conflicts.ts';
 import { describeStaleBase, findMergeBase } from './merge-base.ts';
 import { replayOperation } from './operation.ts';
-import { describeIgnoredPaths } from './settings.ts';
+import { loadLocalExclusions } from './settings.ts';
 import { commitEmptyTree, commitIndex, commitWorkingTree, listDifferences } from './snapshot.ts';
 
 export interface CheckoutRequest extends ReviewRequest {
@@ -58,7 +58,11 @@ export async function openCheckoutTarget(
     labels: [],
     url: '',
   };
-  const ignored = await describeIgnoredPaths(checkout, { ref: base ?? 'HEAD', sha: baseTip }, parts.signal);
+  const exclusions = await loadLocalExclusions(
+    checkout,
+    { baseTip, base: pull.base.sha, head: pull.head.sha },
+    parts.signal,
+  );
   const forge = new CheckoutForge(checkout, pull, baseTip, settingsText);
   const scratch = new LocalDirectory({ gitDir: checkout.scratch.gitDir });
   // The scratch repository has the commits, but no branches.
@@ -75,8 +79,9 @@ export async function openCheckoutTarget(
     directories,
     source,
     isUnknown,
-    warnings: [warning, ignored].filter((each) => each !== undefined),
-    notes: ignored === undefined ? notes : [...notes, ignored],
+    warnings: warning === undefined ? [] : [warning],
+    exclusions,
+    notes,
   };
 }
 

@@ -3,8 +3,10 @@ import { join } from 'node:path';
 import { fetchSettingsFile } from '#agents/context/settings/repository-settings.ts';
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import { DEFAULT_REPOSITORY_SETTINGS } from '#protocols/repositories/repository-settings.ts';
-import type { ForgeFile } from '#roles/ports/forge/forge.ts';
+import type { ReviewLayer } from '#protocols/repositories/review-defaults.ts';
+import type { CommitRange, ForgeFile } from '#roles/ports/forge/forge.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../../../adapters/forges/shared/file-content.ts';
+import { toExclusionLayers } from '../exclusions.ts';
 import type { Checkout } from './checkout.ts';
 import { MAX_FILE_BYTES, readCommitFile } from './checkout-forge.ts';
 
@@ -20,23 +22,30 @@ export async function readSettings(
   return found?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
 }
 
-/** A change must not exclude itself from its review, but its author may expect that. */
-export async function describeIgnoredPaths(
+/**
+ * Returns the exclusions of the working tree and of the remote's default branch that the base does not have. Those that
+ * the change itself adds are omitted: they withhold files too, but make the review partial.
+ * @throws MeshError `exclusions-unknown`
+ */
+export async function loadLocalExclusions(
   checkout: Checkout,
-  base: { readonly ref: string; readonly sha: string },
+  { baseTip, base, head }: CommitRange & { readonly baseTip: string },
   signal: AbortSignal,
-): Promise<string | undefined> {
-  const { paths } = (await readSettings(checkout, undefined, signal)).settings.reviews;
-  if (paths.length === 0) return undefined;
-  const applied = (await readSettings(checkout, base.sha, signal)).settings.reviews.paths;
-  const ignored = paths.filter((pattern) => !applied.includes(pattern));
-  if (ignored.length === 0) return undefined;
-  // The base may be a past commit or a remote branch. A branch that starts there gives the same diff.
-  const fix =
-    base.ref === 'HEAD'
-      ? 'commit the patterns first'
-      : `commit the patterns to a branch that starts at ${base.ref}, and pass that branch to --base`;
-  return `Warning: reviews.paths is read from ${base.ref}, so these patterns of your .mindmesh.yaml do not apply yet: ${ignored.join(', ')}. To keep files from the model, ${fix}.`;
+): Promise<ReviewLayer[]> {
+  const read = (sha?: string) => readSettings(checkout, sha, signal);
+  const [applied, working] = await Promise.all([read(baseTip), read()]);
+  // The review reports that itself, and reads nothing.
+  if (applied.lacksExclusions) return [];
+  const listPaths = async (sha: string) => (await read(sha)).settings.reviews.paths;
+  const known = applied.settings.reviews.paths;
+  const [before, after] =
+    working.settings.reviews.paths.length === 0 ? [[], []] : [await listPaths(base), await listPaths(head)];
+  const remote = await checkout.findCommit('refs/remotes/origin/HEAD');
+  const ofRemote = remote === undefined || remote === baseTip ? undefined : await read(remote);
+  return [
+    ...(ofRemote ? toExclusionLayers(ofRemote, 'origin/HEAD', known) : []),
+    ...toExclusionLayers(working, 'the working tree', [...known, ...after.filter((each) => !before.includes(each))]),
+  ];
 }
 
 async function readWorkingFile(path: string): Promise<ForgeFile | undefined> {

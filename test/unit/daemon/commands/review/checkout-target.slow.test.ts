@@ -40,25 +40,6 @@ test('review command / a base that is only a remote-tracking branch is named in 
   await assert.rejects(readChange(repository, { base: 'stable' }), { fix: /Use origin\/stable\.$/ });
 });
 
-test('review command / warns of exclusions that the base does not have yet', async () => {
-  using repository = new Checkout();
-  repository.git(['commit', '--allow-empty', '--message', 'First']);
-  write(repository, { '.mindmesh.yaml': 'reviews: {paths: ["!a.ts"]}\n', 'a.ts': 'new\n' });
-  assert.match((await readChange(repository)).notes, /read from HEAD, .* do not apply yet: !a\.ts\./);
-  repository.git(['add', '.mindmesh.yaml']);
-  repository.git(['commit', '--message', 'Exclude']);
-  assert.equal((await readChange(repository)).notes, '');
-  assert.match(
-    (await readChange(repository, { base: 'HEAD~' })).notes,
-    /read from HEAD~, .* a branch that starts at HEAD~, /,
-  );
-  repository.git(['switch', '--create', 'excluding', 'HEAD~']);
-  repository.git(['checkout', '@{-1}', '--', '.mindmesh.yaml']);
-  repository.git(['commit', '--message', 'Exclude at the base']);
-  repository.git(['switch', '-']);
-  assert.doesNotMatch((await readChange(repository, { base: 'excluding' })).notes, /do not apply yet/);
-});
-
 test('review command / --staged reads the index alone, also before the first commit', async () => {
   using repository = new Checkout();
   write(repository, { 'a.ts': 'staged\n', 'intended.ts': 'disk\n', 'untracked.ts': 'disk\n' });

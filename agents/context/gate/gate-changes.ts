@@ -1,0 +1,67 @@
+import { LRUCache } from 'lru-cache';
+import { computeDigest } from '#protocols/ids.ts';
+import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
+import { listSide, parseHunks, revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
+import { maskKeysInPatch } from '#roles/text/secrets/mask-keys.ts';
+import { needsWholeManifest } from '#roles/text/secrets/secret-manifests.ts';
+import type { FileRules } from './file-rules.ts';
+
+export interface GatedFile extends ChangedFile {
+  /** Set if values are masked in the patch. It changes with them, and must not leave the node. */
+  readonly keysDigest?: string;
+}
+
+/** Returns the unmasked text of a file after the change; undefined if it cannot be read. */
+type ReadNewText = (path: string) => Promise<string | undefined>;
+
+/** Each costs a request to the forge. In further files, all data that may belong to a Secret is masked. */
+export const MAX_MANIFEST_READS = 100;
+
+/** Every step lists the change again. The key is a digest of the file's content and its patch. */
+const MASKED_PATCHES = new LRUCache<string, string>({
+  maxSize: 8 * 2 ** 20,
+  sizeCalculation: (patch) => patch.length + 1,
+});
+
+/** Masks the keys in patches. An excluded file loses its patch, but stays in the list, so that reviews can count it. */
+export async function gateChanges(
+  { items, cut }: Listing<ChangedFile>,
+  rules: FileRules,
+  read: ReadNewText,
+): Promise<Listing<GatedFile>> {
+  let reads = 0;
+  const readSome: ReadNewText = async (path) => (reads++ < MAX_MANIFEST_READS ? read(path) : undefined);
+  const gated: GatedFile[] = [];
+  for (const file of items) gated.push(await gateFile(file, rules, readSome));
+  return { items: gated, cut };
+}
+
+async function gateFile(file: ChangedFile, rules: FileRules, read: ReadNewText): Promise<GatedFile> {
+  const { patch, ...rest } = file;
+  // The patch of a moved file has lines of its old version.
+  const paths = [...new Set([file.path, file.previousPath ?? file.path])];
+  if (patch === undefined) return file;
+  if (!paths.every(rules.isReadable)) return { ...rest, isOmitted: true };
+  const masking = paths.filter(rules.mayMask);
+  if (masking.length === 0) return file;
+  const key = file.blobId && computeDigest([file.blobId, patch, ...masking]);
+  let masked = key && MASKED_PATCHES.get(key);
+  if (!masked) {
+    const versions = await loadVersions(file, patch, read);
+    masked = masking.reduce((each, path) => maskKeysInPatch(path, each, versions), patch);
+    if (key && versions) MASKED_PATCHES.set(key, masked);
+  }
+  if (masked === patch) return file;
+  return { ...rest, patch: masked, keysDigest: computeDigest(patch.split('\n').filter((row) => /^[+-]/.test(row))) };
+}
+
+/** Returns the whole file before and after the change, if the patch alone does not show whether it is a Secret. */
+async function loadVersions({ path, status }: ChangedFile, patch: string, read: ReadNewText) {
+  if (status === 'added' || status === 'removed') {
+    const [hunk] = parseHunks(patch) ?? [];
+    return hunk && { before: listSide(hunk, '-').join('\n'), after: listSide(hunk, '+').join('\n') };
+  }
+  const after = needsWholeManifest(path, patch) ? await read(path) : undefined;
+  const before = after === undefined ? undefined : revertPatch(patch, splitLines(after))?.join('\n');
+  return after === undefined || before === undefined ? undefined : { before, after };
+}

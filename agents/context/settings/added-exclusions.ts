@@ -1,0 +1,43 @@
+import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { bypassGate } from '../gate/gate-forge.ts';
+import { changesSettings, fetchSettingsFile, type SettingsSource } from './repository-settings.ts';
+
+/** A pull request or a push. */
+export interface ChangeAtHead {
+  /** Absent for a push. */
+  readonly number?: number;
+  readonly head: string;
+  readonly base?: string;
+}
+
+/**
+ * Returns the exclusions that only the change itself has. They keep files from models at once, because their author
+ * expects that. They excuse no file from the check.
+ * @param known `reviews.paths` of the default branch and the organisation
+ * @throws MeshError of the forge
+ */
+export async function loadAddedExclusions(
+  { number, head, base }: ChangeAtHead,
+  known: readonly string[],
+  { repository, forge: gated, share = UNSHARED, signal }: SettingsSource,
+): Promise<readonly string[]> {
+  if (gated === undefined) return [];
+  const forge = bypassGate(gated);
+  // The adapters cache a diff by its commits, so this costs a review no request.
+  const commits = base ? { base, head } : undefined;
+  const changed = number === undefined ? undefined : await forge.changedFiles({ repository, number, commits }, signal);
+  const files = changed?.cut === false ? changed.items : undefined;
+  if (files?.some(mayAddExclusion) === false) return [];
+  const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, head);
+  const file = await share({ key: `settings ${repository} ${head}`, of: 'branches', run }, signal);
+  // A branch that does not touch the settings may only be older than the removal of a pattern.
+  if (file === undefined || (files !== undefined && !changesSettings(file, files))) return [];
+  return file.read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!') && !known.includes(pattern));
+}
+
+/** The settings may be a link to another YAML file. */
+function mayAddExclusion({ path, patch = '' }: ChangedFile): boolean {
+  return REPOSITORY_SETTINGS_FILES.includes(path) || (/\.ya?ml$/.test(path) && /^\+.*!/m.test(patch));
+}

@@ -1,0 +1,46 @@
+import type { GitReader } from '#roles/ports/code/git-reader.ts';
+import { gateForge } from '../gate/gate-forge.ts';
+import { gateGit } from '../gate/gate-git.ts';
+import { type ChangeAtHead, loadAddedExclusions } from '../settings/added-exclusions.ts';
+import {
+  loadSettingsWithProblems,
+  type ReviewSettingsSource,
+  requireReviewedPaths,
+} from '../settings/repository-settings.ts';
+import type { ToolContext } from './tool-context.ts';
+import { unlessRefused } from './unless-refused.ts';
+
+type Gate = Pick<ToolContext, 'forge' | 'git'> & Required<Pick<ToolContext, 'reviewedPaths' | 'addedExclusions'>>;
+
+/**
+ * Returns the ports through which a task reads its repository, and the patterns that they obey. The settings are loaded
+ * at the first read.
+ * @param findChange returns the change that the task is about, whose own exclusions apply too
+ */
+export function openGate(
+  source: ReviewSettingsSource & { readonly git?: GitReader },
+  findChange?: () => Promise<ChangeAtHead | undefined>,
+): Gate {
+  const { repository, forge, git, signal } = source;
+  const load = async () => {
+    const known = requireReviewedPaths(await loadSettingsWithProblems(source), repository);
+    const change = await unlessRefused(findChange?.(), signal);
+    const added = (await unlessRefused(change && loadAddedExclusions(change, known, source), signal)) ?? [];
+    return { all: [...known, ...added], added };
+  };
+  let loading: ReturnType<typeof load> | undefined;
+  const loadOnce = () => {
+    loading ??= load().catch((error: unknown) => {
+      loading = undefined;
+      throw error;
+    });
+    return loading;
+  };
+  const reviewedPaths = async () => (await loadOnce()).all;
+  return {
+    reviewedPaths,
+    addedExclusions: async () => (await loadOnce()).added,
+    forge: forge && gateForge(forge, reviewedPaths),
+    git: git && gateGit(git, reviewedPaths),
+  };
+}
