@@ -27,6 +27,8 @@ export interface Access {
   readonly signIns: SignIns;
   readonly cookie: string;
   readonly authenticate: Authenticate;
+  /** Ends the sign-ins of tokens that were revoked or replaced. Never rejects. */
+  readonly endOrphans: () => Promise<unknown>;
   /** Started before the servers. */
   readonly steps: readonly LifecycleStep[];
 }
@@ -43,20 +45,23 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
   const named = await TokenStore.open(join(dataDir, TOKENS_FILE), { runtime, learn });
   const browsers = new BrowserTokens(join(dataDir, SIGN_INS_FILE), { runtime, learn, identity, mayIssue });
   const peers = new SignInPeers({ self: card.peer, mesh, roster, runtime, browsers, mayIssue });
-  const parts = { named, browsers, peers, runtime };
+  const parts = { first: token, named, browsers, peers, runtime };
   const tokens = new AcceptedTokens(parts);
   const signIns = new SignIns(parts);
   const cookie = deriveCookieName(card.org, config.mesh.network);
   const byToken = createBearerAuth({ token, tokens, cookie, openLoopbackReads: config.http.auth.openLoopbackReads });
-  if (!isOrchestrator) return { token, tokens, signIns, cookie, authenticate: byToken, steps: [] };
+  const endOrphans = () =>
+    tokens.revokeOrphans().catch((error: unknown) => {
+      runtime.log.warn(
+        { problem: errorMessage(error) },
+        'cannot store the revocation of sign-ins; will retry at the next start',
+      );
+    });
+  const access = { token, tokens, signIns, cookie, endOrphans };
+  if (!isOrchestrator) return { ...access, authenticate: byToken, steps: [] };
 
   await browsers.load();
-  await tokens.revokeOrphans().catch((error: unknown) => {
-    runtime.log.warn(
-      { problem: errorMessage(error) },
-      'cannot store the revocation of sign-ins; will retry at the next start',
-    );
-  });
+  await endOrphans();
   peers.serve((request) => signIns.redeemHere(request));
   const replication = {
     name: 'sign-ins',
@@ -67,7 +72,7 @@ export async function composeAccess(config: Config, core: Core): Promise<Access>
     },
   };
   const { authenticate, step } = withCatchUp(byToken, peers.synced, core);
-  return { token, tokens, signIns, cookie, authenticate, steps: [replication, step] };
+  return { ...access, authenticate, steps: [replication, step] };
 }
 
 /** After startup, delays browser requests until another orchestrator of the org, if there is one, has responded. */

@@ -117,7 +117,10 @@ export async function composeServers(
   const secrets = new SecretWatch([token, ...listRotatableSecrets(config)], {
     runtime,
     learn: (secret) => core.secrets.add(secret),
-    changed: () => webhooks?.renewSecrets(),
+    changed: () => {
+      webhooks?.renewSecrets();
+      void access.endOrphans();
+    },
   });
   const http = combineSteps('http', [
     ...servers.values(),

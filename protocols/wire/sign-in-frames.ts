@@ -20,7 +20,7 @@ export const BrowserTokenSchema = z.object({
   createdAt: z.int(),
   expiresAt: z.int(),
   issuer: PeerIdSchema,
-  /** Hash of the issuer's named token that was used to sign in. This token is revoked together with it. */
+  /** Hash of the issuer's token that was entered, or that created the link. This token is revoked together with it. */
   parent: HashSchema.optional(),
   /** The issuer's signature over the fields above. */
   signature: z.base64url().max(86),

@@ -10,6 +10,7 @@ import { createParser } from '#protocols/compiled-parser.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Logger, Meter } from '#roles/ports/runtime.ts';
 import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
+import { watchAccess } from './auth/access-watch.ts';
 import type { Authenticate } from './auth/auth.ts';
 import { assertRole, type Caller } from './auth/caller.ts';
 import { describeRoutes } from './openapi.ts';
@@ -93,7 +94,9 @@ export function createApp(options: AppOptions, parts: AppParts): App {
   });
   app.addHook('onRequest', async (request, reply) => {
     reply.header('x-request-id', request.id);
-    await authorize(request, parts.authenticate);
+    if (request.is404 || request.routeOptions.config.open === true) return;
+    request.caller = await authorize(request, parts.authenticate);
+    watchAccess(request.raw, reply.raw, () => authorize(request, parts.authenticate));
   });
   const { redact } = parts;
   app.decorate('redact', redact);
@@ -119,13 +122,12 @@ function resolveRequestId(request: { headers: IncomingMessage['headers'] }): str
 }
 
 /** @throws MeshError `unauthenticated`, `role-missing` */
-async function authorize(request: FastifyRequest, authenticate: Authenticate): Promise<void> {
-  const { open, access = 'admin', admitsAppliers = false } = request.routeOptions.config;
-  if (request.is404 || open === true) return;
+async function authorize(request: FastifyRequest, authenticate: Authenticate): Promise<Caller> {
+  const { access = 'admin', admitsAppliers = false } = request.routeOptions.config;
   const caller = await authenticate(request.raw);
   if (caller === undefined) throw new MeshError('unauthenticated', {});
-  request.caller = caller;
   if (!(admitsAppliers && caller.role === 'applier')) assertRole(caller, access);
+  return caller;
 }
 
 function sendProblem(thrown: unknown, request: FastifyRequest, reply: FastifyReply, log: Logger): FastifyReply {

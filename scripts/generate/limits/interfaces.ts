@@ -4,6 +4,7 @@ import { BAN_MS } from '../../../daemon/adapters/mesh/gossip/repair.ts';
 import { REQUEST_TIMEOUT_MS } from '../../../daemon/commands/cli/client/connection.ts';
 import { CATCH_UP_TIMEOUT_MS } from '../../../daemon/node/access.ts';
 import { A2A_WAIT_MS } from '../../../daemon/web/http/a2a/handler.ts';
+import { ACCESS_CHECK_MS } from '../../../daemon/web/http/auth/access-watch.ts';
 import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
 import { HTTP_LIMITS } from '../../../daemon/web/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
@@ -15,6 +16,7 @@ import { count, duration, type Limits, size } from './limit.ts';
 export const INTERFACE_LIMITS: Limits = {
   Dashboard: [
     ['Age of a sign-in link', duration(LINK_TTL_MS), 'The link is rejected. Run `mindmesh ui` again.'],
+    ['Life of a stream after its token or sign-in has ended', duration(ACCESS_CHECK_MS), 'The connection is closed.'],
     [
       'Wait for another orchestrator after a restart',
       duration(CATCH_UP_TIMEOUT_MS),

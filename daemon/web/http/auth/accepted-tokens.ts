@@ -3,7 +3,7 @@ import { compareText } from '#protocols/ids.ts';
 import type { BrowserToken } from '#protocols/wire/sign-in-frames.ts';
 import { parseBrowserUser } from './browser-tokens.ts';
 import type { Caller } from './caller.ts';
-import type { SignInsParts } from './sign-ins.ts';
+import { hashFirstToken, type SignInsParts } from './sign-ins.ts';
 
 /** A valid token. A browser token has the `user` who signed in. */
 export type KnownToken = Pick<Caller, 'name' | 'role'> & { readonly user?: string };
@@ -44,10 +44,12 @@ export class AcceptedTokens {
     return { ...line, ...outcome };
   }
 
-  /** Revokes the sign-ins whose named token no longer exists. */
+  /** Revokes the sign-ins whose token was revoked or replaced. */
   revokeOrphans(): Promise<Pick<RevokedToken, 'unreached'>> {
     const { named, browsers } = this.#parts;
-    return this.#revokeEverywhere(browsers.listOrphans((hash) => named.has(hash)));
+    return this.#revokeEverywhere(
+      browsers.listOrphans((hash) => named.has(hash) || hash === hashFirstToken(this.#parts)),
+    );
   }
 
   /** Revokes a browser token. Other tokens stay valid, because they have other uses. */

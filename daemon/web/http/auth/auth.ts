@@ -9,6 +9,7 @@ import type { Caller } from './caller.ts';
 import { readCookie } from './cookies.ts';
 import { isProxied } from './proxied.ts';
 import { isSameOrigin } from './same-origin.ts';
+import { hashToken } from './token-store.ts';
 
 /** Returns the caller of a request; undefined if it is unauthenticated. */
 export type Authenticate = (request: IncomingMessage) => Caller | undefined | Promise<Caller | undefined>;
@@ -63,7 +64,7 @@ export function createTokenResolver({ token: first, tokens }: TokenOptions): (to
     const proof = `token ${name}`;
     if (user !== undefined) return { name: user, role, proof, isBrowser: true };
     // compat: 0.1.0 stored browser tokens in the file of the named ones.
-    return { name: parseBrowserUser(name) ?? name, role, proof };
+    return { name: parseBrowserUser(name) ?? name, role, proof, tokenHash: hashToken(token) };
   };
 }
 

@@ -25,7 +25,8 @@ export interface BrowserTokensParts extends TokenStoreParts {
   readonly mayIssue: (peer: PeerId) => boolean;
 }
 
-type TokenGrant = Pick<BrowserToken, 'sha256' | 'user' | 'role' | 'parent'> & {
+type TokenGrant = Pick<BrowserToken, 'sha256' | 'user' | 'role'> & {
+  readonly parent: string;
   readonly notAfter?: number;
 };
 
@@ -117,11 +118,12 @@ export class BrowserTokens {
     return this.merge(rows.map((row) => ({ ...row, isRevoked: true })));
   }
 
-  /** Returns the entries that this node issued for named tokens that it no longer has. */
+  /** Returns the entries that this node issued for tokens that it no longer has. */
   listOrphans(hasParent: (hash: string) => boolean): BrowserToken[] {
     const { peer } = this.#parts.identity;
+    // compat: 0.5.0 stored no parent for a link, so the token behind such an entry may have been revoked already.
     return this.all().filter(
-      ({ issuer, parent, isRevoked }) => !isRevoked && issuer === peer && parent !== undefined && !hasParent(parent),
+      ({ issuer, parent, isRevoked }) => !isRevoked && issuer === peer && (parent === undefined || !hasParent(parent)),
     );
   }
 

@@ -1,6 +1,7 @@
 import type { AccessRole } from '#protocols/api/access.ts';
 import type { BrowserToken, Redemption } from '#protocols/wire/sign-in-frames.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Secret } from '../../../node/config/secret.ts';
 import { type BrowserTokens, parseBrowserUser } from './browser-tokens.ts';
 import type { SignInPeers } from './sign-in-peers.ts';
 import { generateToken, hashToken, type TokenStore } from './token-store.ts';
@@ -11,9 +12,11 @@ export const LINK_TTL_MS = 5 * 60_000;
 interface SignInGrant {
   readonly name: string;
   readonly role: AccessRole;
+  /** Hash of the named token with which the sign-in ends. Default: it ends with the first token. */
+  readonly parent?: string;
 }
 
-interface PendingSignIn extends SignInGrant {
+interface PendingSignIn extends Required<SignInGrant> {
   /** Wall clock. */
   readonly expiresAt: number;
   /** The same moment on the monotonic clock. */
@@ -21,10 +24,16 @@ interface PendingSignIn extends SignInGrant {
 }
 
 export interface SignInsParts {
+  /** The token of `http.auth.tokenFile`, which may be replaced at any time. */
+  readonly first: Secret;
   readonly named: TokenStore;
   readonly browsers: BrowserTokens;
   readonly peers: Pick<SignInPeers, 'redeem' | 'sync'>;
   readonly runtime: Pick<Runtime, 'wall' | 'monotonic'>;
+}
+
+export function hashFirstToken({ first }: Pick<SignInsParts, 'first'>): string {
+  return hashToken(first.reveal());
 }
 
 /**
@@ -41,12 +50,15 @@ export class SignIns {
   }
 
   /** Returns a single-use code. */
-  createCode({ name, role }: SignInGrant): { readonly code: string; readonly expiresAt: number } {
+  createCode({ name, role, parent = hashFirstToken(this.#parts) }: SignInGrant): {
+    readonly code: string;
+    readonly expiresAt: number;
+  } {
     const { runtime } = this.#parts;
     for (const [hash, pending] of this.#pending) if (this.#isExpired(pending)) this.#pending.delete(hash);
     const code = generateToken();
     const expiresAt = Math.round(runtime.wall() + LINK_TTL_MS);
-    this.#pending.set(hashToken(code), { name, role, expiresAt, until: runtime.monotonic() + LINK_TTL_MS });
+    this.#pending.set(hashToken(code), { name, role, parent, expiresAt, until: runtime.monotonic() + LINK_TTL_MS });
     return { code, expiresAt };
   }
 
@@ -78,7 +90,11 @@ export class SignIns {
     const pending = this.#pending.get(secretHash);
     this.#pending.delete(secretHash);
     if (pending === undefined || this.#isExpired(pending)) return undefined;
-    return browsers.issue({ sha256, user: pending.name.replaceAll(/[^\w.@-]/g, '-').slice(0, 64), role: pending.role });
+    const { name, role, parent } = pending;
+    const creator = named.use(parent);
+    if (creator === undefined && parent !== hashFirstToken(this.#parts)) return undefined;
+    const user = name.replaceAll(/[^\w.@-]/g, '-').slice(0, 64);
+    return browsers.issue({ sha256, user, role, parent, notAfter: creator?.expiresAt });
   }
 
   /** Checks both clocks: the wall clock may be set back, and the monotonic one stops while a machine is suspended. */

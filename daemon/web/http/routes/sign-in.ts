@@ -94,7 +94,12 @@ export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: Si
       const caller = requireCaller(request);
       const { role = requireAccessRole(caller) } = request.body;
       assertRole(caller, role);
-      const { code, expiresAt } = signIns.createCode({ name: caller.name, role });
+      // The new sign-in would outlast this one.
+      if (caller.isBrowser) {
+        const fix = 'Run `mindmesh ui` on the node, or with a named token.';
+        throw new MeshError('not-allowed', { who: 'a signed-in browser', action: 'create a sign-in link' }, { fix });
+      }
+      const { code, expiresAt } = signIns.createCode({ name: caller.name, role, parent: caller.tokenHash });
       return { url: `${page()}${PAGE_PATH}/#code=${code}`, expiresAt };
     });
   };

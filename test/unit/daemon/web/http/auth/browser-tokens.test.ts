@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { Secret } from '../../../../../../daemon/node/config/secret.ts';
 import { hashToken } from '../../../../../../daemon/web/http/auth/token-store.ts';
 import { DAY_MS } from '../../../../../../protocols/time.ts';
 import { manualRuntime } from '../../../../../fakes/manual-runtime.ts';
@@ -13,7 +14,7 @@ async function openNode(t: TestContext) {
   const reopen = () => openSignIns(dir, runtime);
   const opened = await reopen();
   const issue = (token: string, user = 'ada') =>
-    opened.browsers.issue({ sha256: hashToken(token), user, role: 'viewer' });
+    opened.browsers.issue({ sha256: hashToken(token), user, role: 'viewer', parent: hashToken('parent') });
   return { ...opened, runtime, reopen, issue, file: join(dir, 'sign-ins.json') };
 }
 
@@ -67,4 +68,28 @@ test('http / browser tokens / a revocation that was not stored can be repeated, 
   assert.equal((await reopen()).browsers.all()[0]?.isRevoked, true);
   await writeFile(file, '{');
   assert.deepEqual((await reopen()).browsers.all(), []);
+});
+
+test('http / browser tokens / one from a link expires with the token that made the link', async (t) => {
+  const { tokens, signIns, runtime } = await openNode(t);
+  const { token } = await tokens.create({ name: 'bob', role: 'admin', expiresIn: DAY_MS });
+  const { code } = signIns.createCode({ name: 'bob', role: 'admin', parent: hashToken(token) });
+  const signedIn = (await signIns.redeem('link', code)) ?? assert.fail();
+  assert.equal(tokens.find(signedIn)?.user, 'bob');
+  await runtime.advance(DAY_MS);
+  assert.equal(tokens.find(signedIn), undefined);
+});
+
+test('http / browser tokens / a start ends those of a replaced first token, and those of unknown origin', async (t) => {
+  const { signIns, browsers, runtime, file } = await openNode(t);
+  const linked = (await signIns.redeem('link', signIns.createCode({ name: 'ada', role: 'admin' }).code)) ?? '';
+  // As 0.5.0 stored the sign-in of a link.
+  await browsers.issue({ sha256: hashToken('old'), user: 'ada', role: 'admin', parent: undefined as never });
+  const listValid = async (first?: Secret) => {
+    const { tokens } = await openSignIns(dirname(file), runtime, first);
+    await tokens.revokeOrphans();
+    return [linked, 'old'].filter((token) => tokens.find(token) !== undefined);
+  };
+  assert.deepEqual(await listValid(), [linked]);
+  assert.deepEqual(await listValid(new Secret('another first token', 'test')), []);
 });
