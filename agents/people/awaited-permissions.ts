@@ -1,40 +1,48 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
 import { getOrCreate } from '#lib/get-or-create.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
-import { PERMISSION_ASKED } from '#protocols/repositories/permission.ts';
-import { OVERRIDE_REFUSED, OVERRIDE_WAIT_MS } from '#protocols/work/override.ts';
+import { PERMISSION_ASKED, PERMISSION_WAIT_MS } from '#protocols/repositories/permission.ts';
+import { timestamp } from '#protocols/time.ts';
+import { OVERRIDE_REFUSED } from '#protocols/work/override.ts';
 import type { Advice, Adviser, DecisionDraft, Standing } from '#roles/orchestrator/adviser.ts';
-import { type ApproverOptions, canApprove } from '#roles/policy/approvers.ts';
-import { decideTrust, getNewCommentOrReview, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
+import type { PeopleOptions } from '#roles/policy/approvers.ts';
+import type { Runtime } from '#roles/ports/runtime.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
+import { buildPermissionRecord, decideTrust, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
 import { AwaitedTrust, type AwaitedTrustParts } from './awaited-trust.ts';
 import { needsPermissionLookup } from './needed-lookups.ts';
 import { getOverrideLookup, listOverrideRefusals } from './override-lookups.ts';
 
-/** A lookup takes about one second, or five through another node. After this time, the event's own data decides. */
-const APPROVER_WAIT_MS = 20_000;
-/** Without the lookup these people cannot approve, so waiting longer costs nothing and outlasts a short outage. */
-const OTHERS_WAIT_MS = 600_000;
+/** Time for a record to be committed. */
+const COMMIT_MS = 2_000;
 const MAX_EVENTS = 10_000;
 /** Actions that end the wait for the forge. */
 const ANSWER_TYPES: readonly string[] = [PERMISSION_ASKED, OVERRIDE_REFUSED.type];
 
 export interface AwaitedPermissionsParts extends AwaitedTrustParts {
-  /** True if some node of the org, live or not, looks up the overrides of the repository. */
-  readonly hasOverrideReader: (repository: string) => boolean;
+  readonly journal: Pick<Journal, 'append'>;
+  readonly runtime: Pick<Runtime, 'monotonic' | 'wall' | 'log'>;
+  /** Returns the nodes of the org, live or not, that have a credential for the repository's forge. */
+  readonly listAskers: (repository: string) => readonly NodeCard[];
 }
 
-/** Limits how long the decision about an event waits for the lookup of its author's permissions. */
+/**
+ * Holds the decision about an event until the forge has reported its author's permission. The wait of a command outlasts
+ * an outage of the forge, or of the nodes that can ask it.
+ */
 export class AwaitedPermissions implements Adviser {
-  readonly #approvers: ApproverOptions;
+  readonly #approvers: PeopleOptions;
   readonly #parts: AwaitedPermissionsParts;
   readonly #trust: AwaitedTrust;
   /** When each event started waiting. */
   readonly #since = new BoundedMap<EventId, number>(MAX_EVENTS);
 
-  constructor(approvers: ApproverOptions, parts: AwaitedPermissionsParts) {
+  constructor(approvers: PeopleOptions, parts: AwaitedPermissionsParts) {
     this.#approvers = approvers;
     this.#parts = parts;
     this.#trust = new AwaitedTrust(parts);
@@ -59,32 +67,41 @@ export class AwaitedPermissions implements Adviser {
     return record.type === 'action' && ANSWER_TYPES.includes(record.actionType) ? [record.eventId] : undefined;
   }
 
-  /** Nothing replaces this answer, so the wait outlasts an outage of the forge or of the nodes that can ask it. */
   #overrideDeadline(event: MeshEvent): number | undefined {
-    const { tables, runtime, hasOverrideReader } = this.#parts;
-    if (listOverrideCommands(event).length === 0 || !hasOverrideReader(event.repository)) return undefined;
+    const { tables, runtime, listAskers } = this.#parts;
+    if (listOverrideCommands(event).length === 0 || listAskers(event.repository).length === 0) return undefined;
     if (getOverrideLookup(event.id, tables) !== undefined || listOverrideRefusals(event.id, tables).length > 0)
       return undefined;
-    const now = runtime.monotonic();
-    const deadline = getOrCreate(this.#since, event.id, () => now) + OVERRIDE_WAIT_MS;
-    return now < deadline ? deadline : undefined;
+    const deadline = this.#waitsSince(event) + PERMISSION_WAIT_MS;
+    return runtime.monotonic() < deadline ? deadline : undefined;
   }
 
+  /** Only a recorded lookup ends this wait. Without one, the event's association would decide. */
   #approvalDeadline(event: MeshEvent): number | undefined {
-    const { tables, runtime, canAsk } = this.#parts;
+    const { tables, runtime, listAskers } = this.#parts;
     if (!needsPermissionLookup(event, tables, this.#approvers)) return undefined;
-    if (getPermissionLookup(event.id, tables) !== undefined || !canAsk(event.repository)) {
-      // The wait for an override that has timed out must not start again.
-      if (listOverrideCommands(event).length === 0) this.#since.delete(event.id);
-      return undefined;
-    }
-    const now = runtime.monotonic();
-    const deadline = getOrCreate(this.#since, event.id, () => now) + this.#chooseTimeout(event);
-    return now < deadline ? deadline : undefined;
+    const askers = listAskers(event.repository);
+    if (askers.length === 0 || getPermissionLookup(event.id, tables) !== undefined) return undefined;
+    const canConfirm = askers.some((card) => this.#approvers.mayVouch?.(card) ?? true);
+    const deadline = this.#waitsSince(event) + (canConfirm ? PERMISSION_WAIT_MS : COMMIT_MS);
+    if (runtime.monotonic() < deadline) return deadline;
+    const problem = canConfirm ? 'the forge did not respond in time' : 'only generals have a credential for the forge';
+    this.#recordFailure(event, problem);
+    return runtime.monotonic() + COMMIT_MS;
   }
 
-  #chooseTimeout(event: MeshEvent): number {
-    const statement = getNewCommentOrReview(event);
-    return statement !== undefined && canApprove(event, statement, this.#approvers) ? APPROVER_WAIT_MS : OTHERS_WAIT_MS;
+  #waitsSince({ id }: MeshEvent): number {
+    return getOrCreate(this.#since, id, () => this.#parts.runtime.monotonic());
+  }
+
+  #recordFailure(event: MeshEvent, problem: string): void {
+    const { journal, runtime } = this.#parts;
+    const { id: eventId, actor: login, repository } = event;
+    runtime.log.warn({ eventId, problem }, 'cannot confirm the permission of a person, so their comment has no effect');
+    journal
+      .append(buildPermissionRecord(event, 'approval', { login, repository, problem }, timestamp(runtime)))
+      .catch((error: unknown) =>
+        runtime.log.warn({ eventId, problem: errorMessage(error) }, 'cannot record a failed lookup; will retry'),
+      );
   }
 }

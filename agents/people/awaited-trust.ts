@@ -61,8 +61,8 @@ export class AwaitedTrust {
     const login = findUnconfirmedAuthor(event);
     if (login === undefined) return undefined;
     const lookup = getAuthorLookup(event, this.#parts.tables);
-    if (lookup?.permission !== undefined) return { login, permission: lookup.permission };
-    if (lookup !== undefined) return { login, problem: lookup.problem ?? 'GitHub refused the request' };
+    if (lookup?.problem !== undefined) return { login, problem: lookup.problem };
+    if (lookup !== undefined) return { login, permission: lookup.permission };
     const problem = this.#parts.canAsk(event.repository)
       ? `GitHub did not respond to any node within ${ANSWER_WAIT_MS / 1_000} s`
       : 'no node has a GitHub credential';

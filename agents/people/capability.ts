@@ -1,5 +1,4 @@
 import type { Capability } from '#roles/orchestrator/capability.ts';
-import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { AwaitedPermissions } from './awaited-permissions.ts';
 import { PeopleCommands } from './commands.ts';
 import { COUNTED_STARTS } from './triggers/hourly-starts.ts';
@@ -10,15 +9,13 @@ import { Triggers } from './triggers/triggers.ts';
 export const PEOPLE_CAPABILITY: Capability = {
   name: 'people',
   projections: [COUNTED_STARTS, MESH_WORK],
-  advisers: ({ options: { people = {} }, journal, tables, runtime, roster, clusterView }) => [
+  advisers: ({ options: { people = {} }, journal, tables, runtime, clusterView }) => [
     new AwaitedPermissions(people, {
+      journal,
       tables,
       runtime,
       canAsk: (repository) => clusterView.canAskForge(repository),
-      hasOverrideReader: (repository) =>
-        roster
-          .members()
-          .some(({ presence: { card } }) => card.org === clusterView.org && hasForgeAccess(card, repository)),
+      listAskers: (repository) => clusterView.listForgeAskers(repository),
     }),
     new PeopleCommands(people, { journal, tables }),
     new Triggers(people, { tables, runtime }),

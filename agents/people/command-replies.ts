@@ -3,8 +3,8 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind, hasTrait } from '#protocols/generals.ts';
 import { buildSlotId, type EventId, generalOfSlot, type PeerId, type TaskId } from '#protocols/ids.ts';
+import { PERMISSION_WAIT_MS } from '#protocols/repositories/permission.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
-import { OVERRIDE_WAIT_MS } from '#protocols/work/override.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
 import { StandbyRunner } from '#roles/background/standby-runner.ts';
 import type { QueueRuntime } from '#roles/background/work-queue.ts';
@@ -15,6 +15,7 @@ import {
   asksForHelp,
   findMisspeltCommand,
   getCommentPlace,
+  isByWriter,
   isCommandComment,
   parseCommands,
 } from '#roles/policy/commands.ts';
@@ -27,14 +28,20 @@ import type { Journal } from '#roles/ports/store/journal.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { canActorUse } from '#roles/replica/queries/permissions.ts';
+import { canActorUse, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { findThreadTarget } from '../context/task/tool-context.ts';
 import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
 import { getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
-import { type CommandReply, chooseReply, explainLooseCommand, OWN_ACCOUNT_REPLY } from './command-reply.ts';
+import {
+  type CommandReply,
+  chooseReply,
+  explainLooseCommand,
+  OWN_ACCOUNT_REPLY,
+  UNCONFIRMED_REPLY,
+} from './command-reply.ts';
 import { describeOutcome, explainUnstarted, listUsedCommands } from './defined-commands.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 import { describeOverrides } from './override-reply.ts';
@@ -56,7 +63,7 @@ export interface CommandRepliesParts {
 const SLOT = buildSlotId('commands');
 /** Long enough for the previous node to have recorded its reply. */
 const TURN_MS = 60_000;
-/** A later reply would be useless. An override may wait for the forge first. */
+/** A later reply would be useless. A command may wait for the forge first. */
 const MAX_REPLY_AGE_MS = HOUR_MS;
 /** A reply is never older than its comment; clocks may differ by this much. */
 const MAX_CLOCK_SKEW_MS = DAY_MS;
@@ -116,7 +123,7 @@ export class CommandReplies {
 
   #scheduleReply(eventId: EventId, at: number): void {
     const { roster, runtime, service, tables } = this.#parts;
-    if (at < runtime.wall() - MAX_REPLY_AGE_MS - OVERRIDE_WAIT_MS || !service.serves('reaction')) return;
+    if (at < runtime.wall() - MAX_REPLY_AGE_MS - PERMISSION_WAIT_MS || !service.serves('reaction')) return;
     const subject = getEventRow(eventId, tables)?.subject ?? '';
     this.#runner.add({
       key: eventId,
@@ -130,7 +137,7 @@ export class CommandReplies {
   }
 
   async #write(eventId: EventId, signal: AbortSignal): Promise<void> {
-    const { service, runtime } = this.#parts;
+    const { service, runtime, tables } = this.#parts;
     // Added first: the decision may be recorded while the history is read.
     this.#undecided.add(eventId);
     const { event, distribution, tasks, receivedAt = 0 } = await loadEventHistory(eventId, this.#parts);
@@ -139,7 +146,8 @@ export class CommandReplies {
     // The other event of the same comment gets the reply.
     if (distribution.rule === SAME_ACT_RULE) return;
     if (distribution.rule === REPOSITORY_PAUSED) return;
-    const since = listOverrideCommands(event).length > 0 ? distribution.at : receivedAt;
+    const hasWaited = listOverrideCommands(event).length > 0 || getPermissionLookup(eventId, tables) !== undefined;
+    const since = hasWaited ? distribution.at : receivedAt;
     const comment = { event, distribution, receivedAt };
     const used = listUsedCommands(comment);
     const thread = used.length > 0 ? findThreadTarget(event) : undefined;
@@ -162,6 +170,7 @@ export class CommandReplies {
     const { tables } = this.#parts;
     // The restated comment gets the reply.
     if (restateCommands(event, this.#options.approvers ?? {}, tables) !== undefined) return undefined;
+    if (this.#isUnconfirmed(event)) return UNCONFIRMED_REPLY;
     const loose = findLooseCommand(event, this.#options.approvers);
     if (loose !== undefined) return this.#buildHint(loose, comment);
     if (mentionsMesh(event, this.#options.approvers)) return this.#acknowledgeMention(comment);
@@ -203,6 +212,14 @@ export class CommandReplies {
       code,
       unmet: await explainIneffectiveCommands(commands, comment, this.#parts),
     });
+  }
+
+  /** Whether the event shows somebody who may use commands, and the forge has not confirmed it. Others get no reply. */
+  #isUnconfirmed(event: MeshEvent): boolean {
+    const { approvers = {} } = this.#options;
+    const { permission, problem } = getPermissionLookup(event.id, this.#parts.tables) ?? {};
+    if (problem === undefined || !addressesMesh(event, approvers)) return false;
+    return isByWriter(event, approvers, undefined) && !isByWriter(event, approvers, permission);
   }
 
   #buildHint(loose: LooseCommand, { event, distribution }: DecidedComment): CommandReply | undefined {

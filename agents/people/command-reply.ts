@@ -35,6 +35,10 @@ export const OWN_ACCOUNT_REPLY: CommandReply = {
   say: 'Commands from this account are ignored, because mindmesh posts as this account or `approvals.never` lists it. Comment from another account, or give mindmesh its own GitHub App or account.',
 };
 
+export const UNCONFIRMED_REPLY: CommandReply = {
+  say: 'Nothing was done, because your permission in this repository could not be confirmed. Comment again. If that fails too, whoever runs mindmesh must give its orchestrators a credential that can read permissions here.',
+};
+
 export function chooseReply(comment: CommentCommands): CommandReply | undefined {
   const { commands, overridden, asksForHelp, usable, defined = [] } = comment;
   const texts = [overridden, findProblem(comment), ...defined, asksForHelp ? formatHelp(usable) : undefined];

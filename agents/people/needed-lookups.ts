@@ -8,14 +8,20 @@ import { getNewCommentOrReview } from '#roles/replica/queries/permissions.ts';
 import { lookupEventPull } from '#roles/replica/tables/developed-pulls.ts';
 import { findEarlyApproval, getIssueAddition } from '../develop/routing/additions.ts';
 
+/** Returns the comment or review that a person wrote in a repository. No other event needs a lookup for an approval. */
+export function findPersonsStatement(event: MeshEvent) {
+  const comment = getNewCommentOrReview(event) ?? getIssueAddition(event);
+  return comment !== undefined && event.repository !== '' && isWrittenByPerson(event, comment) ? comment : undefined;
+}
+
 /** True if the decision depends on whether the person behind the event may approve. For most events it does not. */
 export function needsPermissionLookup(
   event: MeshEvent,
   tables: Pick<Tables, 'get'>,
   approvers: ApproverOptions = {},
 ): boolean {
-  const comment = getNewCommentOrReview(event) ?? getIssueAddition(event);
-  if (comment === undefined || event.repository === '' || !isWrittenByPerson(event, comment)) return false;
+  const comment = findPersonsStatement(event);
+  if (comment === undefined) return false;
   const { isOwn, isAlways } = scopeApprovers(approvers, event.repository);
   if (isOwn?.(event.actor) === true || isAlways?.(event.actor) === true) return false;
   if (event.kind === 'pr_commented' && lookupEventPull(event, tables) !== undefined) return true;

@@ -3,9 +3,9 @@ import { asMeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { type EventId, EventIdSchema, type PeerId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import type { PermissionLookup } from '#protocols/repositories/permission.ts';
+import { PERMISSION_WAIT_MS, type PermissionLookup } from '#protocols/repositories/permission.ts';
 import { HOUR_MS, timestamp } from '#protocols/time.ts';
-import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '#protocols/work/override.ts';
+import type { OverrideFacts, OverrideLookup } from '#protocols/work/override.ts';
 import { StandbyRunner } from '#roles/background/standby-runner.ts';
 import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
 import { canUseCommand } from '#roles/policy/commands.ts';
@@ -21,7 +21,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { buildPermissionRecord, getLookupPayload, type LookupPurpose } from '#roles/replica/queries/permissions.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
-import { needsPermissionLookup } from './needed-lookups.ts';
+import { findPersonsStatement, needsPermissionLookup } from './needed-lookups.ts';
 import { buildRefusalRecord } from './override-lookups.ts';
 
 export interface PermissionsOptions {
@@ -46,12 +46,19 @@ interface Lookup {
   readonly event: MeshEvent;
   readonly purpose: LookupPurpose;
   readonly login: string;
+  /** Monotonic milliseconds before which the forge is not asked. */
+  readonly notBefore?: number;
 }
 
 /** A lookup takes less than a second. A review waits for a trust lookup, so those turns are short. */
 const TURN_MS: Readonly<Record<LookupPurpose, number>> = { approval: 5_000, trust: 2_000, override: 5_000 };
-/** Longer than any owner waits for a lookup, except that of an override. */
-const MAX_EVENT_AGE_MS = HOUR_MS;
+/** Longer than any owner waits for a trust lookup. */
+const MAX_TRUST_AGE_MS = HOUR_MS;
+/**
+ * The owner's tables and settings may differ from this node's, so it may wait for a lookup that seems needless here.
+ * A comment that is undecided after this time therefore gets one.
+ */
+const UNDECIDED_MS = 30_000;
 /** Several events in a row about one author cost one request. Approvals never read the cache. */
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHE_ENTRIES = 1_000;
@@ -83,8 +90,7 @@ export class Permissions {
       for (const { decoded } of entries) {
         if (!decoded.ok || decoded.record.type !== 'event') continue;
         const { event, at } = decoded.record;
-        if (this.#isRecent(at)) this.#scheduleLookup(event, true);
-        if (this.#isRecent(at, OVERRIDE_WAIT_MS)) this.#scheduleOverride(event);
+        this.#scheduleLookups(event, parts.runtime.wall() - at);
       }
     });
   }
@@ -95,10 +101,8 @@ export class Permissions {
     for (const [key] of await tables.range('open')) {
       const id = EventIdSchema.parse(key);
       if (this.#isDecided(id)) continue;
-      const { event, receivedAt = 0 } = await loadEventHistory(id, this.#parts);
-      if (event === undefined) continue;
-      this.#scheduleLookup(event, this.#isRecent(receivedAt));
-      this.#scheduleOverride(event);
+      const { event } = await loadEventHistory(id, this.#parts);
+      if (event !== undefined) this.#scheduleLookups(event, 0);
     }
   }
 
@@ -106,23 +110,19 @@ export class Permissions {
     await Promise.all(Object.values(this.#turns).map((turns) => turns.stop()));
   }
 
-  #isRecent(receivedAt: number, maxAgeMs = MAX_EVENT_AGE_MS): boolean {
-    return receivedAt >= this.#parts.runtime.wall() - maxAgeMs;
-  }
-
-  #scheduleLookup(event: MeshEvent, isRecent: boolean): void {
-    const isApproval = isRecent && needsPermissionLookup(event, this.#parts.tables, this.#options.approvers);
-    const login = isApproval ? event.actor : findUnconfirmedAuthor(event);
-    if (login === undefined) return;
-    this.#schedule({ event, purpose: isApproval ? 'approval' : 'trust', login });
-  }
-
-  #scheduleOverride(event: MeshEvent): void {
+  /** @param ageMs 0 if the event is known to be undecided. The decision about an old one may not have arrived yet. */
+  #scheduleLookups(event: MeshEvent, ageMs: number): void {
+    if (ageMs > PERMISSION_WAIT_MS) return;
+    const isApproval = needsPermissionLookup(event, this.#parts.tables, this.#options.approvers);
+    const author = ageMs > MAX_TRUST_AGE_MS ? undefined : findUnconfirmedAuthor(event);
+    const notBefore = isApproval ? undefined : this.#parts.runtime.monotonic() + UNDECIDED_MS;
+    if (findPersonsStatement(event)) this.#schedule({ event, purpose: 'approval', login: event.actor, notBefore });
+    if (!isApproval && author !== undefined) this.#schedule({ event, purpose: 'trust', login: author });
     if (listOverrideCommands(event).length > 0) this.#schedule({ event, purpose: 'override', login: event.actor });
   }
 
   #schedule(lookup: Lookup): void {
-    const { event, purpose } = lookup;
+    const { event, purpose, notBefore = 0 } = lookup;
     this.#turns[purpose].add({
       key: event.id,
       // A poll may bring several events of one author together, which then share a lookup.
@@ -132,6 +132,8 @@ export class Permissions {
       run: async ({ signal }) => {
         if (getLookupPayload(event.id, purpose, this.#parts.tables) !== undefined || this.#isDecided(event.id))
           return undefined;
+        const earlyMs = notBefore - this.#parts.runtime.monotonic();
+        if (earlyMs > 0) return earlyMs;
         await (purpose === 'override' ? this.#recordOverride(lookup, signal) : this.#fetchAndRecord(lookup, signal));
         return undefined;
       },

@@ -1,9 +1,5 @@
 import * as z from 'zod';
 import { PermissionLookupSchema } from '../repositories/permission.ts';
-import { DAY_MS } from '../time.ts';
-
-/** How long `/mindmesh override` waits for the forge. A late answer still shows what the comment referred to. */
-export const OVERRIDE_WAIT_MS = DAY_MS;
 
 /** Milliseconds by the forge's clock, in whole seconds. */
 const time = z.int().nonnegative();

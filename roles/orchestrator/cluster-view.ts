@@ -88,6 +88,16 @@ export class ClusterView {
       );
   }
 
+  /** Returns the nodes of the org that have a credential for a repository's forge, including absent ones. */
+  listForgeAskers(repository: string): NodeCard[] {
+    const { roster, tables } = this.#parts;
+    const known = [...this.#cards.values(), ...roster.members().map(({ presence }) => presence)];
+    const newest = new Map(known.map(({ card }) => [card.peer, card]));
+    return [...newest.values()].filter(
+      (card) => card.org === this.#self.org && hasForgeAccess(card, repository) && !isForgotten(card.peer, tables),
+    );
+  }
+
   get org(): string {
     return this.#self.org;
   }

@@ -1,5 +1,6 @@
 import { parseHops } from '#protocols/effects/marker.ts';
 import type { Association, MeshEvent, Trust } from '#protocols/events/event.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import type { Permission } from '#protocols/repositories/permission.ts';
 import { withHostOf } from '#protocols/repositories/repository-name.ts';
 import { isFromForge } from './forges/forges.ts';
@@ -7,7 +8,7 @@ import { getTrustLevel } from './trust.ts';
 
 /** Who may approve. An account is a login on GitHub, or `host/login`: see `scopeApprovers`. */
 export interface ApproverOptions {
-  /** Used if GitHub does not report somebody's permission. Default: owners and members. */
+  /** Compared with the event's association if no node has a credential for the forge. Default: owners and members. */
   readonly by?: readonly Trust[];
   /** Accounts that the mesh itself writes as. Default: none; texts with the mesh's marker never count. */
   readonly isOwn?: (account: string) => boolean;
@@ -38,8 +39,7 @@ export function scopeApprovers(options: ApproverOptions | undefined, repository:
 
 /**
  * Whether a person who may approve wrote this: in a verified delivery, and from no account or agent of the mesh.
- * @param permission their permission for the repository as GitHub reports it; undefined if GitHub was not asked or did
- * not answer
+ * @param permission their permission for the repository as GitHub reports it; undefined if GitHub was not asked
  */
 export function canApprove(
   event: MeshEvent,
@@ -96,4 +96,6 @@ export interface PeopleOptions extends ApproverOptions {
   readonly isWanted?: (repository: string) => boolean;
   /** Whether a developer's pull request is merged once it is approved. Default: nowhere. */
   readonly isMergeWanted?: (repository: string) => boolean;
+  /** Whether the permission lookups that a node records count (T2). Default: those of every node. */
+  readonly mayVouch?: (card: NodeCard) => boolean;
 }

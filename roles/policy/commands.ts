@@ -71,7 +71,7 @@ export function findCommands<Name extends CommentCommand['name']>(
 
 /**
  * Whether the author of an event's comment or review may use a command.
- * @param permission their permission as the forge reports it; undefined if it was not asked or did not answer
+ * @param permission their permission as the forge reports it; undefined if it was not asked
  */
 export function canUseCommand(
   name: CommandName,

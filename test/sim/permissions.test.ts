@@ -5,6 +5,8 @@ import { Permissions } from '../../agents/people/permissions.ts';
 import { MeshError } from '../../protocols/errors.ts';
 import type { MeshEvent } from '../../protocols/events/event.ts';
 import type { Permission } from '../../protocols/repositories/permission.ts';
+import { MINUTE_MS } from '../../protocols/time.ts';
+import type { ApproverOptions } from '../../roles/policy/approvers.ts';
 import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { rendezvousOrder } from '../../roles/policy/rendezvous.ts';
 import { conversationRecord } from '../fakes/agent-records.ts';
@@ -25,7 +27,11 @@ function okOf(association: MeshEvent['authorassociation'], body = '/mindmesh ok'
 }
 
 /** Returns a mesh with an orchestrator without a token, and two nodes with one. */
-async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer }, generalOnly?: string) {
+async function meshWith(
+  answers: { readonly gen1: Answer; readonly gen2: Answer },
+  generalOnly?: string,
+  approvers?: ApproverOptions,
+) {
   const mesh = new SimMesh(only({ generals: ['triage'] }));
   await mesh.add('agg', { roles: ['aggregator'] });
   await mesh.add('orc', { roles: ['orchestrator'] });
@@ -45,7 +51,7 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
     };
     const parts = { forge: { permission }, journal: boot.replica, tables: disk, roster: boot.roster, runtime };
     await new Permissions(
-      { self: card.peer, org: card.org },
+      { self: card.peer, org: card.org, approvers },
       { ...parts, mayVouch, readOverrideFacts: () => assert.fail('no comment is an override') },
     ).start();
   }
@@ -60,16 +66,19 @@ async function meshWith(answers: { readonly gen1: Answer; readonly gen2: Answer 
     ISSUE.id,
     ['gen1', 'gen2'].map((name) => mesh.node(name).card.peer),
   ).map((peer) => mesh.nameOf(peer)) as ['gen1' | 'gen2', 'gen1' | 'gen2'];
-  /** Returns whether development started, and how long the decision took. */
   const decide = async (event: MeshEvent) => {
-    const since = mesh.clock.now;
     await mesh.emit(event);
-    const isDecided = async () => (await mesh.story(event.id)).distribution !== undefined;
-    await mesh.until('it is decided', isDecided, 700_000);
-    const { distribution } = await mesh.story(event.id);
-    return { begins: distribution?.development !== undefined, ms: mesh.clock.now - since };
+    return awaitDecision(mesh, event);
   };
   return { mesh, asked, now, first, second, decide };
+}
+
+/** Returns whether development started, and how long the decision took. */
+async function awaitDecision(mesh: SimMesh, { id }: MeshEvent) {
+  const since = mesh.clock.now;
+  await mesh.until('it is decided', async () => (await mesh.story(id)).distribution !== undefined, 700_000);
+  const { distribution } = await mesh.story(id);
+  return { begins: distribution?.development !== undefined, ms: mesh.clock.now - since };
 }
 
 const ANSWERS: readonly { association: MeshEvent['authorassociation']; answer: Answer; begins: boolean }[] = [
@@ -77,8 +86,7 @@ const ANSWERS: readonly { association: MeshEvent['authorassociation']; answer: A
   { association: 'CONTRIBUTOR', answer: 'read', begins: false },
   { association: 'MEMBER', answer: 'read', begins: false },
   { association: 'MEMBER', answer: 'admin', begins: true },
-  // No permission is available, so the event itself must suffice.
-  { association: 'MEMBER', answer: undefined, begins: true },
+  { association: 'MEMBER', answer: undefined, begins: false },
   { association: 'CONTRIBUTOR', answer: undefined, begins: false },
 ];
 for (const { association, answer, begins } of ANSWERS) {
@@ -100,15 +108,32 @@ test('permissions / turns / another node asks GitHub if the first is gone or its
   }
 });
 
-test('permissions / an outage / a member’s comment counts after a while, and those of others wait for the answer', async () => {
-  const { decide } = await meshWith({ gen1: 'away', gen2: 'away' });
-  const member = await decide(okOf('MEMBER'));
-  assert.deepEqual([member.begins, member.ms > 15_000, member.ms < 25_000], [true, true, true], `${member.ms} ms`);
-  const { decide: decideOther, now, mesh } = await meshWith({ gen1: 'away', gen2: 'away' });
-  const other = decideOther(okOf('CONTRIBUTOR'));
-  await mesh.until('a minute has passed', () => mesh.clock.now > 63_000);
-  Object.assign(now, { gen1: 'write', gen2: 'write' });
-  assert.equal((await other).begins, true);
+test('permissions / an outage / an approval waits for GitHub, whose answer decides (T6)', async () => {
+  for (const answer of ['read', 'write'] as const) {
+    const { now, mesh } = await meshWith({ gen1: 'away', gen2: 'away' });
+    const event = okOf('MEMBER');
+    await mesh.emit(event);
+    await mesh.advance(15 * MINUTE_MS);
+    assert.equal((await mesh.story(event.id)).distribution, undefined);
+    Object.assign(now, { gen1: answer, gen2: answer });
+    assert.equal((await awaitDecision(mesh, event)).begins, answer === 'write');
+  }
+});
+
+test('permissions / an outage / an approval also waits while the nodes with a token are down', async () => {
+  const { mesh } = await meshWith({ gen1: 'read', gen2: 'read' });
+  for (const name of ['gen1', 'gen2', 'orc']) await mesh.crash(name);
+  await mesh.restart('orc');
+  const event = okOf('MEMBER');
+  await mesh.emit(event);
+  await mesh.advance(5 * MINUTE_MS);
+  assert.equal((await mesh.story(event.id)).distribution, undefined);
+});
+
+test('permissions / other settings / the owner gets its answer from nodes that would not need one', async () => {
+  const { decide } = await meshWith({ gen1: 'write', gen2: 'write' }, undefined, { isAlways: () => true });
+  const { begins, ms } = await decide(okOf('MEMBER'));
+  assert.deepEqual([begins, ms < MINUTE_MS], [true, true]);
 });
 
 test('permissions / a member’s comment without a command / is decided at once, without a request to GitHub', async () => {

@@ -91,7 +91,8 @@ export async function readIssue(
   const humanComments = items.filter(isHumanComment);
   const textHash = computeTextHash(current);
   const permissions = await unlessRefused(fetchPermissions(humanComments, event.repository, forge, signal), signal);
-  const mayApprove = (comment: ForgeComment) => canCommentApprove(comment, approvers, permissions?.get(comment.author));
+  const mayApprove = (comment: ForgeComment) =>
+    canCommentApprove(comment, approvers, permissions?.get(comment.author) ?? 'none');
   return {
     number,
     title,

@@ -1,5 +1,6 @@
 import { Permissions, type PermissionsParts } from '#agents/people/permissions.ts';
 import { asMeshError } from '#protocols/errors.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { mayBuildIssues } from '#protocols/work/builders.ts';
 import type { ApproverOptions, PeopleOptions } from '#roles/policy/approvers.ts';
 import { toMentionedLogin } from '#roles/policy/mentions.ts';
@@ -40,6 +41,7 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
     isWanted: createApprovalPredicate({ approvals }),
     isMergeWanted: (repository) => approvals.autoMerge.some((pattern) => matchesRepository(pattern, repository)),
     by: approvals.by,
+    mayVouch: (card) => isVouching(core, card),
     isOwn: (account) => isOwn(account.toLowerCase()),
     isSelf: (account) => isSelf(account.toLowerCase()),
     isAskable: (account) => isAskable(account.toLowerCase()),
@@ -58,13 +60,15 @@ export function composePermissions(approvers: ApproverOptions, core: Core): Life
     const { createOverrideReader } = await import('#agents/review/overrides/read-facts.ts');
     return createOverrideReader({ ...parts, redact, threads: await client.loadThreads() })(event, signal);
   };
-  const isVouching: PermissionsParts['mayVouch'] = (node) =>
-    journal.writers.requirement === undefined || mayVouch(findRights(journal, node.peer) ?? node);
   const permissions = new Permissions(
     { self: card.peer, org: card.org, approvers },
-    { ...parts, readOverrideFacts, mayVouch: isVouching },
+    { ...parts, readOverrideFacts, mayVouch: (node) => isVouching(core, node) },
   );
   return { name: 'permissions', start: () => permissions.start(), stop: () => permissions.stop() };
+}
+
+function isVouching({ replica }: Core, node: NodeCard): boolean {
+  return replica.writers.requirement === undefined || mayVouch(findRights(replica, node.peer) ?? node);
 }
 
 /** Whether people are asked to approve the ready issues of a repository: not if no node may build them. */

@@ -80,7 +80,7 @@ export function checkPermissionLookups({ self, members, servesGitHub, revocation
     .filter((card) => card.org === self.org && card.asksGitHub);
   if (askers.length === 0 || askers.some(mayVouch)) return [];
   const problem =
-    'only generals have a GitHub credential, and their permission lookups do not count: overrides fail, and private members cannot approve';
+    'only generals have a GitHub credential, and their permission lookups do not count: nobody can approve, override or use another command';
   const fix = 'Set github.app or github.token on the orchestrators too (with Helm, in settings.ops), and restart them.';
   return [warning('github', problem, fix)];
 }

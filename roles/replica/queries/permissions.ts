@@ -30,6 +30,7 @@ export function getNewCommentOrReview({ kind, data }: Pick<MeshEvent, 'kind' | '
   return kind === 'review_submitted' ? data.review : NEW_COMMENT_KINDS.includes(kind) ? data.comment : undefined;
 }
 
+/** A failed lookup for an approval reports the permission `none`, so that the event's association does not decide. */
 export function getPermissionLookup(
   eventId: EventId,
   tables: Pick<Tables, 'get'>,
@@ -40,8 +41,10 @@ export function getPermissionLookup(
     return payload === undefined ? undefined : PermissionLookupSchema.safeParse(payload).data;
   };
   const own = read(purpose);
-  // The lookup of an override asks the same, and may succeed long after the other has ended.
-  return purpose === 'approval' && own?.permission === undefined ? (read('override') ?? own) : own;
+  if (purpose !== 'approval' || own?.permission !== undefined) return own;
+  // The lookup of an override asks the same, and may succeed after the other has failed.
+  const lookup = read('override') ?? own;
+  return lookup && { ...lookup, permission: lookup.permission ?? 'none' };
 }
 
 export function getLookupPayload(eventId: EventId, purpose: LookupPurpose, tables: Pick<Tables, 'get'>): unknown {
@@ -65,8 +68,8 @@ export function decideTrust(event: MeshEvent, tables: Pick<Tables, 'get'>): Trus
 }
 
 /**
- * True if the person who caused an event may approve, according to the recorded lookup or, without one, to the event
- * itself.
+ * True if the person who caused an event may approve, according to the recorded lookup. The event itself decides only
+ * if no lookup was needed, or if no node has a credential for its forge.
  */
 export function canActorApprove(
   event: MeshEvent,

@@ -24,9 +24,9 @@ import { RETRY_DELAYS_MS } from '../../../agents/review/retry.ts';
 import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-thread.ts';
 import { MAX_UNTRACKED_BYTES } from '../../../daemon/commands/review/checkout/skipped-paths.ts';
 import { LESSON_LIMITS } from '../../../protocols/records/lesson-record.ts';
+import { PERMISSION_WAIT_MS } from '../../../protocols/repositories/permission.ts';
 import { MAX_CHARS as MAX_SETTINGS_CHARS } from '../../../protocols/repositories/read-repository-settings.ts';
 import { MAX_INSTRUCTION_CHARS } from '../../../protocols/repositories/repository-settings.ts';
-import { OVERRIDE_WAIT_MS } from '../../../protocols/work/override.ts';
 import { MAX_WHOLE_SUITE_CRATES, MAX_WHOLE_SUITE_GO_FILES } from '../../../protocols/work/proof.ts';
 import { MAX_COMMANDS } from '../../../roles/policy/commands.ts';
 import { MAX_AUTOMATIC_PROOFS, MAX_PROOFS } from '../../../roles/policy/proof.ts';
@@ -62,7 +62,7 @@ export const REVIEW_LIMITS: Limits = {
   ],
   'Comment commands and overrides': [
     ['Commands in one comment', count(MAX_COMMANDS), 'The rest are ignored.'],
-    ['Wait of an override for the forge', duration(OVERRIDE_WAIT_MS), 'Nothing is overridden. Comment again.'],
+    ['Wait of a command for the forge', duration(PERMISSION_WAIT_MS), 'The command has no effect. Comment again.'],
     [
       'Events of a pull request on GitHub, such as force pushes',
       count(POLL_LIMITS.entries),

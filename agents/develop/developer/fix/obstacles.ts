@@ -1,6 +1,6 @@
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { type ApproverOptions, scopeApprovers } from '#roles/policy/approvers.ts';
-import { canWrite, isTrustedAssociation } from '#roles/policy/trust.ts';
+import { canWrite } from '#roles/policy/trust.ts';
 import type { Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
 
@@ -14,7 +14,7 @@ interface ObstacleParts {
  * request does not make an external contributor's code safe to run.
  */
 export async function findRunObstacle(
-  { repository, head, author, association }: ForgePullRequest,
+  { repository, head, author }: ForgePullRequest,
   { forge, approvers }: ObstacleParts,
   signal: AbortSignal,
 ): Promise<string | undefined> {
@@ -22,8 +22,8 @@ export async function findRunObstacle(
   if (author.endsWith('[bot]') || scopeApprovers(approvers, repository).isOwn?.(author) === true)
     return 'a bot opened this pull request';
   const permission = await unlessRefused(forge.permission({ repository, login: author }, signal), signal);
-  const mayWrite = permission === undefined ? isTrustedAssociation(association) : canWrite(permission);
-  return mayWrite ? undefined : 'the author of the pull request has no write permission';
+  if (permission === undefined) return 'the forge does not confirm that the author of the pull request may write';
+  return canWrite(permission) ? undefined : 'the author of the pull request has no write permission';
 }
 
 /** Like `findRunObstacle`, for a commit that is tested and pushed. */

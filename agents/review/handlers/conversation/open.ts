@@ -121,7 +121,8 @@ async function resolveStanding(forge: Forge, { task, parts }: StepContext): Prom
   const permission =
     task.actorPermission ??
     getPermissionLookup(event.id, parts.tables)?.permission ??
-    (await unlessRefused(forge.permission({ repository, login }, signal), signal));
+    (await unlessRefused(forge.permission({ repository, login }, signal), signal)) ??
+    'none';
   if (canApprove(event, { author: login }, parts.approvers, permission)) return 'approver';
   if (canRequestReview(event, parts.approvers, permission)) return 'writer';
   return (data.pullRequest ?? data.issue)?.author === login ? 'outsider' : undefined;

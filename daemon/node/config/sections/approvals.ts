@@ -40,7 +40,7 @@ const schema = z
     by: listOf(z.enum(['owner', 'member', 'collaborator']))
       .default(['owner', 'member'])
       .describe(
-        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with forge credentials looks up the person’s permission instead, and authorises anyone with write access. If you list only `owner`, it authorises only administrators. If the forge cannot be queried, the author association in the event is used, which omits private memberships. Bots are never authorised.',
+        'Roles whose `/mindmesh …` comments and reviews are accepted. A node with forge credentials looks up the person’s permission instead, and authorises anyone with write access. If you list only `owner`, it authorises only administrators. A command waits for that lookup. Only if no node has forge credentials, the author association in the event is used, which omits private memberships. Bots are never authorised.',
       )
       .register(RESTRICTIONS),
     always: listOrOff(login)

@@ -6,6 +6,7 @@ import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { isAddressed } from '../../../../roles/policy/commands.ts';
 import { SAME_ACT_RULE } from '../../../../roles/policy/same-act.ts';
+import { buildPermissionRecord } from '../../../../roles/replica/queries/permissions.ts';
 import { EffectRecorder } from '../../../fakes/effect-recorder.ts';
 import { issueEvent } from '../../../fakes/events.ts';
 import { memberOf } from '../../../fakes/members.ts';
@@ -61,6 +62,20 @@ test('people / replies / who writes with the account of the mesh is told why com
     await decide();
     const told = effects.done.map(({ body }) => String(body).split(',')[0]);
     assert.deepEqual(told, hops === 0 ? ['Commands from this account are ignored'] : []);
+  }
+});
+
+test('people / replies / a member is told that the permission was not confirmed, and a stranger is not', async () => {
+  for (const authorassociation of ['MEMBER', 'NONE'] as const) {
+    const { effects, replies, takeIn, decide, replica, runtime } = await world();
+    replies();
+    const event = comment('/mindmesh ok', { authorassociation });
+    await takeIn(event);
+    const failure = { login: 'ada', repository: event.repository, problem: 'Bad credentials' };
+    await replica.append(buildPermissionRecord(event, 'approval', failure, runtime.wall()));
+    await decide();
+    const told = effects.done.map(({ body }) => String(body).split(',')[0]);
+    assert.deepEqual(told, authorassociation === 'MEMBER' ? ['Nothing was done'] : []);
   }
 });
 

@@ -6,15 +6,18 @@ import { listOverrideRefusals } from '../../../../agents/people/override-lookups
 import { Permissions } from '../../../../agents/people/permissions.ts';
 import { listOverrides } from '../../../../agents/review/overrides/overrides.ts';
 import { sharedKey } from '../../../../protocols/effects/effects.ts';
-import { OVERRIDE_WAIT_MS, type OverrideFacts, type OverrideLookup } from '../../../../protocols/work/override.ts';
-import type { ApproverOptions } from '../../../../roles/policy/approvers.ts';
+import type { NodeCard } from '../../../../protocols/presence.ts';
+import { PERMISSION_WAIT_MS } from '../../../../protocols/repositories/permission.ts';
+import type { OverrideFacts, OverrideLookup } from '../../../../protocols/work/override.ts';
+import type { ApproverOptions, PeopleOptions } from '../../../../roles/policy/approvers.ts';
 import { mayVouch } from '../../../../roles/policy/record-rights.ts';
-import { buildPermissionRecord } from '../../../../roles/replica/queries/permissions.ts';
+import { buildPermissionRecord, canActorUse } from '../../../../roles/replica/queries/permissions.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import { memberOf } from '../../../fakes/members.ts';
 import { AT, effectRecord, eventRecord } from '../../../fakes/records.ts';
 import { startedNode } from '../../../fakes/replica-node.ts';
 import { replyEvent } from '../../../fakes/replies.ts';
+import { waitFor } from '../../../support/wait-for.ts';
 
 const facts = { base: 'main', head: 'a'.repeat(40), findings: [] };
 const EVENT = replyEvent(`/mindmesh override ${facts.head} hotfix`, { authorassociation: 'OWNER' });
@@ -85,15 +88,41 @@ for (const [name, at, rewrites, expected] of CHECKS) {
   });
 }
 
-test('orchestrator / override / waits for the forge up to its limit, if any node can ask', async () => {
-  const { disk: tables } = await startedNode('me');
-  let now = 0;
-  const parts = { tables, runtime: { monotonic: () => now }, canAsk: () => false };
-  assert.equal(new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => false }).awaitsUntil(EVENT), undefined);
-  const awaited = new AwaitedPermissions({}, { ...parts, hasOverrideReader: () => true });
-  assert.equal(awaited.awaitsUntil(EVENT), OVERRIDE_WAIT_MS);
-  now = OVERRIDE_WAIT_MS;
-  assert.deepEqual([awaited.awaitsUntil(EVENT), awaited.awaitsUntil(EVENT)], [undefined, undefined]);
+const ASKER = memberOf('asker', { asksGitHub: true }).presence.card;
+
+async function awaitedWith(askers: readonly NodeCard[], approvers: PeopleOptions = {}) {
+  const { replica: journal, disk: tables, runtime } = await startedNode('me');
+  const parts = { journal, tables, runtime, canAsk: () => false, listAskers: () => askers };
+  return { awaited: new AwaitedPermissions(approvers, parts), tables, runtime };
+}
+
+const OK = replyEvent('/mindmesh ok', { authorassociation: 'OWNER' });
+
+for (const [name, event] of [
+  ['override', EVENT],
+  ['ok', OK],
+] as const) {
+  test(`orchestrator / ${name} / waits for the forge up to its limit, and then has no effect`, async () => {
+    const { awaited, tables, runtime } = await awaitedWith([ASKER]);
+    assert.equal(awaited.awaitsUntil(event), runtime.monotonic() + PERMISSION_WAIT_MS);
+    await runtime.advance(PERMISSION_WAIT_MS);
+    await waitFor('the end of the wait', () => awaited.awaitsUntil(event) === undefined);
+    assert.equal(canActorUse(name, event, tables), false);
+  });
+}
+
+test('orchestrator / ok / without any credential for the forge, the association decides at once', async () => {
+  const { awaited, tables } = await awaitedWith([]);
+  assert.deepEqual([awaited.awaitsUntil(OK), awaited.awaitsUntil(EVENT)], [undefined, undefined]);
+  assert.ok(canActorUse('ok', OK, tables));
+});
+
+test('orchestrator / ok / is refused within seconds if no lookup would count', async () => {
+  const { awaited, tables, runtime } = await awaitedWith([ASKER], { mayVouch: () => false });
+  awaited.awaitsUntil(OK);
+  await runtime.advance(5_000);
+  await waitFor('the end of the wait', () => awaited.awaitsUntil(OK) === undefined);
+  assert.equal(canActorUse('ok', OK, tables), false);
 });
 
 test('orchestrator / override / does not wait for a node whose credential cannot record the answer', async () => {
@@ -105,7 +134,12 @@ test('orchestrator / override / does not wait for a node whose credential cannot
   await new Permissions({ self: peer, org: me.presence.card.org }, parts).start();
   await replica.append({ ...eventRecord(1), at: runtime.wall(), event: EVENT });
   await runtime.advance(1);
-  const awaited = new AwaitedPermissions({}, { tables, runtime, canAsk: () => false, hasOverrideReader: () => true });
+  const awaited = new AwaitedPermissions(
+    { mayVouch },
+    { ...parts, canAsk: () => false, listAskers: () => [me.presence.card] },
+  );
   assert.deepEqual(listOverrideRefusals(EVENT.id, tables), [{ code: 'unconfirmed' }]);
-  assert.equal(awaited.awaitsUntil(EVENT), undefined);
+  awaited.awaitsUntil(EVENT);
+  await runtime.advance(5_000);
+  await waitFor('the end of the wait', () => awaited.awaitsUntil(EVENT) === undefined);
 });

@@ -268,7 +268,7 @@ test('product owner / the code is keyed, holds while only members add something,
 for (const [who, association, permission, isKept] of [
   ['a collaborator with write permission', 'COLLABORATOR', 'write', true],
   ['a member with read permission', 'MEMBER', 'read', false],
-  ['a member whose permission the token may not read', 'MEMBER', undefined, true],
+  ['a member whose permission the token may not read', 'MEMBER', undefined, false],
 ] as const) {
   test(`product owner / a comment of ${who} ${isKept ? 'keeps' : 'changes'} the approval code`, async () => {
     const world = new IssueWorld();

@@ -20,7 +20,7 @@ const CASES: readonly (readonly [id: string, Partial<ForgePullRequest>, Permissi
   ['a bot', { author: 'dependabot[bot]' }, 'write', /a bot/],
   ['the account of the mesh', { author: 'mesh-bot' }, 'write', /a bot/],
   ['a member who may only read', {}, 'read', /no write permission/],
-  ['a contributor whom the forge does not know', { association: 'CONTRIBUTOR' }, undefined, /no write permission/],
+  ['a member whom the forge does not know', {}, undefined, /does not confirm/],
   ['the default branch', { head: { ...HEAD, ref: 'main' } }, 'write', /default branch/],
   ['a private member: nothing', { association: 'NONE' }, 'write', /^$/],
 ];
