@@ -14,7 +14,7 @@ import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
-import { createRequireCredentialsStep } from './orgs/org-nodes.ts';
+import { createRequireCredentialsStep } from './orgs/required-credentials.ts';
 import { createRolesStep } from './orgs/retirement.ts';
 import { createReviewDefaultsStep } from './review-defaults.ts';
 import type { Roles } from './roles.ts';

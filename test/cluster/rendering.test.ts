@@ -287,7 +287,10 @@ for (const [expose, port] of [
       ports.map(({ targetPort }: { targetPort: unknown }) => targetPort),
       [port + 1, 'peers'],
     );
-    assert.throws(() => template({ ...values, settings: {} }), /requireCredentials: true/);
+    assert.throws(
+      () => template({ ...values, settings: { ops: { org: { requireCredentials: false } } } }),
+      /requireCredentials: false/,
+    );
   });
 }
 

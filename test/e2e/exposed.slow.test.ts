@@ -93,13 +93,13 @@ describe('e2e / exposed', { timeout: 120_000 }, () => {
     await waitFor('its log', () => issuer.core.replica.have().some(([peer]) => peer === plain.core.card.peer));
     await Promise.all([plain.stop(), issuer.stop()]);
 
+    await configureIssuer({ requireCredentials: false });
+    await assert.rejects(issuer.start(), /mesh\.expose: requires credentials; remove `org.requireCredentials: false`/);
     await configureIssuer({});
-    await assert.rejects(issuer.start(), /mesh\.expose: requires credentials; add `org: { requireCredentials: true }`/);
-    await configureIssuer({ requireCredentials: true });
     await issuer.start();
     assert.match(
       await issuer.text('org', 'invite', '--roles', 'general'),
-      /not in effect yet.*to\s+plain,.*org\s+nodes/s,
+      /not required yet.*to\s+plain,.*org\s+nodes/s,
     );
 
     assert.equal((await issuer.cli('org', 'revoke', 'plain')).code, 0);

@@ -12,7 +12,7 @@ const joining = ({ ports }: OrgNode) => ({ join: [`127.0.0.1:${ports.mesh}`] });
 const isConnected = (a: OrgNode, b: OrgNode) => a.core.mesh.connected().includes(b.core.card.peer);
 
 async function issuerOf(t: TestContext, roles: readonly string[]): Promise<OrgNode> {
-  const issuer = await OrgNode.create(t, 'issuer', { node: { roles } });
+  const issuer = await OrgNode.create(t, 'issuer', { node: { roles }, org: { requireCredentials: false } });
   await issuer.cli('org', 'init', 'acme');
   await issuer.start();
   return issuer;

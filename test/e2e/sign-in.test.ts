@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { WebSocket } from 'ws';
 import { isOrgOrchestrator } from '../../daemon/node/orgs/org-nodes.ts';
+import { STREAM_PATHS } from '../../protocols/api/operator-api.ts';
 import { PROTOCOLS } from '../../protocols/names.ts';
 import { encodeFrame } from '../../protocols/wire/frames.ts';
 import { requestOnce } from '../../roles/ports/mesh/request-reply.ts';
@@ -26,6 +29,29 @@ function fetchStatuses(cookie: string, ...nodes: readonly OrgNode[]): Promise<nu
   return Promise.all(nodes.map(async (node) => (await fetch(sessionUrl(node), { headers })).status));
 }
 
+async function requestLink(node: OrgNode, credential: Record<string, string>): Promise<{ code: string }> {
+  const headers = { ...credential, 'content-type': 'application/json', connection: 'close' };
+  const text = await (await fetch(`${sessionUrl(node)}/link`, { method: 'POST', headers, body: '{}' })).text();
+  return { code: /code=([\w-]+)/.exec(text)?.[1] ?? assert.fail(text) };
+}
+
+async function openStream({ ports }: OrgNode, path: string, headers: Record<string, string>) {
+  const { status, body } = await fetch(`http://127.0.0.1:${ports.api}${path}`, { headers });
+  assert.equal(status, 200);
+  const stream = { isOpen: true };
+  const end = () => Object.assign(stream, { isOpen: false });
+  body?.pipeTo(new WritableStream()).then(end, end);
+  return stream;
+}
+
+async function openSocket({ ports }: OrgNode, cookie: string) {
+  const socket = new WebSocket(`ws://127.0.0.1:${ports.api}/v1/live`, { headers: { cookie } });
+  await once(socket, 'open');
+  const stream = { isOpen: true };
+  socket.once('close', () => Object.assign(stream, { isOpen: false }));
+  return stream;
+}
+
 async function signOut(node: OrgNode, cookie: string): Promise<void> {
   assert.equal((await fetch(sessionUrl(node), { method: 'DELETE', headers: { cookie } })).status, 204);
 }
@@ -41,8 +67,8 @@ function describeNode(roles: readonly string[], { ports }: OrgNode) {
   return { node: { roles }, mesh: { join: [`127.0.0.1:${ports.mesh}`] } };
 }
 
-async function startIssuer(t: TestContext, org: object = {}): Promise<OrgNode> {
-  const node = await OrgNode.create(t, 'first', { node: { roles: ['orchestrator'] }, org });
+async function startIssuer(t: TestContext): Promise<OrgNode> {
+  const node = await OrgNode.create(t, 'first', { node: { roles: ['orchestrator'] } });
   await node.cli('org', 'init', 'acme');
   await node.start();
   return node;
@@ -80,6 +106,26 @@ test('e2e / sign-in / it holds at every orchestrator', async (t) => {
     assert.equal((await fetch(sessionUrl(b), { headers: { authorization: `Bearer ${token}` } })).status, 401);
     assert.equal(await a.text('token', 'revoke', 'ada'), 'ada (operator): revoked\n');
     assert.deepEqual(await fetchStatuses(cookie, a, b), [401, 401]);
+  });
+
+  await t.test('a link ends with the token that made it, and so do the open streams of both (T8)', async () => {
+    const authorization = `Bearer ${await createToken(a, 'ops')}`;
+    const [link, unused] = [await requestLink(a, { authorization }), await requestLink(a, { authorization })];
+    const cookie = await signIn(b, link);
+    const other = await signIn(b, await createLink(a));
+    const ended = [
+      await openStream(a, '/v1/live', { authorization }),
+      await openStream(b, STREAM_PATHS.eventsTail, { cookie }),
+      await openSocket(b, cookie),
+    ];
+    const kept = await openSocket(b, other);
+    await assert.rejects(requestLink(b, { cookie }), /a signed-in browser/);
+    await a.cli('token', 'revoke', 'ops');
+    assert.deepEqual([await fetchStatuses(cookie, a, b), await signIn(a, unused)], [[401, 401], '']);
+    await waitFor('the streams end', () => ended.every(({ isOpen }) => !isOpen), 10_000);
+    assert.ok(kept.isOpen);
+    await signOut(a, other);
+    await waitFor('signing out ends the stream', () => !kept.isOpen, 10_000);
   });
 
   await t.test('it outlives its issuer, which learns of a revocation before it answers again', async () => {
@@ -120,9 +166,8 @@ test('e2e / sign-in / it holds at every orchestrator', async (t) => {
   });
 });
 
-test('e2e / sign-in / where credentials are required, they say who is an orchestrator', async (t) => {
-  const issuer = await startIssuer(t, { requireCredentials: true });
-  await waitFor('credentials are required', () => issuer.core.replica.writers.requirement, 60_000);
+test('e2e / sign-in / after an invite, credentials say who is an orchestrator', async (t) => {
+  const issuer = await startIssuer(t);
   const startWithCredential = async (role: string) => {
     const node = await OrgNode.create(t, role, describeNode(['orchestrator'], issuer));
     const url = `http://127.0.0.1:${issuer.ports.api}/enrol`;

@@ -16,6 +16,12 @@ export const CORRECTIONS: readonly Correction[] = [
     change: 'logs: schemasOpened: no longer 1',
     because: 'Every release writes layout 2, and migrates a store of layout 1 when it opens it.',
   },
+  ...['org.requireCredentials: default false is now none', 'defaults.org.requireCredentials: removed'].map(
+    (change) => ({
+      change: `configuration: ${change}`,
+      because: 'An invite must limit a node to its roles. The changelog has the step.',
+    }),
+  ),
   ...Object.entries(IMAGES).map(([key, image]) => ({
     change: `configuration: ${key}: default "${image}:0.5.0" is now "${image}:0.6.0"`,
     because: OWN_IMAGES,

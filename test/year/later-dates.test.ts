@@ -1,48 +1,21 @@
 // Real processes of this version and of the previous one, started at later dates. The root keys are offline.
 
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { PeerView, StatusView } from '../../protocols/api/operator.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 import { daemonOfRelease } from '../../scripts/rigs/surface/daemon-of-release.ts';
-import { NEWEST_RELEASE } from '../../scripts/rigs/surface/releases.ts';
 import { HOOK_SECRET, OrgNode } from '../e2e/org-node.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { type Build, CURRENT, RELEASED, start, stop, stopAll, toCall, WAIT_MS } from './processes.ts';
 import { startServices } from './services.ts';
 import { shift } from './shifted-date.ts';
 
-const WAIT_MS = 100_000;
-const [CURRENT, RELEASED] = [await releasedDaemon(), await daemonOfRelease(NEWEST_RELEASE)];
 /** It founds an org with a single certificate for 90 days. */
 const EARLY = await daemonOfRelease('59284aba');
-type Build = typeof CURRENT;
-
-const stops = new Map<OrgNode, () => Promise<unknown>>();
-const stopAll = () => Promise.all([...stops.values()].map((stop) => stop()));
-after(stopAll);
-
-function toCall({ dir }: OrgNode, { command, args }: Build, words: readonly string[]) {
-  const env = { PATH: process.env.PATH, HOME: dir, XDG_RUNTIME_DIR: dir, SHIFT_MS: String(shift.ms) };
-  return [
-    command,
-    ['--import', join(import.meta.dirname, 'shifted-date.ts'), ...args, ...words],
-    { cwd: dir, env },
-  ] as const;
-}
-
-async function start(node: OrgNode, build: Build): Promise<void> {
-  await stops.get(node)?.();
-  const [command, args, options] = toCall(node, build, ['run']);
-  const child = spawn(command, args, { ...options, stdio: ['ignore', 'inherit', 'inherit'] });
-  const exited = once(child, 'exit');
-  stops.set(node, () => Promise.all([exited, child.kill()]));
-  await waitFor('the node to start', () => node.json('peers'), WAIT_MS);
-}
 
 /** Runs a command with the root key, and gives the node the issuing key. Returns the public root key. */
 async function manageKeys(node: OrgNode, build: Build, ...words: readonly string[]): Promise<string> {
@@ -137,7 +110,7 @@ describe('year / later dates', () => {
 
   test('the clock of an issuer is five years ahead, and so is that of a node which it invites', async () => {
     const { ops, general } = acme;
-    await Promise.all([initech.ops, initech.general, general].map((node) => stops.get(node)?.()));
+    await Promise.all([initech.ops, initech.general, general].map((node) => stop(node)));
     shift.ms += 1_825 * DAY_MS;
     await start(ops, CURRENT);
     await ops.invite(general, '--roles', 'general', '--generals', 'code-review');

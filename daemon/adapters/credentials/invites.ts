@@ -89,10 +89,19 @@ export async function redeemInvite(
 /** Returns those of the peers that have redeemed an invite of this issuer. Skips unreadable files. */
 export async function filterInvited(dir: string, peers: readonly PeerId[]): Promise<PeerId[]> {
   if (peers.length === 0) return [];
-  const folder = join(dir, 'invites');
-  const names = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith(USED_SUFFIX));
-  const used = await Promise.all(names.map((name) => readJson(join(folder, name), RedemptionSchema).catch(() => {})));
+  const files = await listRedemptionFiles(dir);
+  const used = await Promise.all(files.map((file) => readJson(file, RedemptionSchema).catch(() => {})));
   return peers.filter((peer) => used.some((each) => each?.peer === peer));
+}
+
+export async function hasRedeemedInvite(dir: string): Promise<boolean> {
+  return (await listRedemptionFiles(dir)).length > 0;
+}
+
+async function listRedemptionFiles(dir: string): Promise<string[]> {
+  const folder = join(dir, 'invites');
+  const names = await readdir(folder).catch(() => []);
+  return names.filter((name) => name.endsWith(USED_SUFFIX)).map((name) => join(folder, name));
 }
 
 /** Returns the last credential that this issuer gave to a node that is no Pod. The node need not put it into its log. */

@@ -232,7 +232,8 @@ export class Membership {
     const own = this.#claims();
     // The old issuing key may be revoked.
     const isSameKey = this.#member?.credential.issuer === selectCertificate(issuer, now / 1_000);
-    if (own !== undefined && isSameKey && !isRenewalDue(own, now / 1_000)) return;
+    const hasRoles = roles.every((role) => own?.roles.includes(role));
+    if (own !== undefined && isSameKey && hasRoles && !isRenewalDue(own, now / 1_000)) return;
     const grant = { sub: identity.peer, roles: [...roles, 'issuer' as const], cluster, generals: ['*'] };
     await this.#save(await issueMemberFile(issuer, grant, { now: now / 1_000 }));
   }

@@ -7,7 +7,6 @@ const COMMON_KEYS: Readonly<Record<string, string>> = {
   'node.cluster': 'name the cluster of this node',
   'mesh.secret': 'accept every node that knows a shared secret',
   'mesh.join': 'find the other nodes',
-  'org.requireCredentials': 'limit each node to its roles, as other clusters require',
   'github.token': 'access GitHub with a token',
   'github.app.id': 'access GitHub as an App, with `github.app.privateKey`',
   'ingest.github.secrets': 'receive GitHub webhooks',

@@ -112,7 +112,7 @@ function checkExpose({ mesh, org, node }: Settings): ConfigConflict[] {
   const unmet = [
     !node.roles.includes('orchestrator') && 'requires the role orchestrator; set it only on issuers',
     mesh.secret === undefined && 'requires the same mesh.secret on all nodes',
-    !org.requireCredentials && 'requires credentials; add `org: { requireCredentials: true }` (docs/clusters.md)',
+    org.requireCredentials === false && 'requires credentials; remove `org.requireCredentials: false`',
     toEnrolmentPort(mesh.expose.port) > 65_535 && 'must have a port below 65535, because /enrol uses the next one',
   ];
   return unmet.flatMap((text) => (text ? [{ key: 'mesh.expose', text }] : []));

@@ -15,6 +15,7 @@ import type { Config } from '../config/config.ts';
 import { createFirstSecret } from '../config/first-secret.ts';
 import type { Core } from '../core.ts';
 import { loadNodeHistory } from './node-history.ts';
+import { requireBeforeJoin } from './required-credentials.ts';
 
 /** Audience of the token that docs/kubernetes.md mounts into a Pod. */
 const POD_AUDIENCE = 'mindmesh';
@@ -45,12 +46,10 @@ export function composeEnrolment(config: Config, core: Core, refusedJoins: Refus
   const { dir, issuerFile } = org;
   const { membership, record, runtime, orgPeers } = core;
   const getSecret = createSecretSource(config, core);
-  const welcome = async (): Promise<Welcome> => ({
-    network: mesh.network,
-    peers: listAddresses(core),
-    exposed: mesh.expose,
-    secret: await getSecret(),
-  });
+  const welcome = async (): Promise<Welcome> => {
+    await requireBeforeJoin(config, core);
+    return { network: mesh.network, peers: listAddresses(core), exposed: mesh.expose, secret: await getSecret() };
+  };
   let pods: PodReview | undefined;
   const issuer = new Issuer(
     { dir, issuerFile },

@@ -98,7 +98,7 @@ describe('cluster / clusters / GitOps', { timeout: 1_800_000 }, () => {
       openssl rand -hex 32 | tee webhook-secret > acme/keys/github-webhook-secret`);
     const server = { 'https://git.example.org': forge.url, anthropic: `anthropic --model-url ${models.home.url}` };
     await home.type(fillIn(manual('--helm acme/values.yaml \\'), server));
-    const [expose] = blocksOf(readSection('docs/clusters.md', '## Expose the home cluster'), 'yaml').slice(1);
+    const [expose] = blocksOf(readSection('docs/clusters.md', '## Expose the home cluster'), 'yaml');
     const added = `image: ${release.location}/mindmesh\n${fillIn(expose, { 'mesh.example.org': NODE_ADDRESS })}`;
     await home.type('cat >> acme/values.yaml', added);
     await home.type('kubectl apply -k acme/keys');

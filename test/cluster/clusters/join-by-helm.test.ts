@@ -35,9 +35,9 @@ describe('cluster / clusters / join by Helm', { timeout: 1_800_000 }, () => {
   test('the second cluster reaches only the node of the first, and nothing reaches the second', () =>
     assertSeparated(pair));
 
-  test('a home that does not require credentials is not exposed', async () => {
+  test('a home that has disabled credentials is not exposed', async () => {
     await home.type('mindmesh org init acme --folder ../acme');
-    pair.configure('../acme', keys.home, settings.ops, settings.agents);
+    pair.configure('../acme', keys.home, { ...settings.ops, org: { requireCredentials: false } }, settings.agents);
     const { code, stderr } = await home.attempt(page('--expose '));
     assert.equal(code, 1);
     assert.match(stderr, /requireCredentials/);

@@ -40,9 +40,9 @@ const schema = z
       ),
     requireCredentials: z
       .boolean()
-      .default(false)
+      .optional()
       .describe(
-        'On an issuer: require credentials in the whole org as soon as every node has one. Nodes without a credential are then rejected, and records are ignored unless their writer’s credential allows them. This persists after the setting is removed (docs/credentials.md).',
+        'On an issuer: require credentials in the whole org as soon as every node has one. Default: yes if a node has joined by invite, or if mesh.expose is set. To prevent that, set `false` on every issuer. A requirement that is in effect persists, whatever this setting is (docs/credentials.md).',
       ),
     pods: listOf(
       z.strictObject({
@@ -72,7 +72,7 @@ const asPods: ParseText = (text) =>
 export const orgSection = {
   name: 'org',
   about:
-    'Credentials of nodes, and the policy for other organisations. You need these settings only to add nodes by invite, to require credentials, or to work with other organisations.',
+    'Credentials of nodes, and the policy for other organisations. You need these settings only to add nodes by invite, or to work with other organisations.',
   schema,
   variables: [
     { name: 'MINDMESH_ORG_DIR', key: 'org.dir', parse: asPath, help: 'Relative to the working directory.' },

@@ -139,7 +139,7 @@ export const ORG_COMMANDS: CommandTable = [
     name: 'org nodes',
     summary: 'List nodes, and how to obtain missing credentials',
     about:
-      'When every node has a credential that matches its roles and generals, you can enforce credentials: set org.requireCredentials on an issuer.',
+      'Credentials are required once a node has joined by invite, and every node has a credential that matches its roles and generals.',
     isList: true,
     options: QUERY_OPTIONS,
     load: createViewLoader(

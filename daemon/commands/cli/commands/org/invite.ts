@@ -65,7 +65,7 @@ export const run: CommandHandler = async (args, terminal) => {
   return EXIT.ok;
 };
 
-/** Returns the nodes once the setting is in effect, which is when every node has a credential. */
+/** Returns the nodes once credentials are required, which is when every node has a credential. */
 async function awaitCredentialsRequired({ node }: Settings, terminal: Terminal): Promise<readonly PeerView[]> {
   const client = new OperatorClient(node.socket);
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
@@ -74,17 +74,15 @@ async function awaitCredentialsRequired({ node }: Settings, terminal: Terminal):
     const lacking = nodes.filter(({ credential }) => credential?.problem && credential.problem !== NODE_REVOKED);
     // Waiting does not give an offline node a credential.
     if (waitedMs >= REQUIREMENT_TIMEOUT_MS || lacking.some(({ live }) => !live)) {
-      const problem = 'org.requireCredentials is not in effect yet, so an invited node could claim any role';
+      const problem = 'credentials are not required yet, so an invited node could claim any role';
       const fix =
         lacking.length > 0
           ? `Give a credential to ${lacking.map(({ name }) => name).join(', ')}, or revoke what is gone for good: see \`mindmesh org nodes\`.`
-          : 'Run `mindmesh status`: this node must be ready. Its log says what the setting waits for.';
+          : 'Run `mindmesh status`: this node must be ready. Its log says what the requirement waits for.';
       throw new MeshError('usage', { problem }, { fix });
     }
     if (waitedMs === 0)
-      terminal.stderr.write(
-        `Waiting up to ${REQUIREMENT_TIMEOUT_MS / 1_000} s for org.requireCredentials to take effect…\n`,
-      );
+      terminal.stderr.write(`Waiting up to ${REQUIREMENT_TIMEOUT_MS / 1_000} s until credentials are required…\n`);
     await delay(POLL_MS);
   }
 }

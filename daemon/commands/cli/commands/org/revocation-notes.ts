@@ -20,7 +20,7 @@ export interface RevocationOutcome {
 }
 
 const ROTATE_SECRET_HINT =
-  'Replace mesh.secret on all other nodes (DATA_DIR/org/mesh-secret where an invite has set it) and restart them, or require credentials: docs/credentials.md#revoke-a-node.';
+  'Replace mesh.secret on all other nodes (DATA_DIR/org/mesh-secret where an invite has set it) and restart them, or give each a credential: docs/credentials.md#revoke-a-node.';
 
 const SPARED_SET_NOTE =
   'The applied generals and routes stay in effect. If the revoked node or key was compromised, check who applied them (`mindmesh generals`), or replace them with `mindmesh apply`.';

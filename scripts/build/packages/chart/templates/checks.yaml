@@ -18,8 +18,8 @@
   {{- end }}
 {{- end }}
 {{- if $v.expose.address }}
-  {{- if not (has (dig "ops" "org" "requireCredentials" false $v.config | toString | lower) (list "true" "yes" "on")) }}
-    {{- fail "expose.address requires credentials, because the mesh secret alone lets a node claim any role: add `org: { requireCredentials: true }` to settings.ops (docs/clusters.md)" }}
+  {{- if has (dig "ops" "org" "requireCredentials" true $v.config | toString | lower) (list "false" "no" "off") }}
+    {{- fail "expose.address requires credentials, because the mesh secret alone lets a node claim any role: remove `requireCredentials: false` from settings.ops" }}
   {{- end }}
   {{- if ne (empty $v.tailnet.authKey) (ne (toString $v.expose.type) "Tailnet") }}
     {{- fail "expose.type must be Tailnet with tailnet.authKey, and only then: other clusters must reach the orchestrator on the tailnet, too" }}

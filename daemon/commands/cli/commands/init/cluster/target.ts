@@ -69,7 +69,7 @@ export function formatNewSettings({ installer, org }: ClusterTarget): string {
   const settings = `node:
   cluster: ${org} # should be the label \`cluster\` of your alerts
 org:
-  requireCredentials: true # lets you add clusters
+  requireCredentials: true # limits each Pod to its roles
 definitions:
   from: [orchestrators] # lets you add generals and automations
 `;
