@@ -13,21 +13,15 @@ export const FIX_COMMAND = 'Set `tests` or `setup` in `.mindmesh.yaml`.';
 /** As the installer reports it, before any other problem. */
 const SETUP_FAILURE = /^setup \((.*?)\) failed: (.*)/s;
 
-/**
- * Returns why no test ran if a command of `setup` failed.
- * @param hidden paths of the excluded files
- */
-export function explainFailedSetup({ report }: SuiteOutcome, hidden: readonly string[]): string | undefined {
+/** Returns why no test ran if a command of `setup` failed. */
+export function explainFailedSetup({ report }: SuiteOutcome): string | undefined {
   const [, command, output = ''] = SETUP_FAILURE.exec(report.installProblem ?? '') ?? [];
   if (command === undefined) return undefined;
-  const words = output.match(/[\w@+./-]*\w/g) ?? [];
-  const excluded = hidden.find((path) => words.some((word) => `/${word}`.endsWith(`/${path}`)));
   const problem = truncate(output.replaceAll(/\s+/g, ' '), MAX_PROBLEM_CHARS);
   return [
     toSentence(`No test ran, because the \`setup\` command \`${command}\` failed: ${problem}`),
-    excluded === undefined
-      ? 'Fix that, or change `setup` in `.mindmesh.yaml`.'
-      : `\`reviews.paths\` excludes ${excluded}, so the sandbox does not have it. Include it, or make \`setup\` work without it.`,
+    'Fix that, or change `setup` in `.mindmesh.yaml`.',
+    ...(report.hidden === undefined ? [] : [report.hidden]),
     truncate((report.notes ?? []).map(toSentence).join(' '), MAX_NOTES_CHARS / 2),
   ]
     .join(' ')
@@ -61,10 +55,12 @@ export function explainEnvironment({ report, output }: SuiteOutcome, control?: S
   return sentences.filter(Boolean).join(' ') || undefined;
 }
 
-/** Adds the image, which may be the cause, to the reason why a test did not run. */
-export function nameImage(reason: string, run: SuiteOutcome): string {
-  const note = run.report.notes?.find((each) => each.startsWith(IMAGE_NOTE) && !reason.includes(each));
-  return note === undefined || run.report.end === 'passed' || exceedsLimit(run) ? reason : `${reason} ${note}`;
+/** Adds the hidden files and the image, which may be the cause, to the reason why a test did not run. */
+export function describeSandbox(reason: string, run: SuiteOutcome): string {
+  const { hidden, notes, end } = run.report;
+  if (end === 'passed' || exceedsLimit(run)) return reason;
+  const causes = [hidden, notes?.find((each) => each.startsWith(IMAGE_NOTE))];
+  return [reason, ...causes.filter((each) => each !== undefined && !reason.includes(each))].join(' ');
 }
 
 export function toSentence(text: string): string {

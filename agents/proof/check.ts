@@ -5,7 +5,7 @@ import { findErrorLine } from '../repository/testing/error-line.ts';
 import { fileNameOf, joinPath, type RepositoryFacts } from '../repository/testing/facts.ts';
 import type { SuiteOutcome } from '../repository/testing/report.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
-import { explainEnvironment, explainFailedSetup, FIX_COMMAND, nameImage, toSentence } from './causes.ts';
+import { describeSandbox, explainEnvironment, explainFailedSetup, FIX_COMMAND, toSentence } from './causes.ts';
 import type { Checkout } from './checkout.ts';
 import { narrowSuite } from './commands.ts';
 import { findExistingTests } from './existing-tests.ts';
@@ -135,7 +135,7 @@ async function confirmOwnTests(check: EnvironmentCheck, { run, onProgress }: Che
 }
 
 function evaluate({ test, run }: Attempt, checkout: Checkout): Omit<EnvironmentCheck, 'attempt'> {
-  const failedSetup = explainFailedSetup(run, checkout.hidden);
+  const failedSetup = explainFailedSetup(run);
   if (failedSetup !== undefined) return { result: 'not-run', reason: failedSetup };
   const { end } = run.report;
   if ((end === 'passed' || end === 'failed') && countOf(run).passed > 0) return { result: 'works', reason: '' };
@@ -150,8 +150,8 @@ function evaluate({ test, run }: Attempt, checkout: Checkout): Omit<EnvironmentC
   const isOldFailure = end === 'failed' && cause === undefined && (!isUnloaded || isOwnError);
   const mayWork = end === 'none' ? run.report.installProblem === undefined : isOldFailure;
   return mayWork
-    ? { result: 'inconclusive', reason: fact }
-    : { result: 'not-run', reason: nameImage(`${fact} ${cause ?? FIX_COMMAND}`, run) };
+    ? { result: 'inconclusive', reason: `${fact} ${run.report.hidden ?? ''}`.trim() }
+    : { result: 'not-run', reason: describeSandbox(`${fact} ${cause ?? FIX_COMMAND}`, run) };
 }
 
 /** Packages are installed without scripts, which may create the file that a test misses. */

@@ -1,5 +1,4 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
-import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import type { ChangedFile, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
 import type { Model } from '#roles/ports/models/model.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
@@ -34,34 +33,22 @@ export interface Checkout {
   readonly hasSetup: boolean;
   /** What differs from the base. */
   readonly changes: Listing<ChangedFile>;
-  /** Paths of the excluded files. */
-  readonly hidden: readonly string[];
   isReadable(path: string): boolean;
   /** Returns undefined if there is no such file. */
   read(path: string): Promise<string | undefined>;
 }
 
 export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
-  const { toolContext } = step;
-  const { files, hidden, isReadable } = await listFiles(step);
-  const facts = await loadRepositoryFacts([...files.values()]);
+  const { toolContext, parts } = step;
+  const isReadable = await createReadableFilter(toolContext);
+  const readable = (await parts.workspace.baseFiles()).filter(({ path }) => isReadable(path));
+  const files = new Map(readable.map((file) => [file.path, file]));
+  const facts = await loadRepositoryFacts(readable);
   const { tests, setup } = (await loadSettingsWithProblems(toolContext)).settings;
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();
   const read = (path: string) => getOrCreate(texts, path, async () => files.get(path)?.read());
   const suites = detectTestSuites(facts, tests);
-  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, hidden, isReadable, read };
-}
-
-/** Separates the files of the head into those that a proof may see, and the paths of the others. */
-export async function listFiles({ toolContext, parts }: CheckoutStep) {
-  const isReadable = await createReadableFilter(toolContext);
-  const files = new Map<string, BaseFile>();
-  const hidden: string[] = [];
-  for (const file of await parts.workspace.baseFiles()) {
-    if (isReadable(file.path)) files.set(file.path, file);
-    else hidden.push(file.path);
-  }
-  return { files, hidden, isReadable };
+  return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, isReadable, read };
 }

@@ -6,7 +6,7 @@ import { WorkingCopy } from '../develop/developer/tools/working-copy.ts';
 import type { WorkbenchParts } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import { findToleratedAddition } from './additions.ts';
-import { nameImage } from './causes.ts';
+import { describeSandbox } from './causes.ts';
 import { type Checkout, loadCheckout, type ProofStep } from './checkout.ts';
 import { narrowSuite, selectSuite } from './commands.ts';
 import { listNearestTests } from './existing-tests.ts';
@@ -73,10 +73,10 @@ export async function judgeTest(
   const existing = nearby ?? [narrow?.related ?? suite];
   const startedAt = parts.runtime.monotonic();
   const elapsedMs = () => parts.runtime.monotonic() - startedAt;
-  const run = createTestRunner(checkout, deadline, step);
+  const run = createTestRunner(deadline, step);
   const reproduction = await reproduce(
     { test, versions, suite, narrow, existing },
-    { read: checkout.read, hidden: checkout.hidden, run, elapsedMs, onProgress: parts.onProgress },
+    { read: checkout.read, run, elapsedMs, onProgress: parts.onProgress },
   );
   const { command, failing } = reproduction;
   const masked = parts.redact(patch.text);
@@ -111,7 +111,7 @@ export async function judgeTest(
     return { result: 'not-reproduced', atBase, reason, test: shown };
   }
   const { result, about = failing, tried, isFinal, isEnvironment } = reproduction;
-  const why = result === 'not-run' ? nameImage(reproduction.reason, about) : reproduction.reason;
+  const why = result === 'not-run' ? describeSandbox(reproduction.reason, about) : reproduction.reason;
   const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${why}` : why;
   return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
 }

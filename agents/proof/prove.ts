@@ -23,7 +23,7 @@ import { formatTextResult } from '../runtime/tools/tool-result.ts';
 import { TOOLS } from '../runtime/tools/tools.ts';
 import { NO_TEST_COMMAND } from './causes.ts';
 import { checkEnvironment, identifyPackage } from './check.ts';
-import { listFiles, loadCheckout, type ProofStep } from './checkout.ts';
+import { loadCheckout, type ProofStep } from './checkout.ts';
 import { selectSuite } from './commands.ts';
 import { isProductFile } from './file-roles.ts';
 import { PROOF_FORM, type ProofAnswer } from './form.ts';
@@ -120,7 +120,7 @@ async function prepare(state: ProofState, step: ProofStep): Promise<ProofState['
   const known = checks?.[key];
   if (known?.problem !== undefined) return refuse(known.problem);
   if (known !== undefined) return buildProofPrompt(claim, { suite, checked: known.command }, checkout, step);
-  const parts = { run: createTestRunner(checkout, Number.POSITIVE_INFINITY, step), onProgress: step.parts.onProgress };
+  const parts = { run: createTestRunner(Number.POSITIVE_INFINITY, step), onProgress: step.parts.onProgress };
   const { result, reason, attempt } = await checkEnvironment({ path: claim.path, suite }, checkout, parts);
   const command = attempt && formatCommand(attempt.command);
   const problem = step.parts.redact(`${reason} The command was \`${command}\`.`);
@@ -137,7 +137,7 @@ function explainStop(stop: StopReason): string {
 async function callTools(state: ProofState, step: ProofStep): Promise<ProofProgress> {
   const { toolContext, parts } = step;
   const { number, commits } = toolContext;
-  const copy = await WorkingCopy.open([], EMPTY_DRAFT, { ...parts, hidden: (await listFiles(step)).hidden });
+  const copy = await WorkingCopy.open([], EMPTY_DRAFT, parts);
   const base = { sha: state.commits.head, pull: number === undefined ? undefined : { number, commits } };
   const { began } = resumeTranscript(state.transcript, parts.runtime.wall());
   const remainingMs = () => began + ANSWER_DEADLINE_SHARE * PROOF_BUDGET.seconds * 1_000 - parts.runtime.wall();

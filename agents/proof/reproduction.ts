@@ -35,7 +35,7 @@ export interface ReproductionPlan {
   readonly existing: readonly TestSuite[];
 }
 
-export interface ReproductionParts extends Pick<Checkout, 'read' | 'hidden'> {
+export interface ReproductionParts extends Pick<Checkout, 'read'> {
   readonly run: RunTests;
   /** Milliseconds since the reproduction started. */
   elapsedMs(): number;
@@ -139,7 +139,7 @@ async function tryCommand(command: TestSuite, plan: ReproductionPlan, parts: Rep
   parts.onProgress?.(`running the test with \`${command.shown}\``);
   const failing = await runTest(HEAD);
   const common = { command, failing };
-  const failedSetup = explainFailedSetup(failing, parts.hidden);
+  const failedSetup = explainFailedSetup(failing);
   if (failedSetup !== undefined) return { ...common, ...notRun(failedSetup), isEnvironment: true };
   const problem = explainNoResult(failing);
   if (problem !== undefined)

@@ -2,7 +2,7 @@ import { shutdownError } from '#roles/policy/failure.ts';
 import { runSuite, type SuiteRun, writeFiles } from '../develop/developer/workbench.ts';
 import type { TestSuite } from '../repository/testing/suite.ts';
 import { SandboxUnavailableError } from '../repository/testing/unavailable.ts';
-import type { Checkout, CheckoutStep } from './checkout.ts';
+import type { CheckoutStep } from './checkout.ts';
 import type { Overlay } from './versions.ts';
 
 /**
@@ -14,10 +14,10 @@ export type RunTests = (command: TestSuite, files: Overlay, maxMs?: number) => P
 const KEEP_BYTES = 262_144;
 
 /** @param deadline wall-clock milliseconds */
-export function createTestRunner({ hidden }: Checkout, deadline: number, { task, parts }: CheckoutStep): RunTests {
+export function createTestRunner(deadline: number, { task, parts }: CheckoutStep): RunTests {
   const { runtime, workspace } = parts;
   return async (command, files, maxMs = Number.POSITIVE_INFINITY) => {
-    await writeFiles(files, workspace, hidden);
+    await writeFiles(files, workspace);
     const limits = {
       timeoutMs: Math.max(1, Math.floor(Math.min(maxMs, deadline - runtime.wall()))),
       keepBytes: KEEP_BYTES,

@@ -97,9 +97,9 @@ function findExtendedGlobs({ reviews }: RepositorySettings, { file, lineOf }: Se
 const EXCLUSION_HINT = /[!！]|ignore|exclu/i;
 
 /** A key of the tests below `reviews` is indented wrongly. */
-const UNRELATED_TO_TESTS = /^(?:signOff|baseBranch|branchPrefix|reviews\.(?!test|setup|image|service))/i;
+const UNRELATED_TO_TESTS = /^(?:signOff|baseBranch|branchPrefix|reviews\.(?!test|setup|image|service|allowInTests))/i;
 
-const PATTERN_LIST_KEYS = ['branches', 'paths', 'labels', 'authors'];
+const PATTERN_LIST_KEYS = ['branches', 'paths', 'allowInTests', 'labels', 'authors'];
 
 /**
  * Keys where a mistake may drop an exclusion: `reviews` itself, a merge into it, `paths`, and other tools' names for

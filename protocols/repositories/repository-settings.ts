@@ -102,11 +102,19 @@ const SpecialistSchema = z.preprocess(
   }),
 );
 
+/** Ends every message about a file that a sandbox hides. */
+export const ALLOW_IN_TESTS_FIX =
+  'To let tests and agents read an excluded file, list it in `reviews.allowInTests` next to its exclusion: in `.mindmesh.yaml`, or in the organisation’s defaults.';
+
 const ReviewsSchema = z.strictObject({
   enabled: z.boolean(),
   /** Base branches of pull requests. */
   branches,
   paths: boundedPaths,
+  /** Lifts the exclusions in the same place for sandboxes and coding agents. With a `!`, a copied line would allow all else. */
+  allowInTests: boundedPaths.refine((all) => !all.some((each) => each.startsWith('!')), {
+    error: 'has a pattern with !: list the files to allow, without it',
+  }),
   labels,
   /** Logins. */
   authors,
@@ -142,6 +150,7 @@ export const DEFAULT_REVIEWS: z.infer<typeof ReviewsSchema> = {
   enabled: true,
   branches: [],
   paths: [],
+  allowInTests: [],
   labels: [],
   authors: [],
   drafts: true,

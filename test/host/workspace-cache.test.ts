@@ -33,12 +33,11 @@ async function propose({ dir }: BuildWorld, branch: string, files: Files) {
 }
 
 /** Returns what the installation and the command saw, and the languages that had to be installed. */
-async function look({ open }: BuildWorld, spec: Partial<WorkspaceSpec>, removed: readonly string[] = []) {
+async function look({ open }: BuildWorld, spec: Partial<WorkspaceSpec>) {
   const installed: string[] = [];
   const onProgress = (text: string) =>
     installed.push(...(/^installing the packages for (.+)/.exec(text)?.slice(1) ?? []));
   const workspace = await open({ ...spec, onProgress });
-  for (const path of removed) await workspace.remove(path);
   const { output } = await workspace.run({ argv: ['sh', '-c', 'echo $(cat seen) / $(cat *.txt)'] }, never);
   return [output.trim(), installed];
 }
@@ -80,10 +79,10 @@ test('host / workspace / an installation sees no excluded file except manifests,
     const change = await propose(world, 'change', { 'code.txt': 'change\n' });
     assert.deepEqual(await look(world, change), ['# manifest main secret / change # manifest', ['Python']]);
     const hidden = ['keys.env', 'requirements.txt'];
-    const exclusions = { patterns: hidden, has: (path: string) => hidden.includes(path) };
-    assert.deepEqual(await look(world, { ...change, exclusions }, hidden), ['# manifest main / change', ['Python']]);
+    const exclusions = { id: hidden.join(), selectHidden: async () => hidden };
+    assert.deepEqual(await look(world, { ...change, exclusions }), ['# manifest main / change', ['Python']]);
     const own = await propose(world, 'own', { 'code.txt': 'own\n', 'pyproject.toml': `${PROJECT}# changed\n` });
-    assert.deepEqual(await look(world, { ...own, exclusions }, hidden), ['# manifest own / own', ['Python']]);
+    assert.deepEqual(await look(world, { ...own, exclusions }), ['# manifest own / own', ['Python']]);
   }));
 
 test('host / workspace / only the language of the focus is installed', () =>

@@ -138,9 +138,8 @@ test('host / checkout / excluded files are in no submodule, LFS file or git obje
   storeLfsObject(app.gitDir, 'excluded\n');
   const search = '{ grep -r excluded .; git cat-file --batch-all-objects --batch | grep -aE "excluded|key"; } || true';
   const workspace = await open(t, app, {
-    exclusions: { patterns: ['!**/private/**'], has: (path: string) => path.includes('private/') },
+    exclusions: { id: 'private', selectHidden: async ({ paths }) => paths.filter((path) => path.includes('private/')) },
     setup: [`found=$(${search}); echo "$found" > setup.log`],
   });
-  for (const path of Object.keys(files)) await workspace.remove(path);
   assert.equal((await sh(workspace, `cat setup.log lib/a.txt; ${search}`)).output, '\na\n');
 });

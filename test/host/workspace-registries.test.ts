@@ -64,7 +64,10 @@ async function run(
         });
         assert.deepEqual([found.status, found.stdout], [1, '']);
       },
-      { forge: { isPrivate: async () => !isPublic }, credentials: async () => undefined },
+      {
+        forge: { permission: async () => undefined, isPrivate: async () => !isPublic },
+        credentials: async () => undefined,
+      },
     ),
   );
   assert.doesNotMatch(JSON.stringify(results), new RegExp(`${TOKEN}|${BASIC}`));

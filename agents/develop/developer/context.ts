@@ -58,7 +58,7 @@ export async function loadRepositoryFacts(files: readonly BaseFile[]): Promise<R
   return { paths, text: (path) => texts.get(path) };
 }
 
-/** Returns undefined for an unreadable file, so that the others still count. */
+/** Returns undefined for a hidden or unreadable file, so that the others still count. */
 async function tryRead(file: BaseFile): Promise<string | undefined> {
-  return ignoreError(file.read(), (error) => hasCode(error, 'git-failed'));
+  return file.isHidden ? undefined : ignoreError(file.read(), (error) => hasCode(error, 'git-failed'));
 }

@@ -1,4 +1,5 @@
 import { hasCode } from '#protocols/errors.ts';
+import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
 import type { AuditedAction, StepResult, TaskContext, Workflow } from '#roles/general/workflow/workflow.ts';
 import { shutdownError } from '#roles/policy/failure.ts';
@@ -7,9 +8,9 @@ import type { Workspace, Workspaces } from '#roles/ports/code/workspace.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import type { Model } from '#roles/ports/models/model.ts';
+import { renderInline } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
-import { locateEvent } from '../../context/task/tool-context.ts';
 import { traceRuleFiles } from '../../repository/briefing/rule-paths.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
@@ -26,6 +27,7 @@ import {
 } from './give-up.ts';
 import { DeveloperStateSchema } from './legacy.ts';
 import { describeChanges } from './names.ts';
+import { openTaskWorkspace } from './open-workspace.ts';
 import type { DevelopmentParts } from './parts.ts';
 import {
   describeAnswer,
@@ -317,8 +319,8 @@ async function retryOrGiveUp(
 }
 
 function describeObstacle(
-  { problems }: Pick<TestVerdict, 'problems'>,
-  { ruleFiles }: WorkbenchParts,
+  { problems, worse }: Pick<TestVerdict, 'problems' | 'worse'>,
+  { ruleFiles, redact }: WorkbenchParts,
 ): Omit<Obstacle, 'why'> {
   if (problems.some(({ path }) => isProtectedFile(path, ruleFiles)))
     return { what: 'the change touches a protected file.' };
@@ -326,8 +328,11 @@ function describeObstacle(
     issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
     review: 'Add more detail in another review',
   };
-  const isTested = problems.length === 0;
-  return { way, what: isTested ? 'no attempt passed the tests.' : 'no attempt produced a usable change.' };
+  if (problems.some(({ isHidden }) => isHidden))
+    return { what: `the change touches an excluded file. ${ALLOW_IN_TESTS_FIX}` };
+  if (problems.length > 0) return { way, what: 'no attempt produced a usable change.' };
+  const hidden = worse.find(({ run }) => run.report.hidden !== undefined)?.run.report.hidden ?? '';
+  return { way, what: `no attempt passed the tests. ${renderInline(hidden, redact)}`.trim() };
 }
 
 async function publishChanges(
@@ -375,19 +380,16 @@ async function hasBranchMoved(
   return (await forge.tip({ repository: event.repository, branch: base }, signal)) !== baseSha;
 }
 
-async function openWorkspace(
+function openWorkspace(
   { base, baseSha }: DeveloperState,
-  { event, assignment, signal }: AssignedTask,
-  { workspaces, forge, runtime }: DeveloperParts,
+  work: AssignedTask,
+  parts: DeveloperParts,
 ): Promise<Workspace> {
+  const { event, assignment } = work;
   const key = `${assignment.eventId} ${assignment.slot}`;
-  const { repository, branch } = locateEvent(event);
-  const { image, services, setup } = await loadRepositorySettings({ repository, branch, forge, signal });
-  const onProgress = (progress: string) => runtime.log.info({ eventId: event.id, progress }, 'preparing the tests');
-  return workspaces.open(
-    { key, repository: event.repository, base, baseSha, image, services, setup, onProgress },
-    signal,
-  );
+  const onProgress = (progress: string) =>
+    parts.runtime.log.info({ eventId: event.id, progress }, 'preparing the tests');
+  return openTaskWorkspace(parts.workspaces, { key, base, baseSha, onProgress }, createStepContext(work, parts));
 }
 
 async function openStep(state: DeveloperState, work: AssignedTask, parts: DeveloperParts): Promise<DeveloperStep> {

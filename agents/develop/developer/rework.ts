@@ -1,4 +1,5 @@
 import { errorMessage, hasCode } from '#protocols/errors.ts';
+import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { applyEdit } from './apply-edits.ts';
@@ -9,6 +10,8 @@ import { findProtectionReason } from './protected-paths.ts';
 export interface ChangeProblem {
   readonly path: string;
   readonly what: string;
+  /** The sandbox hides the file. */
+  readonly isHidden?: true;
 }
 
 export interface AppliedChanges {
@@ -20,6 +23,8 @@ export interface AppliedChanges {
 export interface ApplyChangesParts {
   /** Returns the text of a file at the base; undefined if there is none. @throws MeshError `path-outside` */
   base(path: string): Promise<string | undefined>;
+  /** Whether the sandbox hides a file of the base. */
+  isHidden?(path: string): boolean;
   readonly syntax: Syntax;
   readonly redact: Redact;
   /** As in the developer's state. */
@@ -97,6 +102,12 @@ class FileOverlay {
     const why = findProtectionReason(path, this.#parts.ruleFiles);
     if (why !== undefined) {
       this.problems.push({ path, what: `agents may not change this file: ${why}` });
+      return;
+    }
+    // Before the edit is tried, because its outcome would show what the file contains.
+    if (this.#parts.isHidden?.(path)) {
+      const what = `agents may not change this file: \`reviews.paths\` excludes it. ${ALLOW_IN_TESTS_FIX}`;
+      this.problems.push({ path, what, isHidden: true });
       return;
     }
     try {

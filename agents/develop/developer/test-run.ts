@@ -83,7 +83,8 @@ export function formatFeedback({ problems, worse }: Pick<TestVerdict, 'problems'
   const maxChars = Math.floor(MAX_FEEDBACK_CHARS / Math.max(1, worse.length));
   return worse
     .map(({ run: { suite, report, output }, why }) => {
-      const where = suite.folder === '' ? '' : `\n(${suite.shown} in ${suite.folder}/)`;
+      const place = suite.folder === '' ? '' : `\n(${suite.shown} in ${suite.folder}/)`;
+      const where = report.hidden === undefined ? place : `${place}\n${report.hidden}`;
       const end = output.slice(Math.min(-MIN_OUTPUT_CHARS, why.length + where.length - maxChars));
       const error = report.end === 'broken' ? (report.detail ?? '') : '';
       return `${why}${where}\n${end !== output && !end.includes(error) ? `${error}\n[…]\n` : ''}${end}`;

@@ -5,8 +5,10 @@ import type { TestRun } from '../../repository/testing/report.ts';
 import { evaluateTestRun, type SuiteOutcome, type TestReport } from '../../repository/testing/report.ts';
 import { getOutputLimit, type TestSuite } from '../../repository/testing/suite.ts';
 import { findEditedDefinition, MAX_SUITES, selectAffectedSuites } from '../../repository/testing/suites.ts';
+import { classifyPath } from '../../runtime/rules/paths.ts';
 import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';
+import { explainHiddenFiles } from './hidden-files.ts';
 import { type AppliedChanges, applyChanges, type ChangeProblem } from './rework.ts';
 import type { Baseline } from './state.ts';
 
@@ -120,7 +122,12 @@ export async function runSuite(
     keepBytes: getOutputLimit(suite, limits.keepBytes),
   };
   const result = await workspace.run(command, signal);
-  return { suite, ...evaluateTestRun(result, redact), why: describeExit(result), lacking: result.lacking ?? [] };
+  const { report, output } = evaluateTestRun(result, redact);
+  const { hidden = [], lacking = [] } = result;
+  // A suite also passes if some of its tests are hidden.
+  const mayMatter = hidden.some((path) => report.end !== 'passed' || classifyPath(path).has('test'));
+  const explained = mayMatter ? { ...report, hidden: explainHiddenFiles(hidden, output) } : report;
+  return { suite, report: explained, output, why: describeExit(result), lacking };
 }
 
 function describeExit({ exitCode, timedOut, over }: SandboxResult): string {
@@ -197,20 +204,14 @@ export async function applyToWorkspaceBase(
   { workspace, ...guards }: WorkbenchParts,
 ): Promise<AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> }> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
-  return { base, ...(await applyChanges(changes, { ...guards, base: async (path) => base.get(path)?.read() })) };
+  const read = async (path: string) => base.get(path)?.read();
+  const isHidden = (path: string) => base.get(path)?.isHidden === true;
+  return { base, ...(await applyChanges(changes, { ...guards, base: read, isHidden })) };
 }
 
-/**
- * Writes the files to a clean workspace, so that nothing remains of an earlier test run.
- * @param hidden files that commands must not see
- */
-export async function writeFiles(
-  files: ReadonlyMap<string, string | null>,
-  workspace: Workspace,
-  hidden: readonly string[] = [],
-): Promise<void> {
+/** Writes the files to a clean workspace, so that nothing remains of an earlier test run. */
+export async function writeFiles(files: ReadonlyMap<string, string | null>, workspace: Workspace): Promise<void> {
   await workspace.reset();
-  for (const path of hidden) await workspace.remove(path);
   for (const [path, text] of files) {
     if (text === null) await workspace.remove(path);
     else await workspace.write(path, text);

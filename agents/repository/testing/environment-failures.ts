@@ -85,7 +85,7 @@ const RULES: readonly Rule[] = [
       /\bkind: NotFound, message: "No such file/,
     ],
     describe: (path = 'that a test reads') =>
-      `The file ${path} is missing. The sandbox has no ignored or excluded files: create it with \`setup\` in \`.mindmesh.yaml\`, or check \`reviews.paths\` and the submodules.`,
+      `The file ${path} is missing. The sandbox has no ignored or excluded files: create it with \`setup\` in \`.mindmesh.yaml\`, or check \`reviews.allowInTests\` and the submodules.`,
   },
 ];
 

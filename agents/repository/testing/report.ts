@@ -65,6 +65,8 @@ export const TestReportSchema = z.object({
   notes: z.array(z.string()).optional(),
   /** What the output of a failed run says is missing from the sandbox, and how to fix that. */
   cause: z.string().optional(),
+  /** Says that the sandbox had no excluded files, and how to allow them. Only if the result may depend on that. */
+  hidden: z.string().optional(),
   /** Why the sandbox could not run the command. Says nothing about the code, although `end` is `broken`. */
   unavailable: z.string().optional(),
 });

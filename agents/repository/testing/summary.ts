@@ -41,7 +41,10 @@ export function formatTestResults(
   // A cause that the base does not have is the change's own failure.
   const causes = runs.flatMap(({ before, after }) => (before.cause === undefined ? [] : (after.cause ?? [])));
   const notes = runs.flatMap(({ after }) => (after.end === 'passed' ? [] : (after.notes ?? [])));
-  const remarks = [...new Set([...causes, ...notes])].map((text) => `- ${renderInline(text, redact)}`).join('\n');
+  const hidden = runs.flatMap(({ after }) => after.hidden ?? []);
+  const remarks = [...new Set([...hidden, ...causes, ...notes])]
+    .map((text) => `- ${renderInline(text, redact)}`)
+    .join('\n');
   const unavailable = new Set(runs.flatMap(({ before, after }) => after.unavailable ?? before.unavailable ?? []));
   return [
     formatHeadline(runs, isWorse),

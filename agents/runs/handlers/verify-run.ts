@@ -1,9 +1,10 @@
 import { errorMessage } from '#protocols/errors.ts';
 import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
-import type { BaseFile, Workspace, WorkspaceSpec } from '#roles/ports/code/workspace.ts';
+import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
-import { locateEvent } from '../../context/task/tool-context.ts';
+import { createStepContext } from '../../context/task/step-context.ts';
 import { loadRepositoryFacts } from '../../develop/developer/context.ts';
+import { openTaskWorkspace, type WorkspacePlace } from '../../develop/developer/open-workspace.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { reportProgress, TESTING } from '../../develop/developer/progress.ts';
 import {
@@ -42,23 +43,19 @@ export async function verifyRun(outcome: PushedRun, context: RunTaskContext, par
   await reportProgress(`${TESTING}.`, context, parts);
   const key = `${context.assignment.eventId} ${context.assignment.slot}`;
   const { repository } = context.event;
+  const step = createStepContext(context, parts);
   const opened: Workspace[] = [];
-  const open = async (spec: Omit<WorkspaceSpec, 'repository'>) => {
-    const workspace = await workspaces.open({ ...spec, repository }, context.signal);
+  const open = async (place: WorkspacePlace) => {
+    const workspace = await openTaskWorkspace(workspaces, place, step);
     opened.push(workspace);
     return workspace;
   };
   try {
-    const { setup, image, services, tests } = await loadRepositorySettings({
-      repository,
-      branch: locateEvent(context.event).branch,
-      forge: parts.forge,
-      signal: context.signal,
-    });
-    const [environment, ref] = [{ setup, image, services }, getTargetBranch(outcome)];
-    const before = await open({ ...environment, key: `${key} before`, base: ref });
+    const { tests } = await loadRepositorySettings(step.toolContext);
+    const ref = getTargetBranch(outcome);
+    const before = await open({ key: `${key} before`, base: ref });
     const target = { ref, sha: before.baseSha };
-    const after = await open({ ...environment, key: `${key} after`, base: branch, baseSha: lastPr.sha, target });
+    const after = await open({ key: `${key} after`, base: branch, baseSha: lastPr.sha, target });
     return await testAndCompare(before, after, tests, context, parts);
   } catch (error) {
     context.signal.throwIfAborted();

@@ -17,7 +17,7 @@ export interface Snapshot {
 }
 
 /** Without a hash, the file is removed. */
-type TreeEntry = Pick<TreeFile, 'path'> & Partial<TreeFile>;
+type TreeEntry = Pick<TreeFile, 'path'> & Partial<Pick<TreeFile, 'hash'>>;
 
 /** Takes snapshots without touching the index of the workspace. Calls must not overlap. */
 export class Snapshots {
@@ -33,7 +33,8 @@ export class Snapshots {
   /** Returns the files of the working tree. */
   async take(baseSha: string): Promise<Snapshot> {
     const call = await this.#resetIndex(baseSha);
-    await this.#git.run(['add', '--all'], call);
+    // Commands never write to the working tree, so a file there that .gitignore covers is part of the change too.
+    await this.#git.run(['add', '--all', '--force'], call);
     return this.#load(await this.#git.run(['write-tree'], call), async () => join(this.#dir, 'tree'));
   }
 
@@ -52,10 +53,10 @@ export class Snapshots {
     return !/^:(?:\d+ )?160000 /m.test(await this.#git.run(['diff-tree', '-r', a, b]));
   }
 
-  /** Returns a snapshot with some files removed and others added. */
-  async derive(snapshot: Snapshot, removed: readonly TreeFile[], added: readonly TreeFile[]): Promise<Snapshot> {
-    if (removed.length + added.length === 0) return snapshot;
-    const entries = [...removed.map(({ path }) => ({ path })), ...added];
+  /** Returns a snapshot without some files. */
+  async derive(snapshot: Snapshot, removed: readonly TreeFile[]): Promise<Snapshot> {
+    if (removed.length === 0) return snapshot;
+    const entries = removed.map(({ path }) => ({ path }));
     return this.load(await this.#updateTree(snapshot.id, entries));
   }
 
@@ -71,8 +72,8 @@ export class Snapshots {
 
   async #updateTree(sha: string, entries: readonly TreeEntry[]): Promise<string> {
     const call = await this.#resetIndex(sha);
-    const lines = entries.map(({ path, hash, executable }) =>
-      hash === undefined ? `0 ${'0'.repeat(sha.length)}\t${path}\0` : `100${executable ? 755 : 644} ${hash}\t${path}\0`,
+    const lines = entries.map(({ path, hash }) =>
+      hash === undefined ? `0 ${'0'.repeat(sha.length)}\t${path}\0` : `100644 ${hash}\t${path}\0`,
     );
     await this.#git.run(['update-index', '-z', '--index-info'], { ...call, input: lines.join('') });
     return (await this.#git.run(['write-tree'], call)).trim();

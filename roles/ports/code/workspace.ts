@@ -28,16 +28,28 @@ export interface WorkspaceSpec extends TestEnvironment {
    * changes to that branch.
    */
   readonly target?: { readonly ref: string; readonly sha: string };
-  /** Files that an installation must not see, unless they are manifests or lock files. */
-  readonly exclusions?: {
-    /** Installations with other patterns are not reused. */
-    readonly patterns: readonly string[];
-    has(path: string): boolean;
-  };
+  /** Decides which files commands do not see. Installations see only the manifests and lock files among them. */
+  readonly exclusions?: Exclusions;
+  /** Login of the person who approved the work. Only the private submodules that they may read are fetched. */
+  readonly approver?: string;
   /** Path of the only file whose tests will run. Only their packages are installed. */
   readonly focus?: string;
   /** Called when a step starts that takes time, with a phrase such as `installing the packages for Go`. */
   onProgress?(text: string): void;
+}
+
+export interface Exclusions {
+  /** Changes with the settings. Workspaces and installations with another one are not reused. */
+  readonly id: string;
+  /** Returns the paths of the files to hide. */
+  selectHidden(tree: FileTree): Promise<readonly string[]>;
+}
+
+/** The files of a commit. */
+export interface FileTree {
+  readonly paths: readonly string[];
+  /** Returns texts by path, without those that exceed a limit. */
+  read(paths: readonly string[]): Promise<ReadonlyMap<string, string>>;
 }
 
 export interface Workspace {
@@ -56,7 +68,8 @@ export interface Workspace {
   /**
    * Runs a command on a copy of the working tree, without network, with its own home directory and without the node's
    * environment. Whatever the command writes is discarded. This runs the repository's code, so the caller must ensure
-   * that no untrusted author wrote it (T6). The packages that the manifests require are installed first.
+   * that no untrusted author wrote it (T6). The packages that the manifests require are installed first. The copy has no
+   * hidden file, and the values of key files are masked in the result.
    * @throws MeshError `sandbox-missing`
    */
   run(command: SandboxCommand, signal: AbortSignal): Promise<SandboxResult>;
@@ -91,6 +104,8 @@ export interface AddedPackages {
 
 export interface BaseFile extends IndexedFile {
   readonly executable: boolean;
+  /** Commands do not see the file, so nothing may change it. */
+  readonly isHidden?: boolean;
 }
 
 export interface SandboxCommand {
@@ -111,7 +126,7 @@ export interface SandboxCommand {
 export interface CommandChanges {
   /** A removed file has no text. A file may have been written with the text that it had. */
   readonly files: readonly { readonly path: string; readonly text: string | null }[];
-  /** Files that are too large, not UTF-8 text, or stored in Git LFS. */
+  /** Files that are too large, not UTF-8 text or stored in Git LFS, or that gained a value of a key file. */
   readonly unreadable: readonly string[];
 }
 
@@ -138,6 +153,8 @@ export interface SandboxResult {
   readonly installProblem?: string;
   /** Remarks on the environment that may explain why tests cannot run, such as a pinned version that is unavailable. */
   readonly notes?: readonly string[];
+  /** Paths of the excluded files that the command did not see. */
+  readonly hidden?: readonly string[];
   /** Why the command could not be run, such as an image that cannot be pulled. Says nothing about the code. */
   readonly unavailable?: string;
 }

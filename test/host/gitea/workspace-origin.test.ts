@@ -26,7 +26,8 @@ const bot = await gitea.addAccount('bot');
 for (const username of ['acme', 'other']) await bot.request('POST /orgs', { username });
 const authorization = `Basic ${btoa(`${bot.login}:${bot.token}`)}`;
 
-const FORGE: Pick<Forge, 'isPrivate'> = {
+const FORGE: Pick<Forge, 'isPrivate' | 'permission'> = {
+  permission: async ({ login }) => (({ ada: 'read', bob: 'none' }) as const)[login],
   isPrivate: async ({ repository }) =>
     (await bot.request<{ private: boolean }>(`GET /repos/${withoutHost(repository)}`)).private,
 };
@@ -53,20 +54,25 @@ function addSubmodule(checkout: Checkout, path: string, url: string, sha: string
   checkout.git(['commit', '--quiet', '--message', `Add ${path}`]);
 }
 
-async function run(repository: string, base: string, script: string, forge = FORGE) {
+async function run(repository: string, base: string, script: string, forge = FORGE, approver: string | null = 'ada') {
   const credentials = async () => ({ username: bot.login, password: bot.token });
   const workspaces = new GitWorkspaces(
     { dir: join(dir, 'workspaces'), siteUrlOf: () => gitea.url },
     { sandbox: new BubblewrapSandbox({ hidden: [] }), credentials, privateAccess: { forge, credentials } },
   );
-  const spec = { key: repository, repository: `${toForgeHost(gitea.url)}/${repository}`, base };
+  const spec = {
+    key: repository,
+    repository: `${toForgeHost(gitea.url)}/${repository}`,
+    base,
+    approver: approver ?? undefined,
+  };
   const workspace = await workspaces.open(spec, never);
   const { output, notes = [] } = await workspace.run({ argv: ['sh', '-ec', script] }, never);
   await workspace.close();
   return { output, notes: notes.map((note) => note.replace(/ or has no commit \w+/, '')) };
 }
 
-test('host / gitea / a private submodule is fetched only for a private repository of its owner whose default branch has it', async () => {
+test('host / gitea / a private submodule is fetched only for a private repository of its owner whose default branch has it, if the approver may read it', async () => {
   using app = new Checkout();
   const open = await publishLibrary('other/open', 'public');
   addSubmodule(app, 'open', '../../other/open.git', open);
@@ -89,7 +95,16 @@ test('host / gitea / a private submodule is fetched only for a private repositor
   const { output, notes } = await run('acme/public-app', 'main', 'cat */name');
   assert.equal(output, 'other/open\n');
   assert.match(notes.at(-1) ?? '', /^The submodule own was skipped: .* only for private repositories\.$/);
-  assert.equal((await run('acme/private-app', 'main', 'cat */name', {})).output, 'other/open\n', 'unknown visibility');
+  assert.equal(
+    (await run('acme/private-app', 'main', 'cat */name', { permission: FORGE.permission })).output,
+    'other/open\n',
+    'unknown visibility',
+  );
+  for (const approver of ['bob', 'unknown', null]) {
+    const denied = await run('acme/private-app', 'main', 'cat */name', FORGE, approver);
+    assert.equal(denied.output, 'other/open\n');
+    assert.match(denied.notes.at(-1) ?? '', approver ? /does not confirm that \w+ may read it/ : /a person approved/);
+  }
 });
 
 test('host / gitea / LFS content and the nearest tag come from the forge, whatever .lfsconfig names', async () => {

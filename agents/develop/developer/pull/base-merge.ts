@@ -2,10 +2,12 @@ import { sumBy } from '#lib/sum.ts';
 import type { StepResult, Workflow } from '#roles/general/workflow/workflow.ts';
 import type { Workspace } from '#roles/ports/code/workspace.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
+import { createStepContext } from '../../../context/task/step-context.ts';
 import { hasConflictMarker } from '../../../repository/diff/merge-texts.ts';
 import type { DeveloperParts } from '../developer.ts';
 import type { Change } from '../form.ts';
 import { giveUp } from '../give-up.ts';
+import { openTaskWorkspace } from '../open-workspace.ts';
 import type { AssignedTask } from '../publish.ts';
 import { type DeveloperState, remainingPaths } from '../state.ts';
 import { applyToWorkspaceBase } from '../workbench.ts';
@@ -106,11 +108,11 @@ async function mergeWithBase(
 function openAt(
   baseSha: string,
   { base, suffix = '' }: { readonly base: string; readonly suffix?: string },
-  { event, assignment, signal }: AssignedTask,
-  { workspaces }: DeveloperParts,
+  work: AssignedTask,
+  parts: DeveloperParts,
 ): Promise<Workspace> {
-  const key = `${assignment.eventId} ${assignment.slot}${suffix}`;
-  return workspaces.open({ key, repository: event.repository, base, baseSha }, signal);
+  const key = `${work.assignment.eventId} ${work.assignment.slot}${suffix}`;
+  return openTaskWorkspace(parts.workspaces, { key, base, baseSha }, createStepContext(work, parts));
 }
 
 function toChanges(files: MergedFiles['files'], commitMessage: string): Change[] {

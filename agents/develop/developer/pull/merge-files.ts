@@ -36,6 +36,7 @@ export async function mergeFiles(paths: readonly string[], trees: MergeTrees): P
       return { path, why: 'has a changed file mode' };
     if (ours?.hash === theirs?.hash) continue;
     if (findProtectionReason(path) !== undefined) return { path, why: 'is protected' };
+    if (sides.some((file) => file?.isHidden)) return { path, why: 'is excluded, and not in `reviews.allowInTests`' };
     if (sides.some((file) => (file?.bytes ?? 0) > MAX_FILE_BYTES)) return { path, why: 'is too large' };
     const texts = await Promise.all(sides.map((file) => file?.read()));
     if (texts.some((text) => /[\0\uFFFD]/.test(text ?? ''))) return { path, why: 'is not text' };

@@ -5,6 +5,7 @@ import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
 import { SandboxUnavailableError } from '../../../repository/testing/unavailable.ts';
 import { defineTool } from '../../../runtime/tools/tool.ts';
 import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
+import { explainHiddenFiles } from '../hidden-files.ts';
 import type { WorkContext } from './work-context.ts';
 
 const MAX_OUTPUT_CHARS = 12_000;
@@ -69,7 +70,8 @@ async function runCommand(
   if (signal.aborted) throw shutdownError();
   if (result.unavailable !== undefined)
     return { text: formatTextResult('REASON', result.unavailable, redact, [NOT_RUN], MAX_OUTPUT_CHARS), result };
-  const notes = result.exitCode === 0 ? [] : (result.notes ?? []);
+  const hidden = result.hidden === undefined ? [] : [explainHiddenFiles(result.hidden, result.output)];
+  const notes = result.exitCode === 0 ? [] : [...(result.notes ?? []), ...hidden];
   const output = stripTerminalCodes([result.output, ...notes].join('\n'));
   return { text: formatTextResult('OUTPUT', output, redact, [describeEnd(result)], MAX_OUTPUT_CHARS), result };
 }
@@ -86,7 +88,7 @@ async function adoptChanges({ changes }: SandboxResult, { copy, redact, noteWrit
     return 'No changes were kept: the command was stopped, or its changes exceed the size limit.';
   const kept: string[] = [];
   const dropped = changes.unreadable.map(
-    (path) => `not kept: ${path}: it is too large, not text, or stored in Git LFS`,
+    (path) => `not kept: ${path}: it is too large, not text, stored in Git LFS, or has a value from a key file`,
   );
   for (const { path, text } of changes.files) {
     if (!copy.isTooLarge(path) && (text ?? undefined) === (await copy.read(path))) continue;

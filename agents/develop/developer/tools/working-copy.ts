@@ -22,16 +22,16 @@ export class WorkingCopy {
   readonly refused = new Set<string>();
   readonly #base: ReadonlyMap<string, BaseFile>;
   readonly #files: Map<string, string | null>;
-  readonly #parts: WorkingCopyParts;
+  readonly #parts: WorkbenchParts;
   #draft: Draft;
   #isCheckedOut = false;
 
-  static async open(changes: readonly Change[], draft: Draft, parts: WorkingCopyParts): Promise<WorkingCopy> {
+  static async open(changes: readonly Change[], draft: Draft, parts: WorkbenchParts): Promise<WorkingCopy> {
     const { base, files } = await applyToWorkspaceBase([...changes, ...toChanges(draft, '')], parts);
     return new WorkingCopy({ base, files, draft }, parts);
   }
 
-  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkingCopyParts) {
+  private constructor({ base, files, draft }: WorkingCopyContent, parts: WorkbenchParts) {
     this.#base = base;
     this.#files = new Map(files);
     this.#draft = draft;
@@ -90,7 +90,7 @@ export class WorkingCopy {
 
   /** Returns the workspace with exactly these files in its directory. */
   async checkOut(): Promise<Workspace> {
-    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace, this.#parts.hidden);
+    if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
     this.#isCheckedOut = true;
     return this.#parts.workspace;
   }
@@ -99,7 +99,8 @@ export class WorkingCopy {
     if (this.isProtected(path)) this.refused.add(path);
     if (this.isTooLarge(path)) return TOO_LARGE;
     const base = (each: string) => this.read(each);
-    const { files, problems } = await applyChanges(toChanges(step, ''), { ...this.#parts, base });
+    const isHidden = (each: string) => this.#base.get(each)?.isHidden === true;
+    const { files, problems } = await applyChanges(toChanges(step, ''), { ...this.#parts, base, isHidden });
     if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
     const text = files.get(path);
     if (text === undefined) return undefined;
@@ -118,11 +119,6 @@ export class WorkingCopy {
     this.#draft = draft;
     return undefined;
   }
-}
-
-interface WorkingCopyParts extends WorkbenchParts {
-  /** Files that commands must not see. */
-  readonly hidden?: readonly string[];
 }
 
 interface WorkingCopyContent {

@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
-import { hasCode } from '#protocols/errors.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { parseRepositoryName, withHostOf, withoutHost } from '#protocols/repositories/repository-name.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
@@ -22,8 +23,10 @@ export type GitCredentialProvider = (repository: string, signal: AbortSignal) =>
 
 /** Gives a private repository its private submodules. */
 export interface PrivateAccess {
-  readonly forge: Pick<Forge, 'isPrivate'>;
+  readonly forge: Pick<Forge, 'isPrivate' | 'permission'>;
   readonly credentials: GitCredentialProvider;
+  /** The credentials are those of the person who asks for the work, so a fetch itself shows what they may read. */
+  readonly isPersonal?: true;
 }
 
 export interface ForgeOriginOptions {
@@ -36,6 +39,8 @@ export interface ForgeOriginOptions {
   readonly credentials?: GitCredentialProvider;
   /** Default: only public submodules are fetched. */
   readonly privateAccess?: PrivateAccess;
+  /** Login of the person who approved the work. */
+  readonly approver?: string;
 }
 
 /** Without a server that supports partial clones, the history would come with all its files. */
@@ -46,7 +51,7 @@ export class ForgeOrigin implements Origin {
   readonly lfsFix = 'Upload the content to the forge with `git lfs push --all`.';
   readonly #options: ForgeOriginOptions;
   readonly #url: string;
-  #approved: Promise<readonly (string | undefined)[]> | undefined;
+  #listed: Promise<readonly (string | undefined)[]> | undefined;
 
   constructor(options: ForgeOriginOptions) {
     this.#options = options;
@@ -110,14 +115,28 @@ export class ForgeOrigin implements Origin {
     const { owner } = parseRepositoryName(repository);
     if (parseRepositoryName(submodule).owner.toLowerCase() !== owner.toLowerCase())
       return `Private submodules are fetched only if they belong to ${owner}.`;
-    this.#approved ??= this.#withClone(signal, async ({ fetch, run }) => {
+    this.#listed ??= this.#withClone(signal, async ({ fetch, run }) => {
       await fetch(['HEAD:refs/default'], '--filter=blob:none', '--depth=1');
       if ((await run(['ls-tree', 'refs/default', '--', '.gitmodules'])) === '') return [];
       const urls = parseSubmoduleUrls(await run(readGitmodulesArgs('refs/default')));
       return [...urls.values()].map((url) => this.#resolve(url));
     });
-    if ((await this.#approved).includes(submodule)) return undefined;
-    return 'To allow a private submodule, add it to .gitmodules on the default branch.';
+    if (!(await this.#listed).includes(submodule))
+      return 'To allow a private submodule, add it to .gitmodules on the default branch.';
+    return privateAccess?.isPersonal ? undefined : this.#denyApprover(submodule, signal);
+  }
+
+  /** Whoever can push to the default branch can also edit `.gitmodules` there. */
+  async #denyApprover(submodule: string, signal: AbortSignal): Promise<string | undefined> {
+    const { approver: login, privateAccess } = this.#options;
+    if (login === undefined)
+      return 'A private submodule is fetched only for work that a person approved on the forge. Approve it in a comment.';
+    const permission = await ignoreError(
+      Promise.resolve(privateAccess?.forge.permission({ repository: submodule, login }, signal)),
+      (error) => !signal.aborted && error instanceof MeshError && !isUnavailable(error),
+    );
+    if (permission !== undefined && permission !== 'none') return undefined;
+    return `The forge does not confirm that ${login} may read it. Ask somebody who may to approve the work.`;
   }
 
   /** Returns the repository that a relative, HTTP or SSH URL names; undefined if it is not on the forge. */

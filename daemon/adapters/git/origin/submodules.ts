@@ -3,9 +3,12 @@ import { join, posix } from 'node:path';
 import * as z from 'zod';
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Exclusions } from '#roles/ports/code/workspace.ts';
 import type { Git } from '../git.ts';
+import { toFileTree } from '../reader/blobs.ts';
 import { splitSafePath } from '../safe-path.ts';
 import { listCommitFiles } from '../shallow-clone.ts';
+import { readKeyFiles } from './key-files.ts';
 import { findLfsFiles, type LfsStore } from './lfs.ts';
 import type { Origin, Submodule } from './origin.ts';
 
@@ -16,6 +19,10 @@ export const SubmodulesSchema = z.object({
   folders: z.array(z.string()),
   /** Name what was skipped. */
   notes: z.array(z.string()),
+  /** Paths of the excluded files that were removed. */
+  hidden: z.array(z.string()),
+  /** The path and the text of each file with keys. */
+  keyFiles: z.array(z.tuple([z.string(), z.string()])),
 });
 export type Submodules = z.infer<typeof SubmodulesSchema>;
 
@@ -30,7 +37,7 @@ export interface SubmodulesPlan {
   /** Its content is replaced. */
   readonly dir: string;
   readonly lfs: LfsStore;
-  isExcluded(path: string): boolean;
+  readonly exclusions: Exclusions | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -48,6 +55,7 @@ export async function checkOutSubmodules(root: Superproject, plan: SubmodulesPla
   const queue = await listSubmodules(root, '');
   const files = join(plan.dir, 'files');
   const [commits, notes]: [string[], string[]] = [[], []];
+  const contents: Pick<Submodules, 'hidden' | 'keyFiles'>[] = [];
   await rm(plan.dir, { recursive: true, force: true });
   for (const [index, pending] of queue.entries()) {
     const { path, submodule } = pending;
@@ -65,16 +73,23 @@ export async function checkOutSubmodules(root: Superproject, plan: SubmodulesPla
     else {
       commits.push(`${path} ${submodule.sha}`);
       notes.push(...result.notes);
+      contents.push(result);
       queue.push(...result.nested);
     }
   }
-  return { id: commits.join(' '), folders: commits.length === 0 ? [] : [files], notes };
+  return {
+    id: commits.join(' '),
+    folders: commits.length === 0 ? [] : [files],
+    notes,
+    hidden: contents.flatMap(({ hidden }) => hidden),
+    keyFiles: contents.flatMap(({ keyFiles }) => keyFiles),
+  };
 }
 
 async function checkOutSubmodule(
   { submodule, path, parent }: Pending,
   { root, files, gitDir }: { readonly root: Git; readonly files: string; readonly gitDir: string },
-  { lfs, isExcluded, signal }: SubmodulesPlan,
+  { lfs, exclusions, signal }: SubmodulesPlan,
 ) {
   const workTree = join(files, ...splitSafePath(path));
   await mkdir(workTree, { recursive: true });
@@ -83,15 +98,17 @@ async function checkOutSubmodule(
   if ('skipped' in origin) return origin;
   const { sha } = submodule;
   const all = await listCommitFiles(sha, git);
-  const excluded = new Set(all.filter((file) => isExcluded(`${path}/${file.path}`)));
-  for (const file of excluded) await rm(join(workTree, file.path), { force: true });
-  const visible = all.filter((file) => !excluded.has(file));
+  const tree = toFileTree(git, all, `${path}/`);
+  const hidden = new Set(await exclusions?.selectHidden(tree));
+  for (const each of hidden) await rm(join(files, each), { force: true });
+  const visible = all.filter((file) => !hidden.has(`${path}/${file.path}`));
   const pointers = (await findLfsFiles(git, visible, signal)).map((file) => ({
     ...file,
     path: `${path}/${file.path}`,
   }));
   const { notes } = await lfs.writeFiles(pointers, origin, files, signal);
-  return { notes, nested: await listSubmodules({ git, sha, origin }, path) };
+  const keyFiles = await readKeyFiles(tree, hidden);
+  return { notes, hidden: [...hidden], keyFiles, nested: await listSubmodules({ git, sha, origin }, path) };
 }
 
 /** Rethrows an error that is not a property of the submodule. */

@@ -2,6 +2,7 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
+import type { Exclusions } from '#roles/ports/code/workspace.ts';
 import type { Snapshot } from '../snapshots.ts';
 import { findLfsFiles, LfsStore } from './lfs.ts';
 import { markUnchanged, writeMinimalGit } from './minimal-git.ts';
@@ -30,7 +31,7 @@ export interface Overlay {
 export interface SupplementsOptions extends Superproject {
   /** Does not exist in a new workspace. */
   readonly dir: string;
-  isExcluded(path: string): boolean;
+  readonly exclusions: Exclusions | undefined;
 }
 
 const StateSchema = z.object({ submodules: SubmodulesSchema, tag: z.string() });
@@ -61,12 +62,12 @@ export class Supplements {
 
   /** Asks the origin once per workspace. */
   async #loadState(signal: AbortSignal): Promise<z.infer<typeof StateSchema>> {
-    const { dir, origin, sha, isExcluded } = this.#options;
+    const { dir, origin, sha, exclusions } = this.#options;
     const file = join(dir, 'state.json');
     const known = StateSchema.safeParse(parseJson(await readFile(file, 'utf8').catch(() => ''))).data;
     if (known !== undefined) return known;
     await mkdir(dir, { recursive: true, mode: 0o700 });
-    const plan = { dir: join(dir, 'submodules'), lfs: this.#lfs, isExcluded, signal };
+    const plan = { dir: join(dir, 'submodules'), lfs: this.#lfs, exclusions, signal };
     const submodules = await checkOutSubmodules(this.#options, plan);
     const state = { submodules, tag: await findVersionTag(origin, sha, signal) };
     await writeFile(file, JSON.stringify(state));

@@ -1,5 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import { MeshError } from '#protocols/errors.ts';
+import { decodeText } from '#protocols/settings/text.ts';
+import type { FileTree } from '#roles/ports/code/workspace.ts';
 import type { Git } from '../git.ts';
 import { listCommitFiles, type TreeFile } from '../shallow-clone.ts';
 import type { LocalCommit } from './git-directories.ts';
@@ -36,6 +38,17 @@ export async function readTextFiles(
     if (text !== undefined) texts.set(path, text);
   }
   return texts;
+}
+
+/** Presents the files of a commit to a rule that reads some of them. @param prefix of their paths, with a final slash */
+export function toFileTree(git: Git, files: readonly TreeFile[], prefix = ''): FileTree {
+  const byPath = new Map(files.map((file) => [prefix + file.path, { ...file, path: prefix + file.path }]));
+  const read = async (paths: readonly string[]) => {
+    const wanted = paths.flatMap((path) => byPath.get(path) ?? []).filter(({ bytes }) => bytes <= MAX_FILE_BYTES);
+    const blobs = wanted.length === 0 ? [] : await readBlobs(git, wanted);
+    return new Map([...blobs].map(([path, blob]) => [path, decodeText(blob)]));
+  };
+  return { paths: [...byPath.keys()], read };
 }
 
 function decodeUtf8(blob: Buffer): string | undefined {

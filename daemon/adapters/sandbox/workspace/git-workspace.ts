@@ -2,17 +2,18 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import { hasCode } from '#protocols/errors.ts';
+import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { GrepQuery, GrepResult } from '#roles/ports/code/git-reader.ts';
 import type { AddedPackages, BaseFile, SandboxCommand, SandboxResult, Workspace } from '#roles/ports/code/workspace.ts';
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { computeChanges } from '../../git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
-import type { Git } from '../../git/git.ts';
 import { selectLfsPaths } from '../../git/origin/lfs.ts';
 import { grepCommit } from '../../git/reader/grep.ts';
 import { listCommitFiles } from '../../git/shallow-clone.ts';
 import { Snapshots } from '../../git/snapshots.ts';
 import type { WorkspaceBounds } from '../../git/workspace-bounds.ts';
+import { maskResult } from './mask-result.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
 import type { Sandbox } from './sandbox.ts';
 import { explainResult, type Unsupported } from './sandbox-notes.ts';
@@ -29,7 +30,6 @@ export interface GitWorkspaceOptions {
 }
 
 export interface GitWorkspaceParts extends Omit<WorkspaceStatesParts, 'snapshots'> {
-  readonly git: Git;
   readonly installer: Installer;
   readonly sandbox: Sandbox;
 }
@@ -63,7 +63,12 @@ export class GitWorkspace implements Workspace {
   async baseFiles(): Promise<readonly BaseFile[]> {
     const { git } = this.#parts;
     const files = await listCommitFiles(this.baseSha, git);
-    return files.map((file) => ({ ...file, read: () => git.run(['cat-file', 'blob', file.hash]) }));
+    const hidden = await this.#states.listHidden();
+    return files.map((file) => ({
+      ...file,
+      isHidden: hidden.has(file.path),
+      read: () => git.run(['cat-file', 'blob', file.hash]),
+    }));
   }
 
   write(path: string, text: string): Promise<void> {
@@ -85,7 +90,10 @@ export class GitWorkspace implements Workspace {
       const result = await this.#keepCommittable(
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
-      return explainResult({ ...result, ...missing }, this.#parts.sandbox.image, this.#options.unsupported);
+      const hidden = [...(await this.#states.listHidden()), ...state.submodules.hidden];
+      const whole = { ...result, ...missing, ...(hidden.length > 0 && { hidden }) };
+      const masked = await maskResult(whole, await this.#states.loadKeyMask(state), state.working);
+      return explainResult(masked, this.#parts.sandbox.image, this.#options.unsupported);
     });
     return { exitCode: null, timedOut: false, output: '', ...outcome };
   }
@@ -127,14 +135,15 @@ export class GitWorkspace implements Workspace {
       const result = await this.#parts.installer.renew(state);
       const { fileBytes } = this.#options.bounds;
       const large = result.lockFiles.find(({ text }) => Buffer.byteLength(text) > fileBytes);
-      if (large !== undefined)
-        return {
-          ...result,
-          lockFiles: [],
-          problem: `${large.path} cannot be updated: it exceeds the limit of ${fileBytes} bytes.`,
-        };
+      const hidden = await this.#states.listHidden();
+      const excluded = result.lockFiles.find(({ path }) => hidden.has(path));
+      const problem =
+        (excluded && `${excluded.path} cannot be updated: \`reviews.paths\` excludes it. ${ALLOW_IN_TESTS_FIX}`) ??
+        (large && `${large.path} cannot be updated: it exceeds the limit of ${fileBytes} bytes.`);
+      if (problem !== undefined) return { ...result, lockFiles: [], problem };
       for (const { path, text } of result.lockFiles) await this.write(path, text);
-      return result;
+      const mask = await this.#states.loadKeyMask(state);
+      return result.problem === undefined ? result : { ...result, problem: mask(result.problem) };
     });
     return 'unavailable' in outcome ? { lockFiles: [], added: [], problem: outcome.unavailable } : outcome;
   }

@@ -48,7 +48,7 @@ export interface WorkspacesParts {
 
 const DEFAULT_REF = 'refs/default';
 const VISIBILITY_TIMEOUT_MS = 30_000;
-const StateSchema = z.object({ repository: z.string(), base: z.string(), baseSha: z.string() });
+const StateSchema = z.object({ terms: z.string(), baseSha: z.string() });
 
 /**
  * Keeps shallow clones in one directory: `<digest of the key>/{tree,git,installed,supplements,state.json}`. A repository's files
@@ -76,8 +76,7 @@ export class GitWorkspaces implements Workspaces {
     // A task that waits longer than a day clones again, as it would on another node.
     await utimes(dir, new Date(), new Date());
     if (state === undefined) await removeAbandoned(this.#options.dir, /^[0-9a-f]{32}$/);
-    const isSame = state?.repository === spec.repository && state.base === spec.base;
-    const isReusable = isSame && (spec.baseSha ?? state.baseSha) === state.baseSha;
+    const isReusable = state?.terms === formatTerms(spec) && (spec.baseSha ?? state.baseSha) === state.baseSha;
     const baseSha = isReusable ? state.baseSha : await this.#clone({ spec, url, ref, dir, git }, signal);
     const { packages: kinds = 'none', registries = [] } = this.#options;
     const { target, exclusions, image, services = [], focus } = spec;
@@ -90,14 +89,14 @@ export class GitWorkspaces implements Workspaces {
       return selectOfficialImage(sha === undefined ? undefined : await new Snapshots(dir, git).load(sha), focus);
     };
     const sandbox = this.#parts.sandbox.open({ key: dir, services, findImage });
-    const origin = this.#createOrigin(spec.repository, dir);
+    const origin = this.#createOrigin(spec, dir);
     // On the command line, the target may be any revision, such as HEAD~1.
     const isLocal = target !== undefined && origin instanceof CheckoutOrigin;
     const history = isLocal ? await origin.nameHistory(target, signal) : (target?.ref ?? spec.base);
     const installer = new Installer(
       {
         dir: join(dir, 'installed'),
-        scope: JSON.stringify([url, history, exclusions?.patterns ?? []]),
+        scope: JSON.stringify([url, history, exclusions?.id ?? []]),
         kinds,
         registries,
         setup: spec.setup ?? [],
@@ -107,18 +106,17 @@ export class GitWorkspaces implements Workspaces {
       },
       { sandbox, cache: this.#cache },
     );
-    const isExcluded = (path: string) => exclusions?.has(path) === true;
     const supplements = new Supplements({
       dir: join(dir, 'supplements'),
       git,
       sha: baseSha,
       origin,
-      isExcluded,
+      exclusions,
     });
     const unsupported = this.#parts.sandbox.hasImages ? {} : { image, services };
     return new GitWorkspace(
       { dir, baseSha, repository: withoutHost(spec.repository), bounds: this.#bounds, unsupported },
-      { git, installer, sandbox, supplements, isExcluded, findSharedCommit },
+      { git, installer, sandbox, supplements, exclusions, findSharedCommit },
     );
   }
 
@@ -151,7 +149,7 @@ export class GitWorkspaces implements Workspaces {
     return (await forge.isPrivate?.({ repository }, AbortSignal.timeout(VISIBILITY_TIMEOUT_MS))) !== true;
   }
 
-  #createOrigin(repository: string, dir: string): Origin {
+  #createOrigin({ repository, approver }: WorkspaceSpec, dir: string): Origin {
     const { checkout, siteUrlOf } = this.#options;
     const { credentials, privateAccess } = this.#parts;
     const bounds = this.#bounds;
@@ -164,6 +162,7 @@ export class GitWorkspaces implements Workspaces {
       bounds,
       credentials,
       privateAccess,
+      approver,
     });
   }
 
@@ -183,7 +182,7 @@ export class GitWorkspaces implements Workspaces {
     await mkdir(join(dir, 'tree'), { mode: 0o700 });
     const baseSha = await this.#checkOut(request, signal);
     const state = join(dir, 'state.json');
-    await writeFile(`${state}.new`, JSON.stringify({ repository: spec.repository, base: spec.base, baseSha }));
+    await writeFile(`${state}.new`, JSON.stringify({ terms: formatTerms(spec), baseSha }));
     await rename(`${state}.new`, state);
     return baseSha;
   }
@@ -216,6 +215,11 @@ interface CloneRequest {
   readonly ref: string;
   readonly dir: string;
   readonly git: Git;
+}
+
+/** Submodules and the results of `setup` in a directory depend on all of these. */
+function formatTerms({ repository, base, exclusions, approver }: WorkspaceSpec): string {
+  return JSON.stringify([repository, base, exclusions?.id, approver]);
 }
 
 async function readState(dir: string): Promise<z.infer<typeof StateSchema> | undefined> {

@@ -1,4 +1,11 @@
+import type { Exclusions, FileTree } from '#roles/ports/code/workspace.ts';
+import { createKeyMask } from '#roles/text/secrets/mask-keys.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { Git } from '../../git/git.ts';
+import { readKeyFiles } from '../../git/origin/key-files.ts';
 import type { Supplements } from '../../git/origin/supplements.ts';
+import { toFileTree } from '../../git/reader/blobs.ts';
+import { listCommitFiles } from '../../git/shallow-clone.ts';
 import type { Snapshot, Snapshots } from '../../git/snapshots.ts';
 import { isManifest } from './packages/ecosystems.ts';
 import type { WorkspaceState } from './packages/installer.ts';
@@ -6,7 +13,8 @@ import type { WorkspaceState } from './packages/installer.ts';
 export interface WorkspaceStatesParts {
   readonly snapshots: Snapshots;
   readonly supplements: Supplements;
-  isExcluded(path: string): boolean;
+  readonly git: Git;
+  readonly exclusions: Exclusions | undefined;
   /** Returns the commit whose installations may be cached; undefined if it is unavailable. */
   findSharedCommit(signal: AbortSignal): Promise<string | undefined>;
 }
@@ -15,6 +23,9 @@ export interface WorkspaceStatesParts {
 export class WorkspaceStates {
   readonly #baseSha: string;
   readonly #parts: WorkspaceStatesParts;
+  /** By commit. */
+  readonly #hidden = new Map<string, ReadonlySet<string>>();
+  #keyMask: Redact | undefined;
   #commits: { readonly base: Snapshot; readonly shared: Snapshot | undefined } | undefined;
 
   constructor(baseSha: string, parts: WorkspaceStatesParts) {
@@ -22,16 +33,35 @@ export class WorkspaceStates {
     this.#parts = parts;
   }
 
+  /** Returns the paths of a commit that commands do not see. A change cannot add to them or take from them. */
+  async listHidden(sha = this.#baseSha): Promise<ReadonlySet<string>> {
+    const hidden =
+      this.#hidden.get(sha) ?? new Set(await this.#parts.exclusions?.selectHidden(await this.#listTree(sha)));
+    this.#hidden.set(sha, hidden);
+    return hidden;
+  }
+
+  /** Returns a function that masks the values of the key files, which stay in the sandbox because tests may need them. */
+  async loadKeyMask({ submodules }: WorkspaceState): Promise<Redact> {
+    this.#keyMask ??= createKeyMask([
+      ...(await readKeyFiles(await this.#listTree(this.#baseSha), await this.listHidden())),
+      ...submodules.keyFiles,
+    ]);
+    return this.#keyMask;
+  }
+
   async take(signal: AbortSignal): Promise<WorkspaceState> {
-    const { snapshots, supplements, isExcluded } = this.#parts;
+    const { snapshots, supplements } = this.#parts;
     const { submodules, complete } = await supplements.load(signal);
     this.#commits ??= await this.#loadCommits(signal);
     const { base, shared } = this.#commits;
-    const working = await snapshots.take(this.#baseSha);
-    // Excluded manifests are missing from the working tree, so that commands cannot read them.
-    const paths = new Set(working.files.map(({ path }) => path));
-    const manifests = base.files.filter(({ path }) => !paths.has(path) && isExcluded(path));
-    const current = await snapshots.derive(working, this.#listHidden(working), manifests);
+    const [whole, hidden] = [await snapshots.take(this.#baseSha), await this.listHidden()];
+    // The `.git` of a sandbox is built from its snapshot, so it has no hidden file either.
+    const working = await snapshots.derive(
+      whole,
+      whole.files.filter(({ path }) => hidden.has(path)),
+    );
+    const current = await this.#forInstallations(whole, hidden);
     return {
       working: complete(working),
       current: complete(current),
@@ -46,7 +76,7 @@ export class WorkspaceStates {
     const { snapshots, findSharedCommit } = this.#parts;
     const load = async (sha: string) => {
       const snapshot = await snapshots.load(sha);
-      return snapshots.derive(snapshot, this.#listHidden(snapshot), []);
+      return this.#forInstallations(snapshot, await this.listHidden(sha));
     };
     const base = await load(this.#baseSha);
     const sha = await findSharedCommit(signal);
@@ -56,7 +86,12 @@ export class WorkspaceStates {
     return { base, shared: isUsable ? await load(sha) : undefined };
   }
 
-  #listHidden({ files }: Snapshot) {
-    return files.filter(({ path }) => this.#parts.isExcluded(path) && !isManifest(path));
+  async #listTree(sha: string): Promise<FileTree> {
+    return toFileTree(this.#parts.git, await listCommitFiles(sha, this.#parts.git));
+  }
+
+  #forInstallations(snapshot: Snapshot, hidden: ReadonlySet<string>): Promise<Snapshot> {
+    const removed = snapshot.files.filter(({ path }) => hidden.has(path) && !isManifest(path));
+    return this.#parts.snapshots.derive(snapshot, removed);
   }
 }

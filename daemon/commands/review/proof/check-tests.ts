@@ -136,7 +136,7 @@ async function checkFile(
   const notes = [...problems, ...(isUncommitted ? [UNCOMMITTED_NOTE] : [])];
   const suite = selectSuite(checkout.suites, file);
   if (suite === undefined) return { result: 'not-run', reason: NO_TEST_COMMAND, file, notes };
-  const run = createTestRunner(checkout, Number.POSITIVE_INFINITY, await open(file));
+  const run = createTestRunner(Number.POSITIVE_INFINITY, await open(file));
   try {
     const requested = named !== undefined && isTestFile(named) ? named : undefined;
     const check = await checkEnvironment({ path: file, suite }, checkout, { run, requested, onProgress });

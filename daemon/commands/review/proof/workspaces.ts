@@ -23,7 +23,8 @@ export async function prepareWorkspaces(
 ): Promise<WithWorkspaces> {
   const { config, env } = parts;
   const { siteUrl = toSiteUrl(config.github.baseUrl), credentials = async () => undefined } = source;
-  const { checkout, privateAccess } = source;
+  const { checkout } = source;
+  const privateAccess = source.privateAccess && ({ ...source.privateAccess, isPersonal: true } as const);
   if (config.sandbox.enabled === 'off') {
     const fix = 'Set sandbox.enabled to "auto" in the configuration file, or omit --prove.';
     throw new MeshError('sandbox-missing', { problem: 'sandbox.enabled is "off"' }, { fix });

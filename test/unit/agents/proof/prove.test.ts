@@ -445,7 +445,7 @@ suite('developer / proof', () => {
     assert.ok(!JSON.stringify([proof, requests.map(({ messages }) => messages)]).includes(TOKEN));
   });
 
-  test('neither a tool nor a test sees an excluded file', async () => {
+  test('a tool does not read an excluded file', async () => {
     const calls = Object.entries({ run_command: { command: 'ls' }, read_file: { path: 'private/key.js' } }).map(
       ([name, args]) => ({ id: name, name, arguments: JSON.stringify(args) }),
     );
@@ -454,7 +454,6 @@ suite('developer / proof', () => {
     assert.equal(proof.result, 'reproduced');
     assert.match(runs[0]?.command ?? '', /\nls$/);
     assert.match(requests[1]?.messages.at(-1)?.text ?? '', /is excluded/);
-    assert.ok(runs.every(({ files }) => files.has('other.js') && !files.has('private/key.js')));
   });
 
   test('the model’s word runs nothing, and reproduces nothing', async () => {
@@ -547,10 +546,23 @@ suite('developer / proof / environment', () => {
     const installProblem = "setup (make) failed: cp: cannot stat 'private/key.js': No such file or directory";
     const runner = () => ({ output: installProblem, installProblem });
     for (const tests of [createTests('a'), {}]) {
-      const { proof } = await proveWith(runner, { settings: EXCLUDING }, tests);
-      assert.match(proof.reason, /^No test ran.*`setup` command `make` failed.*`reviews.paths` excludes private\/key/);
+      const { proof } = await proveWith(
+        () => ({ ...runner(), hidden: ['private/key.js'] }),
+        { settings: EXCLUDING },
+        tests,
+      );
+      assert.match(
+        proof.reason,
+        /^No test ran.*`setup` command `make` failed.*missing private\/key\.js.*`reviews.allowInTests`/,
+      );
     }
     assert.match((await proveWith(runner)).proof.reason, /directory\. Fix that, or change `setup`/);
+  });
+
+  test('a test that cannot run without excluded files names the setting', async () => {
+    const { proof } = await proveWith(script({ head: { ...BUILD_FAILED, hidden: ['private/key.js'] } }));
+    assert.equal(proof.result, 'not-run');
+    assert.match(proof.reason, /missing 1 file.*`reviews.allowInTests`/);
   });
 
   test('a missing file points to a skipped install script, unless there is a setup', async () => {
