@@ -43,6 +43,12 @@ export const WORK_ERRORS = {
     text: '{what} is only available from {where}',
     fix: 'Run the command on that node. `mindmesh peers` lists the nodes, and --socket selects another node on this machine.',
   },
+  'run-refused': {
+    retryable: false,
+    http: 403,
+    text: 'no coding agent may work on {repository}, because it could read files that `reviews.allowInTests` does not list: {problem}',
+    fix: 'List the excluded files in `reviews.allowInTests`, next to their exclusion, and run `mindmesh dlq retry EVENT`. To keep them from models, use the developer instead of a coding agent.',
+  },
   'run-failed': {
     retryable: false,
     http: 502,

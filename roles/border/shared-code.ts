@@ -1,3 +1,5 @@
+import { ignoreError } from '#lib/ignore-error.ts';
+import { hasCode } from '#protocols/errors.ts';
 import { type EventId, EventIdSchema, generalOfSlot, SlotIdSchema } from '#protocols/ids.ts';
 import { type BorderReply, digestSharedEvent } from '#protocols/orgs/border.ts';
 import { borrowedName, deriveLentTaskId } from '#protocols/orgs/lent-work.ts';
@@ -8,7 +10,10 @@ import { listRecordRefs } from '../replica/tables/record-positions.ts';
 
 export interface SharedCodeParts extends EventHistoryParts {
   readonly policy: Pick<OrgPolicy, 'share'>;
-  /** Returns the URL of a repository and a read-only token; no token if it is public. */
+  /**
+   * Returns the URL of a repository and a read-only token; no token if it is public.
+   * @throws MeshError `run-refused`
+   */
   readonly access: (repository: string) => Promise<{ readonly url: string; readonly token?: string }>;
 }
 
@@ -26,7 +31,10 @@ export async function grantSharedCode(org: string, task: string, parts: SharedCo
       continue;
     if (shared.code !== true || event?.repository === '')
       return refuse('no rule in orgs.yaml shares the code of this task');
-    const code = await parts.access(event?.repository ?? '');
+    const code = await ignoreError(parts.access(event?.repository ?? ''), (error) => hasCode(error, 'run-refused'));
+    // The error names a file, which the other org must not learn.
+    if (code === undefined)
+      return refuse('the repository has excluded files that `reviews.allowInTests` does not list');
     if (code.token === undefined && event?.data.private !== false) {
       return refuse('only a GitHub App can give access to one private repository, and this org has none');
     }

@@ -3,6 +3,7 @@ import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DEVELOPER, hasTrait } from '#protocols/generals.ts';
 import { buildSlotId, type EventId, generalOfSlot, type PeerId, type SlotId } from '#protocols/ids.ts';
+import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import { HOUR_MS } from '#protocols/time.ts';
 import { formatCause, type IncompleteCause } from '#protocols/work/incomplete.ts';
 import { StandbyRunner } from '#roles/background/standby-runner.ts';
@@ -46,6 +47,7 @@ const TURN_MS = 60_000;
 const MAX_REPORT_AGE_MS = HOUR_MS;
 /** Every credential allows records in it. The comment's key is the same in either slot, so it is posted once. */
 const SHARED_SLOT = buildSlotId('commands');
+const RUN_REFUSED = `No coding agent was started, because it could read files that \`reviews.paths\` excludes. ${ALLOW_IN_TESTS_FIX} Then ask whoever runs mindmesh to retry.`;
 /** The failures that people hear of, by error code. */
 const PUBLIC_CAUSES: Readonly<Record<string, IncompleteCause>> = {
   'model-nonsense': 'answer',
@@ -159,6 +161,7 @@ export function formatFailure(event: MeshEvent, code = ''): string {
     : `This ${data.review === undefined ? 'request' : 'review'} could not be answered automatically`;
   const cause = PUBLIC_CAUSES[code];
   const because = cause === undefined ? '' : `, because ${formatCause({ cause })}`;
+  if (code === 'run-refused') return RUN_REFUSED;
   const unproved = `The findings could not be proved${because}. A maintainer can comment \`/mindmesh prove\` to try again.`;
   const undone = isAboutIssue(event)
     ? `This issue could not be implemented automatically${because}. Implement it manually, or ask whoever runs mindmesh to retry.`

@@ -8,8 +8,12 @@ import type { StepResult, TaskContext, Workflow } from '#roles/general/workflow/
 import { tableKey } from '#roles/ports/store/tables.ts';
 import { readRecord } from '#roles/replica/queries/stored-records.ts';
 import { getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { locateEvent } from '../../context/task/tool-context.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
+import { listGrants } from '../controller/repository-grants.ts';
+import { requireNothingHidden } from '../hidden-files.ts';
 import { buildNextRequest } from '../queries/run-request.ts';
+import { parseRepositoryUrl } from '../run-branch.ts';
 
 /** Number of the execution that requested the run; 0 before that. The records hold everything else. */
 type State = number;
@@ -53,11 +57,32 @@ async function request(context: RunContext, work: DelegatedWork, parts: Developm
     const run = await work.request(context);
     if (isWait(run)) return run;
     if (typeof run === 'string') return { end: createNoteAnalysis(run) };
+    await requireReadableRepositories(run, context, parts);
     const at = timestamp(parts.runtime);
     const header = { type: 'run-requested', at, eventId, slot } as const;
     await parts.journal.append({ ...header, attempt: (row?.attempt ?? 0) + 1, ...run });
   }
   return { to: 'conclude', state: attempt };
+}
+
+/** Checks each repository that the run gets a credential for. A partner checks its own, before it shares the code. */
+async function requireReadableRepositories(
+  { repository, branches, task }: RequestedRun,
+  { event, signal }: RunContext,
+  { forge, reviewDefaults, self }: DevelopmentParts,
+): Promise<void> {
+  if (task === undefined) return;
+  const source = { forge, reviewDefaults, signal };
+  const start = task.kind === 'docs' ? task.spec.sourceBranch : task.spec.targetBranch;
+  await requireNothingHidden(
+    { ...source, repository, branch: locateEvent(event).branch },
+    [...branches, start ?? []].flat(),
+  );
+  const platform = listGrants(task).find(({ access }) => access === 'read');
+  if (platform !== undefined && task.kind === 'code')
+    await requireNothingHidden({ ...source, repository: parseRepositoryUrl(platform.url, self.forges) }, [
+      task.spec.docsBranch,
+    ]);
 }
 
 /** @throws MeshError `run-failed` */

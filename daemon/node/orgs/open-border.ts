@@ -1,4 +1,5 @@
 import { loadShareableChange } from '#agents/repository/diff/shareable-change.ts';
+import { requireNothingHidden } from '#agents/runs/hidden-files.ts';
 import { type BorderNode, createBorder } from '../../adapters/mesh/border/border.ts';
 import { loadIdentity } from '../../adapters/mesh/identity.ts';
 import type { Config } from '../config/config.ts';
@@ -8,6 +9,8 @@ import { composeOrgWork, type OrgWork, type OrgWorkParts } from './org-work.ts';
 import { withOverlay } from './overlay.ts';
 
 export type OpenBorder = OrgWork & Pick<BorderNode, 'partners' | 'releaseRemoved'>;
+
+const CODE_CHECK_TIMEOUT_MS = 60_000;
 
 /** Builds this node's border and the cross-org work that uses it. */
 export async function openBorder(
@@ -27,18 +30,17 @@ export async function openBorder(
   meter.gauge('mindmesh_border_connections', () =>
     [...border.connections()].map(([org, value]) => ({ labels: { org }, value })),
   );
+  const settings = () => ({ forge: core.platform.client?.forge, reviewDefaults: core.reviewDefaults.current });
   const work = composeOrgWork(core, {
     ...parts,
     policy,
     credentials,
     border,
-    repository: (name) => grantRepositoryRead(name, core.platform),
-    loadChange: (event, signal) =>
-      loadShareableChange(
-        event,
-        { forge: core.platform.client?.forge, reviewDefaults: core.reviewDefaults.current },
-        signal,
-      ),
+    repository: async (repository) => {
+      await requireNothingHidden({ ...settings(), repository, signal: AbortSignal.timeout(CODE_CHECK_TIMEOUT_MS) }, []);
+      return grantRepositoryRead(repository, core.platform);
+    },
+    loadChange: (event, signal) => loadShareableChange(event, settings(), signal),
   });
   return { ...work, partners: () => border.partners(), releaseRemoved: () => border.releaseRemoved() };
 }

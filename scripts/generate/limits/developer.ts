@@ -12,6 +12,7 @@ import { MAX_REPAIRS } from '../../../agents/develop/routing/repair.ts';
 import { MAX_SUITES } from '../../../agents/repository/testing/suites.ts';
 import { MAX_OUTPUT_CHARS as MAX_TRANSCRIPT_CHARS } from '../../../agents/runs/controller/end-run.ts';
 import { MAX_LOST_JOBS } from '../../../agents/runs/controller/reconcile.ts';
+import { MAX_MARK_READS } from '../../../agents/runs/hidden-files.ts';
 import { MIN_TOKENS_FOR_TOOLS } from '../../../agents/runtime/loop/think.ts';
 import { LFS_BOUNDS } from '../../../daemon/adapters/git/origin/lfs.ts';
 import { MAX_SUBMODULES } from '../../../daemon/adapters/git/origin/submodules.ts';
@@ -85,6 +86,11 @@ export const DEVELOPER_LIMITS: Limits = {
   ],
   'Coding agent runs': [
     ['Lost Jobs of a run', count(MAX_LOST_JOBS), 'The run fails.'],
+    [
+      'Excluded source files that are checked for a generated header',
+      count(MAX_MARK_READS),
+      'The run is refused unless `reviews.allowInTests` lists them.',
+    ],
     ['Stored transcript', size(MAX_TRANSCRIPT_CHARS), 'Only the end is kept.'],
   ],
 };

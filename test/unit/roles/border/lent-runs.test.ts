@@ -60,7 +60,7 @@ suite('border / code of a task', () => {
   async function asked(
     by: string,
     name = task,
-    { code = true, isPrivate = false, token = true, isOver = false, isShared = true } = {},
+    { code = true, isPrivate = false, token = true, isOver = false, isShared = true, hasHidden = false } = {},
   ) {
     const { replica, disk } = await startedNode('acme-1');
     const given = { ...event, data: { ...event.data, private: isPrivate } };
@@ -75,6 +75,7 @@ suite('border / code of a task', () => {
         : ({ allowed: false, reason: 'no rule' } as const);
     const access = async (repository: string) => {
       assert.equal(repository, 'acme/app');
+      if (hasHidden) throw new MeshError('run-refused', { repository, problem: 'private/rows.csv' });
       return token ? TOKEN : { url: TOKEN.url };
     };
     return grantSharedCode(by, name, { journal: replica, tables: disk, policy: { share }, access });
@@ -84,6 +85,7 @@ suite('border / code of a task', () => {
     { id: 'of the org that works on the task', got: { type: 'code', ...TOKEN } },
     { id: 'of a public repository without an App', options: { token: false }, got: { type: 'code', url: TOKEN.url } },
     { id: 'of a private one without an App', options: { token: false, isPrivate: true }, why: /only a GitHub App/ },
+    { id: 'with an excluded file', options: { hasHidden: true }, why: /^[^/]*`reviews.allowInTests`[^/]*$/ },
     { id: 'that no rule shares', options: { code: false }, why: /no rule.*code/ },
     { id: 'of an event that is no longer shared', options: { isShared: false }, why: /task is unknown/ },
     { id: 'of a task that has ended', options: { isOver: true }, why: /task is unknown/ },

@@ -72,6 +72,12 @@ test('developer / unbuilt / a failure of the model is named, without its message
   assert.doesNotMatch(String(effects.done[0]?.body), /srv/);
 });
 
+test('developer / unbuilt / a refused run names the setting that allows it', async () => {
+  const { effects, giveUp } = await failedDevelopment('run-refused');
+  await giveUp();
+  assert.match(String(effects.done[0]?.body), /No coding agent was started.*`reviews\.allowInTests`/);
+});
+
 test('developer / unbuilt / why it failed is nobody’s business there', async () => {
   for (const code of ['developer-unequipped', 'workspace-full']) {
     const { effects, giveUp } = await failedDevelopment(code);

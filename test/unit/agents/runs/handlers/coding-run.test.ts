@@ -10,7 +10,7 @@ import { ManifestSchema } from '../../../../../protocols/manifest.ts';
 import type { RunEndedRecord } from '../../../../../protocols/records/run-records.ts';
 import { type LastPr, RunTaskSchema } from '../../../../../protocols/work/run.ts';
 import { MAX_RESUMES } from '../../../../../roles/general/workflow/session.ts';
-import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
+import type { Forge, ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
 import { approvalRecord, sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { cardOf } from '../../../../fakes/cards.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
@@ -223,6 +223,69 @@ suite('general / coding run', () => {
     assert.ok(failed?.type === 'failed');
     assert.equal(failed.code, 'run-failed');
     assert.match(failed.message, /took more than 4Gi/);
+  });
+
+  const EXCLUDING = 'reviews:\n  paths: ["!private/**", "!vendor/**"]\n';
+  const PRIVATE = { '.mindmesh.yaml': EXCLUDING, 'private/rows.csv': '' };
+  const withFiles = (files: Record<string, string>, more: Partial<Forge> = {}): Forge =>
+    Object.assign(new MemoryForge({ files }), more);
+  const listing = (has: (query: { repository: string; ref: string }) => boolean, cut = false): Partial<Forge> => ({
+    paths: async (query) => ({ items: has(query) ? ['private/rows.csv'] : [], cut }),
+  });
+
+  const REFUSED = {
+    'an excluded file': withFiles(PRIVATE),
+    'an excluded file on its branch': withFiles(
+      PRIVATE,
+      listing(({ ref }) => ref === 'feature/task-1-implementation'),
+    ),
+    'an excluded file in the platform repository': withFiles(
+      PRIVATE,
+      listing(({ repository }) => repository === 'acme/platform'),
+    ),
+    'exclusions, and more files than the forge lists': withFiles(
+      PRIVATE,
+      listing(() => false, true),
+    ),
+  };
+  for (const [name, forge] of Object.entries(REFUSED)) {
+    test(`it refuses a run with ${name}`, async () => {
+      const node = await working({ forge });
+      await offered(node);
+      await until('it failed', async () => (await recorded(node, 'failed')).length > 0);
+      const [failed] = await recorded(node, 'failed');
+      assert.ok(failed?.type === 'failed');
+      assert.equal(failed.code, 'run-refused');
+      assert.match(failed.message, /`reviews\.allowInTests`/);
+      assert.deepEqual(await recorded(node, 'run-requested'), []);
+    });
+  }
+
+  test('it requests no run while the exclusions are unknown', async () => {
+    const node = await working({ forge: withFiles({ '.mindmesh.yaml': 'reviews: ["!private' }) });
+    await offered(node);
+    await until('it failed', async () => (await recorded(node, 'failed')).length > 0);
+    assert.deepEqual(await recorded(node, 'run-requested'), []);
+  });
+
+  test('patterns that are allowed word for word need no list of files', async () => {
+    const files = { '.mindmesh.yaml': `${EXCLUDING}  allowInTests: [private/**, vendor/**]\n` };
+    const node = await working({
+      forge: withFiles(
+        files,
+        listing(() => true, true),
+      ),
+    });
+    await offered(node);
+    await until('it waits', () => isWaiting(node));
+  });
+
+  test('key files, vendored files and allowed files refuse no run', async () => {
+    const settings = `${EXCLUDING}  allowInTests: private/*.csv\n`;
+    const files = { ...PRIVATE, '.mindmesh.yaml': settings, '.env': 'KEY=value\n', 'vendor/a.go': '' };
+    const node = await working({ forge: withFiles(files) });
+    await offered(node);
+    await until('it waits', () => isWaiting(node));
   });
 
   test('cancelling the session cancels the run', async () => {
