@@ -33,8 +33,9 @@ export async function runFortnight({
     against && daemonOfRelease(against).then(async (old) => ({ name: against, ...(await replay(acts, old)) })),
   ]);
   const counts = [...Map.groupBy(acts, ({ kind }) => kind)].map(([kind, all]) => [kind, all.length]);
-  const failures = Object.entries({ plain, once }).flatMap(([variant, { flaws }]) =>
-    Object.keys(flaws).flatMap((pull) => (flaws[pull] ? [] : `${variant}: the flaw of ${pull} was not posted`)),
-  );
+  const failures = Object.entries({ plain, once }).flatMap(([variant, { flaws, refusedCalls }]) => [
+    ...Object.keys(flaws).flatMap((pull) => (flaws[pull] ? [] : `${variant}: the flaw of ${pull} was not posted`)),
+    ...(refusedCalls > 0 ? [`${variant}: the allowance for external contributors refused ${refusedCalls} calls`] : []),
+  ]);
   return { case: 'fortnight', seed: SEED, acts: Object.fromEntries(counts), plain, once, release, failures };
 }

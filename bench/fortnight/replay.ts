@@ -13,6 +13,7 @@ import { answerFortnight } from './answers.ts';
 import { buildProse } from './contents.ts';
 import { type Daemon, install } from './install.ts';
 import { type Act, isOnPull } from './plan.ts';
+import { countRefusedCalls } from './refusals.ts';
 import { Team } from './team.ts';
 
 /** What an install has spent and written. */
@@ -20,6 +21,8 @@ export interface Tally extends Omit<Spending, 'cachedTokens'> {
   /** Comments and reviews, which notify people. */
   readonly posts: number;
   readonly edits: number;
+  /** The only budget of a new install is the allowance for external contributors. */
+  readonly refusedCalls: number;
   /** For each pull request with a flaw that was opened or pushed to: whether the flaw was posted. */
   readonly flaws: Readonly<Record<string, boolean>>;
 }
@@ -92,5 +95,6 @@ export async function replay(acts: readonly Act[], daemon: Daemon, files: Files 
     .map(({ model, tokens }) => ({ model, tokens: { ...tokens, cachedTokens: 0, cacheWriteTokens: 0 } }));
   const { calls, inputTokens, inputCostUsd } = sumSpending(uncached);
   const count = (pattern: RegExp) => requests.filter((request) => pattern.test(request)).length;
-  return { calls, inputTokens, inputCostUsd, posts: count(POST), edits: count(EDIT), flaws };
+  const refusedCalls = await countRefusedCalls(client);
+  return { calls, refusedCalls, inputTokens, inputCostUsd, posts: count(POST), edits: count(EDIT), flaws };
 }

@@ -105,7 +105,8 @@ test('bench / soak / every review is posted once, and the samples and heaps are 
 
 test('bench / fortnight / both installs post the planted flaws, and their calls and posts are counted', async () => {
   const { plain, once } = await measure('fortnight', '--events', '5');
-  for (const { calls, inputTokens, inputCostUsd, posts, flaws } of [plain, once]) {
+  for (const { calls, refusedCalls, inputTokens, inputCostUsd, posts, flaws } of [plain, once]) {
+    assert.equal(refusedCalls, 0);
     assert.deepEqual(Object.values(flaws), [true, true]);
     assert.ok(calls >= 4 && inputTokens > 0 && inputCostUsd > 0 && posts >= 2);
   }

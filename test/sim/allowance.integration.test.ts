@@ -91,11 +91,13 @@ test('allowance / an issue waits for the next day, and does not hold up a mainta
   const [waiting, urgent] = [github.openIssue(OUTSIDER, ISSUE), await settle(github.openIssue(OUTSIDER, ISSUE))];
   assert.deepEqual([calls.length, said(waiting), said(urgent)], [before, '', '']);
   await settle(github.comment(urgent, 'ada', 'Please look at this.'));
-  assert.match(said(urgent), /A page\./);
+  const answer = said(urgent);
+  assert.match(answer, /A page\./);
   costs.promptTokens = 1_000;
   await passMidnight();
   await mesh.rest();
   assert.match(said(waiting), /A page\./);
+  assert.equal(said(urgent), answer, 'the overtaken task repeats nothing');
 });
 
 test('allowance / a pending review starts by itself on the next day', async () => {
