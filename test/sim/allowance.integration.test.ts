@@ -5,7 +5,7 @@ import { DAY_MS, HOUR_MS } from '../../protocols/time.ts';
 import { ALLOWANCE } from '../../protocols/work/allowance.ts';
 import { REVIEW_CHECK } from '../../protocols/work/review-state.ts';
 import type { Limit } from '../../roles/models/budget.ts';
-import { filler, flawReview } from '../fakes/flaw-finder.ts';
+import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
 import { choiceOf, FakeProvider, governed, saying } from '../fakes/governed.ts';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
 import { APP, OUTSIDER, PRIVATE_MEMBER } from './month/accounts.ts';
@@ -23,8 +23,8 @@ async function openOffice(outsiders?: Limit) {
   // Each call uses up the default share of one outsider.
   const costs = { promptTokens: 1_000_000, completionTokens: 0, cachedTokens: 0 };
   const provider = new FakeProvider(({ messages }) => {
-    const isOwner = messages.some(({ text }) => text.includes('You are a product owner'));
-    return saying(isOwner ? READY : { ...flawReview(''), labels: [] }, costs);
+    const prompt = messages.map(({ text }) => text).join('\n');
+    return saying(prompt.includes('You are a product owner') ? READY : { ...flawReview(prompt), labels: [] }, costs);
   });
   const runtime = { ...manualRuntime(), wall: () => wallAt(mesh?.now ?? 0) };
   let mesh: OfficeMesh | undefined;
@@ -76,6 +76,16 @@ test('allowance / beyond an outsider’s share no model is called, until a maint
   assert.equal(calls.length, before, 'neither the author nor a bot in the fork gets around it');
   await settle(github.comment(number, 'ada', '/mindmesh review'));
   assert.equal(check(number)?.conclusion, 'success');
+});
+
+test('allowance / a question gets the reason instead of an answer', async () => {
+  const { github, calls, settle } = await openOffice({ tokens: 0 });
+  const number = await settle(github.openPull(OUTSIDER, { branch: 'tax', files: { 'tax.ts': flaw('tax') } }));
+  await settle(github.comment(number, 'ada', '/mindmesh review'));
+  const before = calls.length;
+  await settle(github.reply(github.threadsOf(number)[0] ?? assert.fail('no thread'), OUTSIDER, 'Why is this wrong?'));
+  assert.equal(calls.length, before);
+  assert.match(github.lineComments.at(-1)?.body ?? '', /I cannot answer today, because the daily allowance/);
 });
 
 test('allowance / members and installed Apps do not need it', async () => {

@@ -3,7 +3,7 @@ import { formatCancelledNotice, formatIncompleteNotice } from '../../../agents/c
 import { formatReport } from '../../../agents/proof/mesh/report.ts';
 import { formatLiftedRequest } from '../../../agents/review/dismissals/summary-text.ts';
 import { LIMIT_NOTICES } from '../../../agents/review/handlers/conversation/limits.ts';
-import { formatReply, NO_ANSWER } from '../../../agents/review/handlers/conversation/reply-text.ts';
+import { formatReply, NO_ALLOWANCE, NO_ANSWER } from '../../../agents/review/handlers/conversation/reply-text.ts';
 import { formatProof } from '../../../agents/review/publishing/proof-text.ts';
 import {
   formatLineComment,
@@ -68,6 +68,8 @@ test('posts / reviews', () => {
     'Why a review is missing': [
       ...CAUSES.map((cause) => formatIncompleteNotice({ state: 'not-done', cause }, redact)),
       formatIncompleteNotice({ state: 'not-done', cause: 'model', retryAt: 1 }, redact),
+      formatIncompleteNotice({ state: 'not-done', cause: 'allowance' }, redact),
+      formatIncompleteNotice({ state: 'not-done', cause: 'allowance', retryAt: 1 }, redact),
       formatCancelledNotice('ada', redact),
     ],
     'A request for changes is lifted': [
@@ -87,7 +89,7 @@ test('posts / conversations', () => {
     'An objection names no finding': formatReply('You are right.', { remark: 'unknown' }, redact),
     'A lesson is saved': formatReply('Understood.', { lesson: lesson as never }, redact),
     'A lesson is not saved': (['unquoted', 'full'] as const).map((each) => formatReply('', { lesson: each }, redact)),
-    'No answer': [NO_ANSWER, ...Object.values(LIMIT_NOTICES)],
+    'No answer': [NO_ANSWER, NO_ALLOWANCE, ...Object.values(LIMIT_NOTICES)],
   });
 });
 
