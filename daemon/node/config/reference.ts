@@ -75,7 +75,7 @@ const SYNTAX = `## Syntax
 - Booleans are \`on\`, \`yes\`, \`true\`, \`off\`, \`no\` or \`false\`.
 - Other numbers may be quoted, but must not contain a comma: \`1000\`, \`0.15\`.
 - Instead of a list, you can write a single value, or several names in one string: \`acme/api, acme/web\`.
-- A key without a value gets its default, which for a budget is no restriction.
+- A key without a value gets its default, which for most budgets is no restriction.
   \`mindmesh config validate\` and \`mindmesh doctor\` warn of it. For an address to listen on, a route's conditions and
   schedule, a condition of \`showValues\`, and a list that restricts, such as \`namespaces\`, \`config validate\` exits
   with 2. The node starts, and \`mindmesh status\` warns.

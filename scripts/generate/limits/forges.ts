@@ -7,6 +7,7 @@ import { DEFAULT_BOUNDS } from '../../../daemon/adapters/git/diffs/git-clones.ts
 import { DEFAULT_DIFF_BOUNDS } from '../../../daemon/adapters/git/diffs/git-diffs.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../daemon/node/config/sections/poll.ts';
 import { MAX_BODY_BYTES } from '../../../daemon/web/http/gateway/model-gateway.ts';
+import { ALLOWANCE } from '../../../protocols/work/allowance.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
 import { MAX_RATE_WAIT_MS } from '../../../roles/models/paid-calls.ts';
 import { characters, count, duration, filesAndSize, type Limits, size } from './limit.ts';
@@ -43,6 +44,11 @@ export const FORGE_LIMITS: Limits = {
     ],
     ['Context window of an unknown model', count(DEFAULT_CONTEXT_TOKENS, 'tokens'), 'A review is split into batches.'],
     ['Wait for `requestsPerMinute`', duration(MAX_RATE_WAIT_MS), 'The next model is asked.'],
+    [
+      'Wait of a task for the allowance of external contributors',
+      duration(ALLOWANCE.maxWaitMs),
+      'The task ends without a model’s answer.',
+    ],
     ['Request to the model gateway', size(MAX_BODY_BYTES), 'The request is rejected.'],
   ],
 };
