@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import type { RunLine } from '../../protocols/api/run.ts';
 import { RunTaskSchema } from '../../protocols/work/run.ts';
 import { testMesh } from '../e2e/mesh.ts';
@@ -26,7 +26,8 @@ async function programsIn(dir: string): Promise<string> {
   return programs;
 }
 
-test('host / runs / without bubblewrap an agent only handles requests made at its own node, with a warning', async (t) => {
+/** Starts a mesh on a machine without bubblewrap, with a repository for its runs. */
+async function startBareMesh(t: TestContext, jobs = {}) {
   const dir = await mkdtemp('/var/tmp/mindmesh-bare-');
   t.after(() => rm(dir, { recursive: true, force: true }));
   await chmod(dir, 0o711);
@@ -37,7 +38,7 @@ test('host / runs / without bubblewrap an agent only handles requests made at it
     env: { PATH: `${await programsIn(dir)}:${dirname(process.execPath)}`, KEY_OF_TEST: SECRET },
     overrides: {
       model: { baseUrl: 'http://127.0.0.1:9', apiKey: { env: 'KEY_OF_TEST' }, name: 'opus' },
-      jobs: { agent: 'test-agent' },
+      jobs: { agent: 'test-agent', ...jobs },
     },
   });
   t.after(end);
@@ -54,7 +55,19 @@ test('host / runs / without bubblewrap an agent only handles requests made at it
     };
     return { ...(await waitFor(`the run of ${node}`, find, LONG_MS)), branch };
   };
+  return { mesh, bare, ended };
+}
 
+test('host / runs / without bubblewrap no agent starts by default', async (t) => {
+  const { bare, ended } = await startBareMesh(t);
+  const run = await ended('orchestrator');
+  assert.equal(run.phase, 'Failed');
+  assert.match(run.message ?? '', /apt-get install bubblewrap/);
+  assert.equal(execFileSync('git', ['-C', bare, 'branch', '--list', run.branch], { encoding: 'utf8' }), '');
+});
+
+test('host / runs / with jobs.host: node and no bubblewrap, an agent handles only requests made at its own node', async (t) => {
+  const { mesh, bare, ended } = await startBareMesh(t, { host: 'node' });
   const own = await ended('orchestrator');
   assert.equal(own.phase, 'Succeeded', `${own.message}`);
   assert.match(String(own.message), /without a sandbox.*apt-get install bubblewrap/);

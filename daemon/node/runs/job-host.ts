@@ -67,8 +67,12 @@ const NO_MODEL = 'no model is configured on this orchestrator: set model.apiKey 
 
 function findHostProblem({ jobs }: Config, kube: Kube | undefined): string | undefined {
   if (jobs.host === 'off') return 'jobs.host is set to "off"';
-  if (kube !== undefined || process.platform === 'linux') return undefined;
-  return 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux: set jobs.host';
+  if (kube !== undefined) return undefined;
+  if (process.platform !== 'linux')
+    return 'no Kubernetes cluster is configured, and agents can run as local processes only on Linux: set jobs.host';
+  // Without a sandbox, an agent could read the node's keys, so only an explicit choice allows that.
+  if (jobs.host === 'node' || isInstalled('bwrap')) return undefined;
+  return 'this machine has no sandbox: run `apt-get install bubblewrap`, and restart the node';
 }
 
 function isInstalled(program: string): boolean {

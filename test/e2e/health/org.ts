@@ -36,7 +36,6 @@ export async function startOrg(options: OrgOptions) {
       model: { baseUrl: `${model.url}/v1`, apiKey: { file: keys.model } },
       github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { file: keys.app } }, throttle: false },
       effects: { comments: 'on' },
-      // Else a machine without bubblewrap has a concern.
       jobs: { host: 'off' },
       ...options.overrides,
     },

@@ -14,7 +14,7 @@ const schema = z
       .enum(['auto', 'kubernetes', 'node', 'off'])
       .default('auto')
       .describe(
-        'Where coding agents run. kubernetes: in Jobs. A node outside Kubernetes uses the cluster that kubectl is configured for. node: in processes of this node, sandboxed by bubblewrap. Without bubblewrap, the node runs only the tasks that you give it with `mindmesh task`. auto: in Jobs if this node is a Pod with a service account, otherwise in processes. off: this node starts no coding agents.',
+        'Where coding agents run. kubernetes: in Jobs. A node outside Kubernetes uses the cluster that kubectl is configured for. node: in processes of this node, sandboxed by bubblewrap. Without bubblewrap, the node runs only the tasks that you give it with `mindmesh task`. auto: in Jobs if this node is a Pod with a service account, otherwise in processes, but only with bubblewrap. off: this node starts no coding agents.',
       ),
     agent: z
       .string()
