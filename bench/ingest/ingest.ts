@@ -58,8 +58,12 @@ async function runVariant(variant: Variant, options: IngestOptions): Promise<Var
   try {
     const ours = await startOurs(variant);
     targets.push(ours);
-    if (options.against !== undefined) targets.push(await startOurs(variant, options.against));
-    for (const peer of PEERS) targets.push(await startPeer(peer));
+    const { against } = options;
+    if (against !== undefined)
+      targets.push(await startOurs(variant, { name: `mindmesh ${against}`, release: against }));
+    // With more targets, a pause would last long enough for the two nodes to lose their connection.
+    if (variant === 'peer') targets.push(await startOurs(variant, { name: 'ack: disk', ack: 'disk' }));
+    else for (const peer of PEERS) targets.push(await startPeer(peer));
     const connections: Record<string, Level> = {};
     for (const count of options.connections) {
       connections[count] = await runLevel(count, { variant, options, targets, generator, ledger });

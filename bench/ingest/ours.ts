@@ -7,6 +7,7 @@ import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { STORE_DIR } from '../../daemon/node/core.ts';
+import type { AckMode } from '../../protocols/settings/ack.ts';
 import { catchUpProjections } from '../../roles/replica/log/rebuild.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
@@ -26,18 +27,24 @@ const CATCH_UP_MS = 120_000;
 /**
  * - `plain`: one aggregator, unchanged
  * - `slow-sync`: the same on a slow disk
+ * - `peer`: with an orchestrator that copies the events, compared with the same two nodes under `ack: disk`
  * - `mesh`: with an orchestrator and three nodes of generals, which process the events during the measurement
  */
-export const VARIANTS = ['plain', 'slow-sync', 'mesh'] as const;
+export const VARIANTS = ['plain', 'slow-sync', 'peer', 'mesh'] as const;
 export type Variant = (typeof VARIANTS)[number];
 
-/**
- * Starts the real daemon as `mindmesh run`, with its data on the disk of the temporary directory.
- * @param release default: the files of this checkout
- */
-export async function startOurs(variant: Variant, release?: Release): Promise<Target> {
+/** What sets a daemon apart from `ours`, which is this checkout with its defaults. */
+interface Rival {
+  readonly name: string;
+  readonly release?: Release;
+  readonly ack?: AckMode;
+}
+
+/** Starts the real daemon as `mindmesh run`, with its data on the disk of the temporary directory. */
+export async function startOurs(variant: Variant, { name, release, ack }: Rival = { name: 'ours' }): Promise<Target> {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-bench-'));
-  const nodes = variant === 'mesh' ? DEV_NODES : DEV_NODES.filter(({ name }) => name === AGGREGATOR);
+  const names = variant === 'peer' ? [AGGREGATOR, ORCHESTRATOR] : [AGGREGATOR];
+  const nodes = DEV_NODES.filter((node) => variant === 'mesh' || names.includes(node.name));
   const mesh = await DevMesh.prepare({
     dir,
     nodes,
@@ -49,13 +56,16 @@ export async function startOurs(variant: Variant, release?: Release): Promise<Ta
       ...(variant === 'slow-sync' && (await buildSlowSync(dir, SLOW_SYNC_MS))),
     },
     // All requests come from one sender, so its limit is raised; it is still counted.
-    overrides: { ingest: { rate: { perSource: 1_000_000, burst: 1_000_000 } }, log: { level: 'warn' } },
+    overrides: {
+      ingest: { ...(ack && { ack }), rate: { perSource: 1_000_000, burst: 1_000_000 } },
+      log: { level: 'warn' },
+    },
   });
   mesh.startAll();
   await mesh.waitUntilReady();
   const allPids = Object.values(mesh.pids);
   return {
-    name: release === undefined ? 'ours' : `mindmesh ${release}`,
+    name,
     url: `${mesh.url(AGGREGATOR)}/webhook/github`,
     secret: mesh.secret,
     pids: [mesh.pids[AGGREGATOR] ?? 0],

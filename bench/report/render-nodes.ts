@@ -24,6 +24,9 @@ export function ingestSection({ variants, ours }: IngestSummary): Section {
   return {
     manual: paragraphs(
       `webhooks of 6–24 kB, verified, normalised and synced before the answer. Probot and fastify store nothing. \`queue\` is what people build to keep them: fastify and a BullMQ job, with a Redis that syncs before it answers. After \`kill -9\`, ${missing} of ${number(acknowledged)} acknowledged events were missing.`,
+      variants.peer === undefined
+        ? ''
+        : 'With a second node on the same machine, mindmesh [waits for its disk](delivery.md#what-2xx-means). `ack: disk` is the same pair without that wait.',
       table(
         head,
         rows.filter((row) => !isBaseline(row)),
@@ -40,7 +43,7 @@ export function ingestSection({ variants, ours }: IngestSummary): Section {
 function rowsOf(variant: string, connections: string, { ours, peers, ratios }: Level): string[][] {
   return [['mindmesh', ours] as const, ...Object.entries(peers)].map(([name, summary]) => [
     connections,
-    variant === 'plain' ? name : `${name}, ${variant}`,
+    variant === 'plain' ? name : `${name}, ${variant === 'peer' ? 'two nodes' : variant}`,
     number(summary.perSecond),
     ratios[name] === undefined ? '' : number(ratios[name]),
     `${number(summary.p50)} / ${number(summary.p99)}`,

@@ -73,6 +73,13 @@ test('bench / ingest / measures mindmesh and its peers, reads every acknowledged
   assert.equal(report.kept.missing, 0);
 });
 
+test('bench / ingest / with a peer, compares the default with `ack: disk`, and finds every event on both disks', async () => {
+  const { ratios, kept } = await measure('ingest', ...SHORT, '--variants', 'peer');
+  assert.deepEqual(Object.keys(ratios), ['ack: disk']);
+  assert.ok(kept.acknowledged > 0);
+  assert.deepEqual([kept.missing, kept.missingAtOrchestrator], [0, 0]);
+});
+
 test('bench / latency / every event is followed from its acknowledgement to the orchestrator', async () => {
   const report = await measure('latency', '--events', '20');
   assert.equal(report.events, 20);
