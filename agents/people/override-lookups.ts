@@ -13,7 +13,7 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { getLookupPayload } from '#roles/replica/queries/permissions.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 
-const SLOT = buildSlotId('commands');
+export const COMMANDS_SLOT = buildSlotId('commands');
 
 /** Returns the forge's answer for the `/mindmesh override` of a comment; undefined if none is recorded. */
 export function getOverrideLookup(eventId: EventId, tables: Pick<Tables, 'get'>): OverrideLookup | undefined {
@@ -31,7 +31,7 @@ export function buildRefusalRecord(
   at: number,
 ): NewRecord<ActionRecord> {
   const action = { actionId: deriveRefusalId(eventId), actionType: OVERRIDE_REFUSED.type, payload: { refusals } };
-  const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor };
+  const source = { eventId, slot: COMMANDS_SLOT, conversationId: subject, agentType: COMMANDS_SLOT, actor };
   return { type: 'action', at, ...source, ...action };
 }
 
@@ -45,11 +45,11 @@ export function buildAuditRecord({
   reason,
 }: NewRecord<OverrideRecord>): NewRecord<ActionRecord> {
   const actionType = 'remark' in target ? 'finding_overridden' : 'check_overridden';
-  const actionId = `act-${computeDigest([eventId, SLOT, actionType, ...Object.values(target)], 20)}`;
-  const source = { eventId, slot: SLOT, conversationId: subject, agentType: SLOT, actor: by };
+  const actionId = `act-${computeDigest([eventId, COMMANDS_SLOT, actionType, ...Object.values(target)], 20)}`;
+  const source = { eventId, slot: COMMANDS_SLOT, conversationId: subject, agentType: COMMANDS_SLOT, actor: by };
   return { type: 'action', at, ...source, actionId, actionType, payload: { by, reason, ...target } };
 }
 
 function deriveRefusalId(eventId: EventId): string {
-  return `act-${computeDigest([eventId, SLOT, OVERRIDE_REFUSED.type], 20)}`;
+  return `act-${computeDigest([eventId, COMMANDS_SLOT, OVERRIDE_REFUSED.type], 20)}`;
 }

@@ -1,8 +1,10 @@
 import type * as z from 'zod';
-import type { AUDIT_ENDPOINTS, AuditLine, AuditQuery, EffectLine, EffectsQuerySchema } from '#protocols/api/audit.ts';
+import { loadDecisions } from '#agents/people/audit/table.ts';
+import type { AUDIT_ENDPOINTS, AuditQuery, EffectLine, EffectsQuerySchema } from '#protocols/api/audit.ts';
 import type { Handlers } from '#protocols/api/endpoint.ts';
 import type { Page } from '#protocols/api/page.ts';
 import { abbreviatesId, generalOfSlot } from '#protocols/ids.ts';
+import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { DAY_MS, timestamp } from '#protocols/time.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { compareKeys, KEY_SEPARATOR, newestFirst, sortable, type Tables, tableKey } from '#roles/ports/store/tables.ts';
@@ -38,7 +40,7 @@ export function createAuditApi({ runtime, ...parts }: AuditParts): Handlers<type
 }
 
 /**
- * Returns the newest matching actions of agents of the whole org, as far as this node knows, oldest first. The next
+ * Returns the newest matching actions and decisions of the whole org, as far as this node knows, oldest first. The next
  * page has older ones.
  */
 export async function listAuditLines(
@@ -46,14 +48,21 @@ export async function listAuditLines(
   tables: Tables,
   sets?: AuditedSets,
 ): Promise<Page<AuditLine>> {
-  const { since = filter.now - DAY_MS, subject, general } = filter;
-  const ofSets = (sets === undefined || subject !== undefined ? [] : listSetActions(sets, since))
-    .filter((line) => general === undefined || line.general === general)
+  const { since = filter.now - DAY_MS, general } = filter;
+  const subject = filter.subject === undefined ? undefined : resolveKnownSubject(filter.subject, tables);
+  const lasting = [...(await loadDecisions(Math.max(0, since), tables)), ...(sets ? listSetActions(sets, since) : [])];
+  // A decision is listed once, although its action or its set may still be stored too.
+  const others = [...new Map(lasting.map((line) => [line.id, line])).values()]
+    .filter(
+      (line) =>
+        (subject === undefined || line.subject === subject) && (general === undefined || line.general === general),
+    )
+    .filter(({ id }) => getRow(tables, 'agent_actions', id) === undefined)
     .map((line) => [tableKey(sortable(line.at), line.id), line] as const);
   const page = await paginate('actions', filter, (before) =>
     mergeNewestFirst(
       iterateNewestActions(filter, before, tables),
-      ofSets.filter(([key]) => before === '' || compareKeys(key, before) < 0),
+      others.filter(([key]) => before === '' || compareKeys(key, before) < 0),
     ),
   );
   return { ...page, items: page.items.toReversed() };

@@ -1,8 +1,9 @@
+import { toApprovalLine, toAuditLine } from '#agents/people/audit/lines.ts';
 import { sumBy } from '#lib/sum.ts';
-import type { AuditCursor, AuditFeed, AuditFeedQuery, AuditLine } from '#protocols/api/audit.ts';
+import type { AuditCursor, AuditFeed, AuditFeedQuery } from '#protocols/api/audit.ts';
 import { toSetHeader } from '#protocols/definitions/signed-set.ts';
-import { generalOfSlot, type LogId, logKey } from '#protocols/ids.ts';
-import type { ActionRecord } from '#protocols/records/agent-records.ts';
+import { type LogId, logKey } from '#protocols/ids.ts';
+import type { AuditLine } from '#protocols/records/audit-line.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import type { Disk } from '#roles/ports/store/disk.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -52,7 +53,8 @@ export async function readAuditFeed(query: AuditFeedQuery, parts: AuditFeedParts
         const decoded = replica.writers.read({ ...log, seq: batch.from + i }, bytes);
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (record.type === 'action' && isWanted(record)) lines.push(toAuditLine(record));
+        const line = toLine(record);
+        if (line !== undefined && isWanted(line)) lines.push(line);
         const ofSet = listSetLines(record, { ...query, since }, parts.sets);
         lines.push(...ofSet.filter((line) => !lines.some(({ id }) => id === line.id)));
       }
@@ -96,14 +98,19 @@ function sumFloors(positions: readonly FeedPosition[]): number {
   return sumBy(positions, ({ floor }) => floor);
 }
 
+function toLine(record: MeshRecord): AuditLine | undefined {
+  if (record.type === 'action') return toAuditLine(record);
+  return record.type === 'approval' ? toApprovalLine(record) : undefined;
+}
+
 function createFilter({ since, subject: subjectName, general }: AuditFeedQuery, tables: Tables) {
   const subject = subjectName === undefined ? undefined : resolveKnownSubject(subjectName, tables);
-  return ({ at, actionId, conversationId, slot }: ActionRecord) =>
-    at >= since &&
-    (subject === undefined || conversationId === subject) &&
-    (general === undefined || generalOfSlot(slot) === general) &&
+  return (line: AuditLine) =>
+    line.at >= since &&
+    (subject === undefined || line.subject === subject) &&
+    (general === undefined || line.general === general) &&
     // A repeated step records its action again; the first one counts.
-    at <= (getRow(tables, 'agent_actions', actionId)?.created_at ?? at);
+    line.at <= (getRow(tables, 'agent_actions', line.id)?.created_at ?? line.at);
 }
 
 function listSetLines(
@@ -117,19 +124,4 @@ function listSetLines(
   return listArrivalActions(toSetHeader(set).id, sets).filter(
     (line) => line.at >= since && (general === undefined || line.general === general),
   );
-}
-
-function toAuditLine(record: ActionRecord): AuditLine {
-  const {
-    actionId: id,
-    at,
-    actionType: action,
-    conversationId: subject,
-    eventId,
-    slot,
-    actor,
-    payload = null,
-  } = record;
-  const general = generalOfSlot(slot);
-  return { id, at, general, action, subject, actor, eventId, slot, payload };
 }

@@ -1,5 +1,5 @@
-import type { AuditLine } from '#protocols/api/audit.ts';
 import { shortenSetId } from '#protocols/display/set-text.ts';
+import type { AuditLine } from '#protocols/records/audit-line.ts';
 import type { AppliedSets, KnownSet } from '#roles/replica/definitions/applied-sets.ts';
 import { compareFiles, toVerb } from './changes.ts';
 

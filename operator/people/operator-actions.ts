@@ -1,7 +1,8 @@
 import * as z from 'zod';
+import { PEOPLE_SLOT } from '#agents/people/audit/lines.ts';
 import { asObject } from '#lib/json.ts';
 import type { OperatorAction } from '#protocols/api/endpoint.ts';
-import { buildSlotId, computeDigest, EventIdSchema } from '#protocols/ids.ts';
+import { computeDigest, EventIdSchema } from '#protocols/ids.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -16,8 +17,6 @@ export interface OperatorActionParts {
   readonly runtime: Pick<Runtime, 'wall' | 'ulid'>;
 }
 
-/** The general and slot under which the audit lists people. */
-const PEOPLE_SLOT = buildSlotId('people');
 /** Number of records per commit. */
 const BATCH_SIZE = 100;
 const EventRefSchema = z.object({ eventId: EventIdSchema, subject: z.string().optional() });

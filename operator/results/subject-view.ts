@@ -1,3 +1,4 @@
+import { type FindingOverride, listFindingOverrides, listOverrides } from '#agents/review/overrides/overrides.ts';
 import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import { truncate } from '#lib/truncate.ts';
 import type { OfflineHolder } from '#protocols/api/offline-holder.ts';
@@ -56,9 +57,10 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const { tables, summaries } = parts;
   const subject = resolveKnownSubject(query.subject, tables);
   const events = await summaries.getAll(await loadSubjectEventIds(subject, tables));
-  // The state of a pull request outlives its events.
+  // The state and the overrides of a pull request outlive its events.
   const review = await loadReviewView(subject, parts);
-  if (events.length === 0 && review === undefined)
+  const lastKnownAt = review?.since ?? listOverrides(subject, tables).at(-1)?.at;
+  if (events.length === 0 && lastKnownAt === undefined)
     throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
   const isShown = ({ isRoutine }: Pick<EventSummary, 'isRoutine'>) => query.all === true || !isRoutine;
@@ -74,11 +76,15 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   const findings = mergeRepeats(events.flatMap((each) => each.findings)).sort(compareFindings);
   const repository = own[0]?.repository;
   const overrides = listHeadOverrides(subject, tables);
+  const expiredOverrides = listFindingOverrides(subject, tables)
+    .filter((override) => !findings.some((finding) => showsOverride(finding, override)))
+    .map(({ eventId: _, ...override }) => override);
   return {
     ...(await loadSubjectLine(subject, events, parts)),
-    ...(review && events.length === 0 && { type: 'pull-request', at: review.since }),
+    ...(lastKnownAt !== undefined && events.length === 0 && { type: 'pull-request', at: lastKnownAt }),
     ...(review && { review }),
     ...(overrides.length > 0 && { overrides }),
+    ...(expiredOverrides.length > 0 && { expiredOverrides }),
     author: events.find(({ author }) => author)?.author,
     links: own.map(listLinks).find((links) => links.length > 0) ?? [],
     findings: repository ? await parts.quotes.attach(repository, findings) : findings,
@@ -93,6 +99,11 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     isUnpriced,
     reviews: listReviews(work).map(({ durationMs: _, ...line }) => withCurrentState(line, review)),
   };
+}
+
+/** An override may name a finding by an alias, so its words identify it too. */
+function showsOverride({ id, dismissal }: SubjectFinding, { remark, by, reason }: FindingOverride): boolean {
+  return id === remark || (dismissal?.how === 'override' && dismissal.by === by && dismissal.reason === reason);
 }
 
 async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: EventSummary, parts: SubjectViewParts) {

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { EpochSchema, EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { AuditLineSchema } from '../records/audit-line.ts';
 import type { Endpoints } from './endpoint.ts';
 import { pageFields } from './page.ts';
 
@@ -12,23 +13,6 @@ const AuditQuerySchema = z.object({
   general: z.string().optional(),
 });
 export type AuditQuery = z.input<typeof AuditQuerySchema>;
-
-/** One action or decision of an agent. */
-const AuditLineSchema = z.object({
-  id: z.string(),
-  at: z.int(),
-  general: z.string(),
-  /** `tool`, `tool-refused`, `planned`, … */
-  action: z.string(),
-  subject: z.string().optional(),
-  /** The person whose action led to this one. */
-  actor: z.string().optional(),
-  eventId: EventIdSchema.optional(),
-  slot: SlotIdSchema.optional(),
-  /** Input and output, without secrets. */
-  payload: z.unknown(),
-});
-export type AuditLine = z.infer<typeof AuditLineSchema>;
 
 /** A reader's position in the feed. Clients return it unchanged. */
 export const AuditCursorSchema = z.object({

@@ -164,6 +164,10 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   review: ReviewViewSchema.optional(),
   /** Oldest first. Absent: none. */
   overrides: z.array(HeadOverrideSchema).optional(),
+  /** Overrides of findings that `findings` no longer has, because their review has expired. Absent: none. */
+  expiredOverrides: z
+    .array(z.object({ remark: z.string(), by: z.string(), reason: z.string(), at: z.int() }))
+    .optional(),
   links: z.array(z.object({ name: z.string(), url: z.string() })),
   /** Unfixed ones first, then reproduced ones, then by severity. */
   findings: z.array(SubjectFindingSchema),

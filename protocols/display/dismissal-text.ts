@@ -37,3 +37,12 @@ export function describeDismissal({ how, by, reason, pull }: Dismissal): string 
 export function describeHeadOverride({ head, by, reason }: Readonly<Record<'head' | 'by' | 'reason', string>>): string {
   return `${head.slice(0, 7)} overridden by ${by}: ${reason}`;
 }
+
+/** `finding 1a2b3c overridden by alice: only tests call it`. */
+export function describeFindingOverride({
+  remark,
+  by,
+  reason,
+}: Readonly<Record<'remark' | 'by' | 'reason', string>>): string {
+  return `finding ${remark} overridden by ${by}: ${reason}`;
+}

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
+import { AuditLineSchema } from './audit-line.ts';
 import { ExposureSchema } from './experiment-records.ts';
 import { RecordVersionSchema } from './version-schema.ts';
 
@@ -56,6 +57,8 @@ export const OutcomesRecordSchema = z.object({
   remarks: z.array(RemarkOutcomesSchema),
   /** Outcomes of the tasks of variants. */
   trials: z.array(ExposureSchema).optional(),
+  /** People's decisions, which the audit keeps as long as outcomes. */
+  decisions: z.array(AuditLineSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 

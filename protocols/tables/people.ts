@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { AuditLineSchema } from '../records/audit-line.ts';
 import { CountedStartSchema } from '../work/triggers.ts';
 import { at, positionFields } from './fields.ts';
 
@@ -7,4 +8,6 @@ export const PEOPLE_ROWS = {
   counted_starts: CountedStartSchema.extend({ ...positionFields, at }),
   /** (`commit`, sha), (`pull` or `label`, repository, number) → time of the newest record that shows it as the mesh's work. */
   mesh_work: z.object({ at }),
+  /** (time, id) → a person's decision, and the time of the newest record that holds it. */
+  people_decisions: z.object({ line: AuditLineSchema, at }),
 } as const;

@@ -1,4 +1,6 @@
+import { appendDecisions } from '#agents/people/audit/retain.ts';
 import { listNarrowedReviews, listReplacedRoutes } from '#agents/review/routing/narrowed-reviews.ts';
+import { listArrivalActions } from '#operator/definitions/audit.ts';
 import { checkDefinitions } from '#operator/definitions/concerns.ts';
 import { createDefinitionsApi } from '#operator/definitions/definitions.ts';
 import { selectUnmatched } from '#operator/definitions/repository-checks.ts';
@@ -6,6 +8,7 @@ import type { NodeFacts } from '#operator/definitions/rollout.ts';
 import type { RoutesInForce } from '#operator/routes/routes-in-force.ts';
 import type { StatusView } from '#protocols/api/operator.ts';
 import type { SubjectView } from '#protocols/api/results.ts';
+import { timestamp } from '#protocols/time.ts';
 import { isRepositoryPaused } from '#roles/policy/definitions/pause.ts';
 import { hasLeft } from '#roles/replica/queries/nodes/current-members.ts';
 import { loadKnownNodes } from '#roles/replica/queries/nodes/known-nodes.ts';
@@ -18,8 +21,8 @@ import { findRights } from '../orgs/org-nodes.ts';
 
 /** Composes the endpoints of `mindmesh apply`. */
 export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce) {
-  const { card, definitions } = parts.core;
-  return createDefinitionsApi({
+  const { card, definitions, replica, runtime } = parts.core;
+  const api = createDefinitionsApi({
     self: card,
     sets: definitions,
     loadNodes: () => loadNodes(parts),
@@ -33,6 +36,14 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
     listNarrowedReviews,
     listReplacedRoutes,
   });
+  const applyDefinitions: typeof api.applyDefinitions = async (request) => {
+    const applied = await api.applyDefinitions(request);
+    // The audit keeps the decision for longer than the mesh keeps a replaced set.
+    if (applied.isNew)
+      await appendDecisions(listArrivalActions(applied.set.id, definitions), timestamp(runtime), replica);
+    return applied;
+  };
+  return { ...api, applyDefinitions };
 }
 
 /** Adds the applied set and its problems. */

@@ -8,7 +8,7 @@ import { toUtcDay, USAGE_BY_CHANGE, USAGE_RECORDED, USAGE_SECTIONS } from '../ta
  * A year and a month, so that the same month of last year can be compared. Longer only if the records themselves are
  * kept longer.
  */
-const USAGE_TTL_MS = 400 * DAY_MS;
+export const USAGE_TTL_MS = 400 * DAY_MS;
 const PAGE_SIZE = 512;
 
 export function computeFirstKeptDay(cutoff: number, now: number): string {

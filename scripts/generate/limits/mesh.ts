@@ -9,6 +9,7 @@ import { CARD_TTL_MS } from '../../../roles/orchestrator/cluster-view.ts';
 import { LAST_CHANCE_MS } from '../../../roles/orchestrator/event-worker.ts';
 import { AGEING_MS } from '../../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../../roles/replica/retention/expire-nodes.ts';
+import { USAGE_TTL_MS } from '../../../roles/replica/retention/expire-usage.ts';
 import { MAX_LINKS } from '../../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../../roles/replica/sync/peer-progress.ts';
@@ -33,6 +34,7 @@ export const MESH_LIMITS: Limits = {
       `${duration(FORMER_TTL_MS)}, or ${duration(REPLACED_TTL_MS)} for a replaced Pod`,
       'The data is deleted.',
     ],
+    ['Model usage, outcomes, and people’s decisions in the audit', duration(USAGE_TTL_MS), 'They are deleted.'],
     ['Review state and overrides of an inactive pull request', duration(REVIEW_TTL_MS), 'They are deleted.'],
   ],
   'Task scheduling': [

@@ -1,4 +1,4 @@
-import type { AuditLine } from '#protocols/api/audit.ts';
+import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { formatTimestamp } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';

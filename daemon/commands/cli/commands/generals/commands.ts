@@ -181,7 +181,7 @@ export const AGENTS_COMMANDS: CommandTable = [
   },
   {
     name: 'audit',
-    summary: 'List the actions and decisions of agents',
+    summary: 'List the actions of agents and the decisions of people',
     about:
       'Shows tool calls, denied tools, plans and test runs across the organisation, newest last, with secrets redacted. -o json includes the full input and output.',
     isList: true,

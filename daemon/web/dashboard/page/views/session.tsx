@@ -1,5 +1,5 @@
 import { truncate } from '#lib/truncate.ts';
-import type { AuditLine } from '#protocols/api/audit.ts';
+import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from '../parts/action-button.tsx';

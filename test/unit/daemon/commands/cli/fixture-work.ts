@@ -1,9 +1,10 @@
-import type { AuditLine, EffectLine } from '../../../../../protocols/api/audit.ts';
+import type { EffectLine } from '../../../../../protocols/api/audit.ts';
 import type { ExplainView } from '../../../../../protocols/api/operator.ts';
 import type { RunLine, RunPreview, RunRequestResult } from '../../../../../protocols/api/run.ts';
 import type { UsageView } from '../../../../../protocols/api/usage.ts';
 import type { DeadLetter, LockLine, ReplayView, TaskLine } from '../../../../../protocols/api/work.ts';
 import { buildEventId, buildSlotId } from '../../../../../protocols/ids.ts';
+import type { AuditLine } from '../../../../../protocols/records/audit-line.ts';
 import { runNamed } from '../../../../fakes/runs.ts';
 import { BUILDERS, EVENT, EXPLAIN, NOW, REVIEWERS, ROUTE_TEST } from './fixture-views.ts';
 

@@ -7,7 +7,12 @@ import type {
   TimelineEntry,
   TimelineTask,
 } from '#protocols/api/results.ts';
-import { describeDismissal, describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
+import {
+  describeDismissal,
+  describeFindingOverride,
+  describeHeadOverride,
+  formatDismissed,
+} from '#protocols/display/dismissal-text.ts';
 import {
   countBySeverity,
   describeProof,
@@ -52,15 +57,15 @@ function renderSubject(view: SubjectView, display: Display): string {
     costUsd,
     isUnpriced = false,
   } = view;
-  const open = formatSeverityCounts(countBySeverity(findings.filter(isUnfixed)));
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
     ['work', state],
     ...(view.isPaused ? [['paused', PAUSED] satisfies [string, string]] : []),
     ...listReviewFacts(view.review, display),
-    ['findings', open === '' ? 'none open' : status === 'merged' ? `${open}, merged unfixed` : open],
+    ['findings', summarizeFindings(view)],
     ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
     ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
+    ...(view.expiredOverrides ?? []).map((each): [string, string] => ['override', describeFindingOverride(each)]),
     ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
     ...(view.reviews ?? []).map((line): [string, string] => [
       'review of',
@@ -75,6 +80,29 @@ function renderSubject(view: SubjectView, display: Display): string {
   ];
   const head = `${display.paint.bold(sanitize(subject))}${title && `: ${sanitize(title)}`}\n${renderFacts(facts, display)}${renderNotes('effects', view.unposted, display)}`;
   return [head, ...blocks.filter((lines) => lines.length > 0).map((lines) => `${lines.join('\n')}\n`)].join('\n');
+}
+
+/** An overridden finding is not fixed, and the findings of an expired review are unknown: neither is "none open". */
+function summarizeFindings({
+  findings,
+  expiredOverrides = [],
+  status,
+  review,
+  reviews = [],
+  timeline,
+  hidden,
+}: SubjectView): string {
+  const open = formatSeverityCounts(countBySeverity(findings.filter(isUnfixed)));
+  const overridden =
+    findings.filter(({ dismissal }) => dismissal?.how === 'override').length +
+    new Set(expiredOverrides.map(({ remark }) => remark)).size;
+  const hasExpired = timeline.length + hidden === 0 || (review?.state === 'reviewed' && reviews.length === 0);
+  const parts = [
+    open !== '' && (status === 'merged' ? `${open}, merged unfixed` : open),
+    overridden > 0 && `${overridden} overridden`,
+    hasExpired && findings.length === 0 && 'the review has expired here: see the pull request',
+  ];
+  return parts.filter(Boolean).join('; ') || 'none open';
 }
 
 /** The tasks of a head may be done while its review still waits for a model. */

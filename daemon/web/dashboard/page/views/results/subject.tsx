@@ -1,5 +1,5 @@
 import type { SubjectView } from '#protocols/api/results.ts';
-import { describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
+import { describeFindingOverride, describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
 import { countBySeverity, countSerious, isUnfixed } from '#protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
@@ -77,6 +77,11 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
       {view.overrides?.map((override) => (
         <p key={`${override.head} ${override.base} ${override.at}`} class="card attention medium">
           <Text>{`Commit ${describeHeadOverride(override)}`}</Text>
+        </p>
+      ))}
+      {view.expiredOverrides?.map((override) => (
+        <p key={`${override.remark} ${override.at}`} class="card attention medium">
+          <Text>{`Earlier ${describeFindingOverride(override)}`}</Text>
         </p>
       ))}
       {(review?.state === 'pending' || review?.state === 'given-up') && <ReviewCard review={review} isOnSubject />}
