@@ -9,7 +9,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCli } from '../../daemon/commands/cli/cli.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
-import { createTokenResolver } from '../../daemon/web/http/auth/auth.ts';
+import { type Authenticate, createTokenResolver } from '../../daemon/web/http/auth/auth.ts';
+import { createTailnetAuth } from '../../daemon/web/http/auth/tailnet-auth.ts';
 import { readCertificate } from '../../daemon/web/http/certificate.ts';
 import { DashboardPort, type DashboardPortOptions } from '../../daemon/web/http/dashboard-port.ts';
 import { operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
@@ -31,7 +32,7 @@ async function folder(t: TestContext): Promise<string> {
   return dir;
 }
 
-async function served(t: TestContext) {
+async function served(t: TestContext, authenticate?: Authenticate) {
   const runtime = manualRuntime();
   const { tokens, signIns } = await openSignIns(await folder(t), runtime);
   const resolveToken = createTokenResolver({ token: new Secret(TOKEN, 'test'), tokens });
@@ -43,7 +44,7 @@ async function served(t: TestContext) {
     page: () => 'http://127.0.0.1:3000',
   };
   const routes = [operatorRoutes(operatorApi(), 'unmasked'), signInRoutes(signIn)];
-  const { url, server, lines } = await serveRoutes(t, { routes, tokens, cookie: COOKIE });
+  const { url, server, lines } = await serveRoutes(t, { routes, tokens, cookie: COOKIE, authenticate });
   const call = async (
     method: string,
     path: string,
@@ -117,6 +118,16 @@ test('http / sign in / nobody makes a link with more rights than his own', async
   const headers = { authorization: `Bearer ${token}` };
   assert.equal((await call('POST', '/v1/session/link', { headers, body: { role: 'admin' } })).status, 403);
   assert.equal((await call('POST', '/v1/session/link', { headers, body: {} })).status, 200);
+});
+
+test('http / sign in / a tailnet login creates no link, which would outlast its role (T8)', async (t) => {
+  const whoIs = async () => ({ login: 'ada', calls: 'node-1' });
+  const tailnet = { byToken: () => undefined, isOnTailnet: () => true, whoIs };
+  const { call } = await served(t, createTailnetAuth({ ada: 'admin' }, tailnet));
+  assert.equal((await call('GET', '/v1/session')).answer.name, 'ada');
+  const { status, answer } = await call('POST', '/v1/session/link', { body: {} });
+  assert.equal(status, 403);
+  assert.match(JSON.stringify(answer), /the tailnet login ada.*Open the dashboard without a link/);
 });
 
 async function portBefore(t: TestContext, options: DashboardPortOptions) {

@@ -3,7 +3,12 @@ import type { TestContext } from 'node:test';
 import { Metrics } from '../../daemon/adapters/runtime/metrics.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
 import type { Routes } from '../../daemon/web/http/app.ts';
-import { type BearerOptions, createBearerAuth, createSocketAuth } from '../../daemon/web/http/auth/auth.ts';
+import {
+  type Authenticate,
+  type BearerOptions,
+  createBearerAuth,
+  createSocketAuth,
+} from '../../daemon/web/http/auth/auth.ts';
 import type { Address } from '../../daemon/web/http/listen.ts';
 import { opsRoutes, type ReadinessCheck } from '../../daemon/web/http/routes/ops.ts';
 import { HttpServer } from '../../daemon/web/http/server.ts';
@@ -18,6 +23,8 @@ export interface ServeOptions {
   readonly openLoopbackReads?: boolean;
   readonly tokens?: BearerOptions['tokens'];
   readonly cookie?: string;
+  /** Default: by token, or by socket. */
+  readonly authenticate?: Authenticate;
   readonly checks?: () => readonly ReadinessCheck[];
   readonly address?: Address;
   readonly redact?: Redact;
@@ -35,14 +42,15 @@ export async function serveRoutes(t: TestContext, options: ServeOptions = {}) {
     {
       routes: [opsRoutes('orchestrator', ops), ...(options.routes ?? [])],
       authenticate:
-        'path' in address
+        options.authenticate ??
+        ('path' in address
           ? createSocketAuth()
           : createBearerAuth({
               token,
               openLoopbackReads: options.openLoopbackReads ?? false,
               ...(options.tokens && { tokens: options.tokens }),
               cookie: options.cookie,
-            }),
+            })),
       log: runtime.log,
       meter,
       redact: options.redact ?? maskSecrets,

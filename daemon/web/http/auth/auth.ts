@@ -52,6 +52,7 @@ const LOOPBACK_CALLER: Caller = {
   role: 'viewer',
   name: 'somebody on this machine',
   proof: 'an address of this machine',
+  isByAddress: true,
 };
 
 /** Returns a function that resolves a token to its caller. */

@@ -10,6 +10,8 @@ export interface Caller {
   readonly proof: string;
   /** Authenticated with a browser token, which any orchestrator of the org may revoke. */
   readonly isBrowser?: true;
+  /** Authenticated by its address, without a token. */
+  readonly isByAddress?: true;
   /** Hash of the named token with which the caller was authenticated. */
   readonly tokenHash?: string;
 }

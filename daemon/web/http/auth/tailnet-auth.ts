@@ -36,7 +36,7 @@ export function createTailnetAuth(people: Readonly<Record<string, TokenRole>>, p
     const host = getHostName(request);
     if (!isOnTailnet(host) && ![calls, calls.split('.')[0]].includes(host)) return undefined;
     const role = Object.hasOwn(people, login) ? people[login] : undefined;
-    return role && { role, name: login, proof: `the tailnet login ${login}` };
+    return role && { role, name: login, proof: `the tailnet login ${login}`, isByAddress: true };
   };
 }
 

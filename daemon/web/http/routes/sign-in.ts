@@ -94,15 +94,22 @@ export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: Si
       const caller = requireCaller(request);
       const { role = requireAccessRole(caller) } = request.body;
       assertRole(caller, role);
-      // The new sign-in would outlast this one.
-      if (caller.isBrowser) {
-        const fix = 'Run `mindmesh ui` on the node, or with a named token.';
-        throw new MeshError('not-allowed', { who: 'a signed-in browser', action: 'create a sign-in link' }, { fix });
-      }
+      assertMayCreateLink(caller);
       const { code, expiresAt } = signIns.createCode({ name: caller.name, role, parent: caller.tokenHash });
       return { url: `${page()}${PAGE_PATH}/#code=${code}`, expiresAt };
     });
   };
+}
+
+/**
+ * A sign-in ends with the token behind its link. Without such a token, it would outlast the access of its creator.
+ * @throws MeshError `not-allowed`
+ */
+function assertMayCreateLink({ isBrowser, isByAddress, proof }: Caller): void {
+  if (!isBrowser && !isByAddress) return;
+  const who = isBrowser ? 'a signed-in browser' : proof;
+  const fix = 'Open the dashboard without a link. For a link, run `mindmesh ui` on the node, or with a named token.';
+  throw new MeshError('not-allowed', { who, action: 'create a sign-in link' }, { fix });
 }
 
 /** Also true behind a TLS-terminating proxy, with or without X-Forwarded-Proto. */
