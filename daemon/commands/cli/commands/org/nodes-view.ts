@@ -14,6 +14,10 @@ const COLUMNS: readonly Column<PeerView>[] = [
 
 const NO_KEYS_HINT = '\nThis node has no keys for its org. Create them on an orchestrator: mindmesh org init ORG\n';
 
+const REQUIRED_NOTE = '\nCredentials are required, so each node has only the roles and generals of its credential.\n';
+const NOT_REQUIRED_NOTE =
+  '\nCredentials are not required, so any node can claim any role: docs/credentials.md#require-credentials\n';
+
 /** Shows which nodes of the org have no matching credential, and how to get one. */
 export const orgNodesRendering: Rendering<readonly PeerView[]> = {
   names: (peers) => peers.map(({ name }) => name),
@@ -25,9 +29,10 @@ export const orgNodesRendering: Rendering<readonly PeerView[]> = {
     const hasKeys = nodes.some(({ credential }) => credential !== undefined);
     const missing = nodes.filter(({ missesRevocations }) => missesRevocations).map(({ name }) => sanitize(name));
     const unenforced = `\nRevocations are not enforced on ${missing.join(', ')}. Run \`mindmesh status\` for the fix.\n`;
+    const requirement = nodes.some(({ credential }) => credential?.required) ? REQUIRED_NOTE : NOT_REQUIRED_NOTE;
     return [
       renderTable(nodes, COLUMNS, display),
-      hasKeys ? lacking.map(renderInviteHint).join('') : NO_KEYS_HINT,
+      hasKeys ? requirement + lacking.map(renderInviteHint).join('') : NO_KEYS_HINT,
       missing.length > 0 ? unenforced : '',
     ].join('');
   },
