@@ -54,8 +54,19 @@ describe('year / an invited mesh', () => {
     await assertConnected(invited, plain);
   });
 
-  test('credentials are required when it has one, and nodes of both versions stay or return', async () => {
+  test('it also waits for a node that has more roles than its invite', async () => {
+    await invited.configure({ ...sections, node: { roles: ['general', 'aggregator'] } });
+    await start(invited, RELEASED);
+    await waitFor('its role', async () => /invited .*role aggregator/.test(await home.text('org', 'nodes')), WAIT_MS);
     await home.invite(plain, '--roles', 'general');
+    await waitFor('the credential', async () => /plain .*valid until/.test(await home.text('org', 'nodes')), WAIT_MS);
+    await home.invite(asleep, '--roles', 'general');
+    assert.match(await home.text('org', 'nodes'), /Credentials are not required/);
+    await assertConnected(invited, plain);
+  });
+
+  test('credentials are required when they match, and nodes of both versions stay or return', async () => {
+    await home.invite(invited, '--roles', 'general,aggregator');
     await waitFor('the requirement', () => isRequired(home), WAIT_MS);
     await start(invited, CURRENT);
     await start(asleep, RELEASED);
