@@ -145,7 +145,7 @@ export const ChartValuesSchema = z
         // The templates check it, with a clearer message than Helm's.
         address: z.union([text, z.number(), z.boolean(), z.null()]).meta({
           description:
-            '`HOST`, `HOST:PORT` or `off`. The default port is 30946, and the next one serves `/enrol`. A NodePort needs both in the cluster’s range, by default 30000 to 32767. Requires `org.issuer` and `settings.ops.org.requireCredentials`.',
+            '`HOST`, `HOST:PORT` or `off`. The default port is 30946, and the next one serves `/enrol`. A NodePort needs both in the cluster’s range, by default 30000 to 32767. Requires `org.issuer`.',
           fallback: '`off`',
         }),
         type: ExposeSchema.shape.type.meta({

@@ -44,7 +44,7 @@ const schema = z
       .default([])
       .describe('Addresses announced to peers instead of those of the interfaces, e.g. behind a load balancer or NAT.'),
     expose: optionalOrOff(hostAndPort(PORTS.exposed)).describe(
-      `Address at which nodes in other networks reach this cluster, as HOST or HOST:PORT (default port: ${PORTS.exposed}), or \`off\`. Set it on the nodes that issue credentials, and forward the address to \`mesh.port\`. The node announces the address in addition to its own, and puts it into invites. On the next higher port it serves only /enrol. Requires \`mesh.secret\` and org.requireCredentials (docs/clusters.md).`,
+      `Address at which nodes in other networks reach this cluster, as HOST or HOST:PORT (default port: ${PORTS.exposed}), or \`off\`. Set it on the nodes that issue credentials, and forward the address to \`mesh.port\`. The node announces the address in addition to its own, and puts it into invites. On the next higher port it serves only /enrol. Requires \`mesh.secret\`, and credentials on all nodes (docs/clusters.md).`,
     ),
     peers: listOf(PeerSchema)
       .default([])
