@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { CheckoutOrigin } from '../../daemon/adapters/git/origin/checkout-origin.ts';
 import { DEFAULT_WORKSPACE_BOUNDS } from '../../daemon/adapters/git/workspace-bounds.ts';
+import { KEY_MASK } from '../../protocols/secrets/replace-secrets.ts';
 import type { WorkspaceSpec } from '../../roles/ports/code/workspace.ts';
 import { BareRepository } from '../support/github-lab/bare-repository.ts';
 import { type BuildWorld, type Files, never, withBuilds } from './build-world.ts';
@@ -77,7 +78,7 @@ test('host / workspace / nothing is cached for a change that brings other submod
 test('host / workspace / an installation sees no excluded file except manifests, also not from an earlier one', () =>
   withBuilds({ ...APP, 'keys.env': 'secret\n', 'requirements.txt': '# manifest\n' }, async (world) => {
     const change = await propose(world, 'change', { 'code.txt': 'change\n' });
-    assert.deepEqual(await look(world, change), ['# manifest main secret / change # manifest', ['Python']]);
+    assert.deepEqual(await look(world, change), [`# manifest main ${KEY_MASK} / change # manifest`, ['Python']]);
     const hidden = ['keys.env', 'requirements.txt'];
     const exclusions = { id: hidden.join(), selectHidden: async () => hidden };
     assert.deepEqual(await look(world, { ...change, exclusions }), ['# manifest main / change', ['Python']]);
