@@ -68,10 +68,12 @@ describe('who may write', () => {
     for (const node of [lab, modest]) await assertPermissions(node.forge, { ...known, ...readers });
   });
 
-  test('a public repository of a hidden organisation is private', async () => {
+  test('a public repository of a hidden organisation is private, and a restricted account may not read it', async () => {
     await alice.request('POST /orgs', { username: 'hidden', visibility: 'limited' });
     await alice.request('POST /orgs/hidden/repos', { name: 'app' });
     assert.equal(await forge.isPrivate?.({ repository: '127.0.0.1/hidden/app' }, SIGNAL), true);
+    await server.addAccount('guest', ['all'], { restricted: true });
+    await assertPermissions(forge, { mallory: 'read', guest: 'none' }, '127.0.0.1/hidden/app');
   });
 
   test('a pull request that a stranger opens by a push has no branch in the repository', async () => {

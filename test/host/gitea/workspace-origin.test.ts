@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { BubblewrapSandbox } from '../../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { GitWorkspaces } from '../../../daemon/adapters/sandbox/workspace/git-workspaces.ts';
-import { toForgeHost, withoutHost } from '../../../protocols/repositories/repository-name.ts';
+import { toForgeHost } from '../../../protocols/repositories/repository-name.ts';
 import type { Forge } from '../../../roles/ports/forge/forge.ts';
 import { Checkout } from '../../support/checkout.ts';
+import { connectNode } from '../../support/forge-lab.ts';
 import { startGitServer } from '../../support/git-server.ts';
 import { startGitea } from '../../support/gitea/server.ts';
 import { LFS_ATTRIBUTES, toLfsObject, toLfsPointer } from '../../support/lfs.ts';
@@ -26,11 +27,9 @@ const bot = await gitea.addAccount('bot');
 for (const username of ['acme', 'other']) await bot.request('POST /orgs', { username });
 const authorization = `Basic ${btoa(`${bot.login}:${bot.token}`)}`;
 
-const FORGE: Pick<Forge, 'isPrivate' | 'permission'> = {
-  permission: async ({ login }) => (({ ada: 'read', bob: 'none' }) as const)[login],
-  isPrivate: async ({ repository }) =>
-    (await bot.request<{ private: boolean }>(`GET /repos/${withoutHost(repository)}`)).private,
-};
+const sections = `github: {baseUrl: "${gitea.url}/no-github"}\ngitea: {url: "${gitea.url}", token: {env: TOKEN}}`;
+const FORGE: Pick<Forge, 'isPrivate' | 'permission'> = (await connectNode(dir, sections, bot.token)).forge;
+for (const login of ['ada', 'bob', 'carol']) await gitea.addAccount(login);
 
 async function publish(checkout: Checkout, repository: string, visibility: 'public' | 'private'): Promise<void> {
   const [owner, name] = repository.split('/');
@@ -83,6 +82,8 @@ test('host / gitea / a private submodule is fetched only for a private repositor
   addSubmodule(app, 'payroll', '../payroll', await publishLibrary('acme/payroll', 'private'));
   await publish(app, 'acme/private-app', 'private');
   await publish(app, 'acme/public-app', 'public');
+  await bot.request('PUT /repos/acme/own/collaborators/ada', { permission: 'read' });
+  await bot.request('PUT /repos/acme/private-app/collaborators/bob', { permission: 'write' });
 
   assert.deepEqual(await run('acme/private-app', 'feature', 'cat */name'), {
     output: 'other/open\nacme/own\n',
@@ -96,7 +97,7 @@ test('host / gitea / a private submodule is fetched only for a private repositor
   assert.equal(output, 'other/open\n');
   assert.match(notes.at(-1) ?? '', /^The submodule own was skipped: .* only for private repositories\.$/);
   assert.equal(
-    (await run('acme/private-app', 'main', 'cat */name', { permission: FORGE.permission })).output,
+    (await run('acme/private-app', 'main', 'cat */name', { permission: FORGE.permission.bind(FORGE) })).output,
     'other/open\n',
     'unknown visibility',
   );
@@ -105,6 +106,24 @@ test('host / gitea / a private submodule is fetched only for a private repositor
     assert.equal(denied.output, 'other/open\n');
     assert.match(denied.notes.at(-1) ?? '', approver ? /does not confirm that \w+ may read it/ : /a person approved/);
   }
+});
+
+test('host / gitea / a submodule that only its private organisation hides is fetched only for those who can see it', async () => {
+  await bot.request('POST /orgs', { username: 'closed', visibility: 'private' });
+  using app = new Checkout();
+  app.commit({ 'README.md': '' });
+  addSubmodule(app, 'lib', '../lib.git', await publishLibrary('closed/lib', 'public'));
+  await publish(app, 'closed/app', 'private');
+  await bot.request('PUT /repos/closed/app/collaborators/bob', { permission: 'write' });
+  await bot.request('PUT /repos/closed/lib/collaborators/ada', { permission: 'read' });
+  const team = { name: 'staff', permission: 'read', units_map: { 'repo.code': 'read' } };
+  const { id } = await bot.request<{ id: number }>('POST /orgs/closed/teams', team);
+  await bot.request(`PUT /teams/${id}/members/carol`);
+
+  const seen: Record<string, string> = {};
+  for (const login of ['ada', 'bob', 'carol'])
+    seen[login] = (await run('closed/app', 'main', 'cat lib/name 2>/dev/null || true', FORGE, login)).output;
+  assert.deepEqual(seen, { ada: 'closed/lib\n', bob: '', carol: 'closed/lib\n' });
 });
 
 test('host / gitea / LFS content and the nearest tag come from the forge, whatever .lfsconfig names', async () => {

@@ -27,7 +27,11 @@ export interface GiteaServer {
   /** Without a final slash. */
   readonly url: string;
   /** Creates an ordinary account, with a token of these scopes. */
-  addAccount(login: string, scopes?: readonly string[]): Promise<GiteaAccount>;
+  addAccount(
+    login: string,
+    scopes?: readonly string[],
+    fields?: { readonly restricted?: boolean },
+  ): Promise<GiteaAccount>;
   stop(): Promise<void>;
 }
 
@@ -57,7 +61,7 @@ export async function startGitea(settings = '', host = '127.0.0.1'): Promise<Git
   await waitFor('Gitea to listen', async () => (await fetch(`${url}/api/healthz`)).ok, 90_000);
   return {
     url,
-    addAccount: (login, scopes = ['all']) => addAccount(url, login, scopes),
+    addAccount: (login, scopes = ['all'], fields = {}) => addAccount(url, login, scopes, fields),
     stop: async () => {
       process.off('exit', kill);
       kill();
@@ -67,10 +71,15 @@ export async function startGitea(settings = '', host = '127.0.0.1'): Promise<Git
   };
 }
 
-async function addAccount(url: string, login: string, scopes: readonly string[]): Promise<GiteaAccount> {
+async function addAccount(
+  url: string,
+  login: string,
+  scopes: readonly string[],
+  fields: object,
+): Promise<GiteaAccount> {
   const withPassword = (user: string) => createRequest(url, `Basic ${btoa(`${user}:${PASSWORD}`)}`);
   const user = { username: login, password: PASSWORD, email: `${login}@example.com`, must_change_password: false };
-  await withPassword(ADMIN)('POST /admin/users', user);
+  await withPassword(ADMIN)('POST /admin/users', { ...user, ...fields });
   const { sha1 } = await withPassword(login)<{ sha1: string }>(`POST /users/${login}/tokens`, { name: 'test', scopes });
   return { login, password: PASSWORD, token: sha1, request: createRequest(url, `token ${sha1}`) };
 }

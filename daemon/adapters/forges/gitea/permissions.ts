@@ -23,6 +23,7 @@ interface PermissionsParts {
 
 const PermissionSchema = z.object({ permission: z.string() });
 const OwnershipSchema = z.object({ is_owner: z.boolean() });
+const RestrictionSchema = z.object({ restricted: z.boolean() });
 const TeamSchema = z.object({
   id: z.int(),
   permission: z.string(),
@@ -62,7 +63,8 @@ export class GiteaPermissions {
     const mode = WRITING_MODES[reported?.permission ?? ''];
     const writing = mode === 'admin' ? mode : await this.#deduceWriting(account, mode === 'write', signal);
     if (writing !== undefined) return writing;
-    return !repository.private || (await this.#isListed('reviewers', account, signal)) ? 'read' : 'none';
+    const isOpen = !repository.private && (await this.#canSeeOwner(account, repository.owner.visibility, signal));
+    return isOpen || (await this.#isListed('reviewers', account, signal)) ? 'read' : 'none';
   }
 
   /** Only accounts with write permission have an association. */
@@ -105,6 +107,18 @@ export class GiteaPermissions {
       runtime.log.warn({ ...account, fix }, 'cannot determine the permission of a Gitea account; assuming read-only');
     }
     return undefined;
+  }
+
+  /** An owner that is not public also hides its repositories that are not marked private. */
+  async #canSeeOwner(account: Account, visibility: string, signal: AbortSignal): Promise<boolean> {
+    if (visibility === 'public') return true;
+    const { api } = this.#parts;
+    const user = { username: account.login };
+    const found = await ifVisible(api.fetchOne('GET /users/{username}', user, RestrictionSchema, signal));
+    if (found?.restricted !== false) return false;
+    if (visibility === 'limited') return true;
+    const member = { ...user, org: splitRepository(account.repository).owner };
+    return (await ifVisible(api.request('GET /orgs/{org}/members/{username}', member, signal))) !== undefined;
   }
 
   async #isListed(

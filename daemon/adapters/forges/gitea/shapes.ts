@@ -25,7 +25,7 @@ export function toAuthor({ user, original_author: original }: Omit<z.infer<typeo
 
 export const RepositorySchema = z.object({
   private: z.boolean(),
-  owner: UserSchema,
+  owner: UserSchema.extend({ visibility: z.string().default('public') }),
   /** The permissions of our own account. */
   permissions: z.object({ admin: z.boolean() }).optional(),
 });
