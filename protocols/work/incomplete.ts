@@ -5,6 +5,18 @@ import type { Incomplete, Result } from './result.ts';
 /** Maximum number of retries of an incomplete review (W10). */
 export const MAX_REVIEW_RETRIES = 3;
 
+/** Why only a person can judge some files of a change. No retry helps. */
+const UNJUDGED_CAUSES = {
+  'fork-source': 'a lock file from a fork takes a package from an unexpected address',
+  'fork-binary': 'a change from a fork has binary files, which no reviewer can read',
+  'fork-excluded': 'a change from a fork has files that reviews.paths excludes',
+} as const;
+export type UnjudgedCause = keyof typeof UNJUDGED_CAUSES;
+
+export function isUnjudgedCause(cause = ''): cause is UnjudgedCause {
+  return Object.hasOwn(UNJUDGED_CAUSES, cause);
+}
+
 /** Why work is incomplete, worded for the public: without costs or the error messages of services. */
 const CAUSES = {
   model: 'the model was not available',
@@ -15,6 +27,7 @@ const CAUSES = {
   size: 'the change is too large for the model or for the configured limits',
   diff: 'the diff could not be read',
   settings: '.mindmesh.yaml on the default branch could not be read, and it may exclude files',
+  ...UNJUDGED_CAUSES,
   'no-model': 'no model is configured',
   failures: 'too many attempts failed',
   'shared-size': 'the change exceeds the size limit for sharing with a partner org',

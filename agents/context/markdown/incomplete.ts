@@ -1,4 +1,4 @@
-import { formatCause, formatUnreadFiles } from '#protocols/work/incomplete.ts';
+import { formatCause, formatUnreadFiles, isUnjudgedCause } from '#protocols/work/incomplete.ts';
 import type { Incomplete } from '#protocols/work/result.ts';
 import { awaitsRepair } from '#protocols/work/review-state.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
@@ -20,6 +20,7 @@ export function formatIncompleteNotice(incomplete: Incomplete, redact: Redact): 
 function formatNextStep({ cause, retryAt }: Incomplete): string {
   if (cause === 'allowance') return retryAt === undefined ? START_HINT : `The review will be retried. ${START_HINT}`;
   if (retryAt !== undefined) return 'The review will be retried.';
+  if (isUnjudgedCause(cause)) return 'A maintainer must check these files, and can then override the check.';
   if (cause === 'size')
     return 'Split the pull request or exclude files with `reviews.paths` in `.mindmesh.yaml`. A maintainer can then comment `/mindmesh review`.';
   const resumes = awaitsRepair({ reason: 'incomplete', cause });

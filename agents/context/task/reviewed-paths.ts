@@ -3,6 +3,7 @@ import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { namesMarkedPath } from '#roles/text/diff/naming.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
+import { nameForkFiles } from './fork-files.ts';
 import { selectMarkedPaths } from './marked-files.ts';
 import { replaceExcludedOrigins } from './moved-files.ts';
 import { selectNamedPaths } from './named-paths.ts';
@@ -27,7 +28,7 @@ export async function filterReviewedFiles(
     return isMarked ? { ...file, isMarked } : file;
   };
   return replaceExcludedOrigins(
-    selected.map(flag),
+    await nameForkFiles(selected.map(flag), toolContext),
     (path) => isPathReadable(paths, path),
     (path) => unlessRefused(forge?.file({ repository, path, ref }, signal), signal),
   );

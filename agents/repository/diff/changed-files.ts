@@ -8,12 +8,18 @@ import { digestPaths } from './review-scope.ts';
 
 /** Returns the changed files without those that the repository's settings exclude from review. */
 export async function fetchChangedFiles(toolContext: ToolContext, forge: Forge): Promise<Listing<ChangedFile>> {
+  const { reviewed, cut } = await fetchChange(toolContext, forge);
+  return { items: reviewed, cut };
+}
+
+/** Returns all changed files, which no model may get, beside those that are reviewed. */
+export async function fetchChange(toolContext: ToolContext, forge: Forge) {
   const list = async (named?: readonly string[]) => {
     const { items, cut } = await listFiles(toolContext, forge, named);
-    return { items: await filterReviewedFiles(items, toolContext), cut };
+    return { all: items, reviewed: await filterReviewedFiles(items, toolContext), cut };
   };
   const files = await list();
-  const omitted = files.items.filter(({ isNamed, isOmitted }) => isNamed && isOmitted).map(({ path }) => path);
+  const omitted = files.reviewed.filter(({ isNamed, isOmitted }) => isNamed && isOmitted).map(({ path }) => path);
   return omitted.length === 0 ? files : list(omitted);
 }
 
@@ -31,13 +37,13 @@ export async function hasNewlyNamedFiles(
 /** Counts the files that a review does not read, and identifies the named ones; empty if the list is incomplete. */
 export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick<ReviewNote, 'otherFiles' | 'named'>> {
   const { forge, signal } = toolContext;
-  const all = forge && (await unlessRefused(listFiles(toolContext, forge), signal));
-  const reviewed = all?.cut === false && (await unlessRefused(filterReviewedFiles(all.items, toolContext), signal));
-  if (all === undefined || !reviewed) return {};
+  const change = forge && (await unlessRefused(fetchChange(toolContext, forge), signal));
+  if (change?.cut !== false) return {};
+  const { all, reviewed } = change;
   const skipped = reviewed.filter((file) => findSkipReason(file) !== undefined).length;
   const named = reviewed.filter(({ isNamed }) => isNamed).map(({ path }) => path);
   return {
-    otherFiles: { excluded: all.items.length - reviewed.length, skipped, of: all.items.length },
+    otherFiles: { excluded: all.length - reviewed.length, skipped, of: all.length },
     named: digestPaths(named.sort()),
   };
 }

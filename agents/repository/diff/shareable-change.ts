@@ -1,15 +1,17 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isNewHead } from '#roles/policy/forges/forges.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
-import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import type { ShareableChange } from '#roles/ports/forge/shareable-change.ts';
 import { isPathReadable, isPathSelected } from '#roles/text/patterns/selection.ts';
 import type { GatedFile } from '../../context/gate/gate-changes.ts';
 import type { ReviewSettingsSource } from '../../context/settings/repository-settings.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
+import { hasForeignBranch, isHarmless } from '../../context/task/fork-files.ts';
 import { replaceExcludedOrigins } from '../../context/task/moved-files.ts';
 import { openGate } from '../../context/task/open-gate.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { findSkipReason } from './changed-files.ts';
 import { loadPushers } from './pushers.ts';
 import { findReviewExclusion } from './review-scope.ts';
 
@@ -62,11 +64,21 @@ export async function loadShareableChange(
     // What was excluded does not leave the org. The file counts as unread, so that the partner's review cannot pass it.
     async () => undefined,
   );
-  if (items.length === 0 && changed.items.length > 0 && !changed.cut) {
+  // A partner skips files by their paths, so its review of a fork's change may lack some.
+  const isSkipped = (file: ChangedFile) => !isPathSelected(reviews.paths, file.path) || findSkipReason(file);
+  const cut =
+    changed.cut ||
+    (changed.items.some((file) => isSkipped(file) && !isHarmless(file)) &&
+      (await hasForeignBranch(
+        await unlessRefused(forge.pullRequest({ repository, number }, signal), signal),
+        forge,
+        signal,
+      )));
+  if (items.length === 0 && changed.items.length > 0 && !cut) {
     return { leftOut: 'reviews.paths', because: 'it excludes every changed file' };
   }
   const current = data.pullRequest === undefined ? await refreshEvent(event, pull.labels, forge, signal) : event;
-  return { head: commits.head, files: { items, cut: changed.cut }, current };
+  return { head: commits.head, files: { items, cut }, current };
 }
 
 /** A comment event has no commit. Since the comment, the head may have moved or the repository become private. */

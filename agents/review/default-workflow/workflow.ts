@@ -39,6 +39,7 @@ import { needsCheckpoint, PUBLISHED_ELSEWHERE, performPlan, planApproval, planEf
 import { analyseWithService, judgeChange } from './service-step.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
+import { markUnjudgedFiles } from './unjudged.ts';
 import { markUnreadDiff, startWithoutForge } from './unread-diff.ts';
 
 /**
@@ -80,8 +81,10 @@ async function prepare(
   const transcript = start?.reviewing === undefined ? before : { ...before, reviewing: start.reviewing };
   const step = await pinToPull(initial, transcript.reviewing);
   // A model has read the same lines at an earlier commit.
-  if (start?.skip !== undefined)
-    return completeWithAnswer(transcript, { ...createNoteAnalysis(start.skip), read: 'model' }, step);
+  if (start?.skip !== undefined) {
+    const unchanged = await markUnjudgedFiles({ ...createNoteAnalysis(start.skip), read: 'model' }, step);
+    return completeWithAnswer(transcript, unchanged, step);
+  }
   const withheld = await withholdIfExclusionsUnknown(transcript, step);
   return withheld === undefined ? { transcript, step } : completeWithAnswer(transcript, withheld, step);
 }
@@ -93,7 +96,7 @@ async function askModel(before: AnalysisState, initial: StepContext): Promise<St
   const conclude = async (state: AnalysisState, analysis: Analysis) => {
     const { joined, requested = [], reviewing } = state;
     const answered = withRequests({ ...analysis, ...omitUndefined({ joined }) }, requested, step.task);
-    const full = await withRuleFindings(answered, reviewing, step);
+    const full = await markUnjudgedFiles(await withRuleFindings(answered, reviewing, step), step);
     return completeWithAnswer(state, await markUnreadDiff(full, reviewing, step), step);
   };
   const thought = await produceAnswer(transcript, step);

@@ -21,6 +21,7 @@ import {
   type ReviewedPull,
   type ReviewSettings,
 } from '../../repository/diff/review-scope.ts';
+import { listUnjudgedFiles } from '../../repository/diff/unjudged-files.ts';
 import { findOnceExclusion } from '../merge-check/last-read.ts';
 import { pullCommitKey } from '../tables/pulls.ts';
 
@@ -64,6 +65,7 @@ async function findExclusion(reviews: ReviewSettings, step: StepContext): Promis
   const { toolContext } = pinToHead(step, head && { head: head.sha, base });
   const changed = await unlessRefused(fetchChangedFiles(toolContext, forge), signal);
   if (changed === undefined || changed.items.length > 0 || changed.cut) return undefined;
+  if ((await unlessRefused(listUnjudgedFiles(toolContext, forge), signal))?.unjudged.length !== 0) return undefined;
   return { setting: 'reviews.paths', because: 'it excludes every changed file' };
 }
 

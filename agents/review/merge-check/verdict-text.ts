@@ -17,6 +17,7 @@ import type { DismissedFinding } from './open-findings.ts';
 export const ADVICE = {
   fix: 'Push a fix. If a finding is wrong, a maintainer can dismiss it with `/mindmesh override ID REASON`. The summary shows the ids.',
   request: 'A maintainer can comment `/mindmesh review` to request a review.',
+  inspect: 'A maintainer must check the files that the summary names. Another review would not judge them either.',
   starts: 'The review starts within minutes. If it does not, a maintainer can comment `/mindmesh review`.',
   resume: 'A maintainer can comment `/mindmesh resume` to continue.',
   settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it. A pull request that repairs it needs an override.`,

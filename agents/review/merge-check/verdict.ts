@@ -2,6 +2,7 @@ import { plural } from '#lib/plural.ts';
 import { formatSetStamp, type SetStamp } from '#protocols/definitions/set-stamp.ts';
 import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
 import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
+import { isUnjudgedCause } from '#protocols/work/incomplete.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
 import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '#protocols/work/review-state.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
@@ -137,8 +138,7 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
   if (state.reason === 'no-node' && unoffered.length > 0)
     return pend(`the reviewer ${unoffered.join(', ')} is not available`, ADVICE.unoffered(unoffered));
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
-  if (state.state === 'given-up')
-    return fail(formatReviewReason(state), state.cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request);
+  if (state.state === 'given-up') return fail(formatReviewReason(state), adviseGivenUp(state));
   if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
   if (findings.mayGrow) return PROVISIONAL;
   if (exclusions?.is === 'unknown') return pend(`${REPOSITORY_SETTINGS_FILE} could not be read`, ADVICE.settings);
@@ -155,6 +155,11 @@ function advisePending({ by, cause }: ReviewEvidence['state']): string {
   if (cause === 'allowance') return ADVICE.request;
   if (cause === REVIEW_CAUSES.unequipped) return ADVICE.equip;
   return cause === REVIEW_CAUSES.rules ? ADVICE.starts : '';
+}
+
+function adviseGivenUp({ cause }: ReviewEvidence['state']): string {
+  if (isUnjudgedCause(cause)) return ADVICE.inspect;
+  return cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request;
 }
 
 /** Returns the reason to pass, or what is missing for one. */

@@ -24,6 +24,7 @@ const CONTEXT_FULL_NOTE =
   'The model’s context window was full, so a reviewer lost tool results or could not use tools. Choose a model with a larger window.';
 
 const USE_OTHER_MODEL = 'Run the command again, or choose a stronger model with --model.';
+const CHECK_BY_HAND = 'Check these files yourself before you merge the change.';
 
 /** The default fixes of these errors describe what a node does next, which does not apply here. */
 const FIX_BY_CODE: Readonly<Partial<Record<ErrorCode, string>>> = {
@@ -46,6 +47,9 @@ const FIX_BY_CAUSE: Readonly<Record<string, string>> = {
   'budget-size': 'Raise model.budgets in mindmesh.yaml.',
   size: 'Review fewer commits at a time, or exclude files with reviews.paths in .mindmesh.yaml.',
   diff: 'Exclude oversized and binary files with reviews.paths in .mindmesh.yaml. A source file that counts as binary may be UTF-16 without a byte order mark: save it as UTF-8.',
+  'fork-source': CHECK_BY_HAND,
+  'fork-binary': CHECK_BY_HAND,
+  'fork-excluded': CHECK_BY_HAND,
   settings: 'Fix .mindmesh.yaml on the base branch and commit it.',
   'no-model':
     'Pass the mindmesh.yaml of your node with --config FILE, or set OPENAI_API_KEY. To accept the fixed rules, set effects.offline to "findings" in that file.',

@@ -202,7 +202,7 @@ export interface ChangedFile {
   readonly isOmitted?: true;
   /** The forge did not show this patch, so it may reject a comment on one of its lines. */
   readonly isFromGit?: true;
-  /** It looks generated or vendored, but the repository or the general names it. Adapters never set this. */
+  /** It looks generated or vendored, but the repository or the general names it, or a fork changed it. Adapters never set this. */
   readonly isNamed?: true;
   /** The base of the pull request marks it as generated. Adapters never set this. */
   readonly isMarked?: true;

@@ -77,7 +77,7 @@ test('named paths / the nearest .gitattributes decides, and only a skipped file 
     '.gitattributes': '* linguist-vendored',
     'public/.gitattributes': 'vendor/ours/* -linguist-vendored',
   };
-  const asked = ['changedFiles', 'paths', 'file .gitattributes', 'file public/.gitattributes'];
+  const asked = ['changedFiles', 'paths', 'file .gitattributes', 'file public/.gitattributes', 'pullRequest'];
   assert.deepEqual(await listRead(SKIPPED, [], files), { read: [OWN], asked });
   assert.deepEqual((await listRead(['a.ts'], [], files)).asked, ['changedFiles']);
 });

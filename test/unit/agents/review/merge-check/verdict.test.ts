@@ -71,6 +71,7 @@ const CASES: readonly (readonly [string, Verdict, `${Verdict['is']}${'' | ` ${Ve
   ['the findings were not read', judge([READ], { findings: undefined }), 'pending'],
   ['a review is running', judge([{ state: 'pending', reason: 'running' }, READ], open('high')), 'pending'],
   ['a reviewer waits for the model', judge([{ state: 'pending', reason: 'unavailable' }, READ]), 'pending'],
+  ['a fork has a binary file', judge([{ ...FAILED, reason: 'incomplete', cause: 'fork-binary' }]), 'given-up'],
   ['a reviewer failed', judge([FAILED, READ]), 'given-up'],
   ['a reviewer found it closed', judge([skippedBy('closed'), READ]), 'pending'],
   ['no review was requested', judge([], unrouted('not-requested')), 'pending'],

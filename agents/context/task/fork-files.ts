@@ -1,0 +1,94 @@
+import { computeDigest } from '#protocols/ids.ts';
+import { isPointer } from '#protocols/repositories/file-mode.ts';
+import type { ChangedFile, Forge, ForgePullRequest } from '#roles/ports/forge/forge.ts';
+import { UNSHARED } from '#roles/ports/forge/share-read.ts';
+import { revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
+import { isKnownLockFile, judgeLockFile, type LockVerdict } from '#roles/text/diff/lock-sources.ts';
+import { classifyUnnamed } from '#roles/text/diff/rank.ts';
+import { isTrustedAuthor } from './author-trust.ts';
+import { readSharedPull } from './step-context.ts';
+import type { ToolContext } from './tool-context.ts';
+import { unlessRefused } from './unless-refused.ts';
+
+/** Each costs a request to the forge. Of further ones, the rule sees only the diff. */
+export const MAX_LOCK_FILE_READS = 20;
+
+const IMAGE_OR_FONT = /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|woff2?|[ot]tf|eot)$/i;
+
+/**
+ * Whether a task is about a change from a fork. A path is then no proof that a program wrote a file (W12).
+ * @throws MeshError while the forge is unavailable
+ */
+export async function isFromFork(context: ToolContext): Promise<boolean> {
+  const { repository, number, isPullRequest, forge, share = UNSHARED, signal } = context;
+  if (!isPullRequest || number === undefined || forge === undefined) return false;
+  const pull = await unlessRefused(readSharedPull({ repository, number }, forge, context), signal);
+  const run = (signal: AbortSignal) => hasForeignBranch(pull, forge, signal);
+  return share({ key: `fork ${repository}#${number}`, of: 'subject', run }, signal);
+}
+
+/**
+ * Whether the branch of a pull request is in a fork, other than a trusted author's own.
+ * @param pull undefined if the forge refused it
+ */
+export async function hasForeignBranch(
+  pull: ForgePullRequest | undefined,
+  forge: Forge,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (pull === undefined) return true;
+  if (pull.head.repository === pull.repository) return false;
+  // A member may open a pull request from a fork to which somebody else pushes.
+  const owner = pull.head.repository?.split('/').at(-2) ?? pull.author;
+  if (owner !== pull.author && owner !== pull.repository.split('/').at(-2)) return true;
+  return !(await isTrustedAuthor(pull, forge, signal));
+}
+
+/** Whether a binary file passes unread even from a fork: it is an image or a font, or it is deleted. */
+export function isHarmless({ path, status, isBinary, mode }: ChangedFile): boolean {
+  return isBinary === true && (status === 'removed' || (IMAGE_OR_FONT.test(path) && mode !== 'executable'));
+}
+
+/** Has the generated and vendored files of a fork read like source, and the lock files that the rule cannot judge. */
+export async function nameForkFiles(files: readonly ChangedFile[], context: ToolContext): Promise<ChangedFile[]> {
+  const skipped = new Set(files.filter((file) => !file.isBinary && classifyUnnamed(file) !== undefined));
+  if (skipped.size === 0 || !(await isFromFork(context))) return [...files];
+  const locks = await judgeLockFiles([...skipped], context);
+  const needsModel = (file: ChangedFile) => skipped.has(file) && (locks.get(file)?.is ?? 'unclear') === 'unclear';
+  return files.map((file) => (needsModel(file) ? { ...file, isNamed: true } : file));
+}
+
+/** Applies the rule for the sources of packages to the lock files among the changed files. */
+export async function judgeLockFiles(
+  files: readonly ChangedFile[],
+  context: ToolContext,
+): Promise<ReadonlyMap<ChangedFile, LockVerdict>> {
+  const { repository, commits, sha, forge, share = UNSHARED, signal } = context;
+  const ref = commits?.head ?? sha ?? context.ref;
+  const locks = files.filter(({ path, isBinary, mode }) => isKnownLockFile(path) && !isBinary && !isPointer(mode));
+  const verdicts = locks.map(async (file, index) => {
+    const { path, status, patch = '' } = file;
+    if (status === 'removed') return [file, { is: 'usual' }] as const;
+    const run = async (signal: AbortSignal) => {
+      const reading = index < MAX_LOCK_FILE_READS ? forge?.file({ repository, path, ref }, signal) : undefined;
+      const head = await unlessRefused(reading, signal);
+      return judgeLockChange(file, head?.cut === false ? head.text : undefined);
+    };
+    const key = `lock ${repository} ${ref} ${computeDigest([path, patch])}`;
+    return [file, await share({ key, of: 'subject', run }, signal)] as const;
+  });
+  return new Map(await Promise.all(verdicts));
+}
+
+/** @param text the whole file after the change, if it could be read */
+function judgeLockChange({ path, previousPath, patch }: ChangedFile, text: string | undefined): LockVerdict {
+  // No package manager has used the earlier content of a file that had another name.
+  if (text !== undefined && previousPath !== undefined) return judgeLockFile(path, '', text);
+  if (patch === undefined) return { is: 'unclear' };
+  const before = text === undefined ? undefined : revertPatch(patch, splitLines(text));
+  if (text !== undefined && before !== undefined) return judgeLockFile(path, before.join('\n'), text);
+  // The hunks can show a foreign address, but cannot rule one out.
+  const toSide = (other: RegExp) => patch.replace(other, '').replace(/^[-+ ]/gm, '');
+  const verdict = judgeLockFile(path, toSide(/^[+@\\].*\n?/gm), toSide(/^[-@\\].*\n?/gm));
+  return verdict.is === 'foreign' ? verdict : { is: 'unclear' };
+}

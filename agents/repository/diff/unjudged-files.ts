@@ -1,0 +1,46 @@
+import type { UnjudgedCause } from '#protocols/work/incomplete.ts';
+import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
+import { isKnownLockFile } from '#roles/text/diff/lock-sources.ts';
+import { isFromFork, isHarmless, judgeLockFiles } from '../../context/task/fork-files.ts';
+import type { ToolContext } from '../../context/task/tool-context.ts';
+import { fetchChange, findSkipReason } from './changed-files.ts';
+
+/** A changed file that holds the check until a maintainer overrides it. */
+export interface UnjudgedFile {
+  readonly path: string;
+  readonly cause: UnjudgedCause;
+  /** The unexpected address in a lock file. */
+  readonly address?: string;
+}
+
+interface UnjudgedFiles {
+  readonly unjudged: readonly UnjudgedFile[];
+  /** The files of a fork that pass without a model. */
+  readonly passed: readonly ChangedFile[];
+  /** Number of all changed files. */
+  readonly of: number;
+}
+
+/**
+ * Finds the files of a whole pull request for which neither a model nor a fixed rule can vouch, and that its author
+ * may not leave unread (W12).
+ */
+export async function listUnjudgedFiles(toolContext: ToolContext, forge: Forge): Promise<UnjudgedFiles> {
+  const { all, reviewed } = await fetchChange(toolContext, forge);
+  const of = all.length;
+  const isRead = (file: ChangedFile) => findSkipReason(file) === undefined && !isKnownLockFile(file.path);
+  if (reviewed.filter(isRead).length === of || !(await isFromFork(toolContext)))
+    return { unjudged: [], passed: [], of };
+  const included = new Set(reviewed.map(({ path }) => path));
+  const locks = await judgeLockFiles(all, toolContext);
+  const unjudged = all.flatMap((file): UnjudgedFile[] => {
+    const { path, isBinary } = file;
+    const lock = locks.get(file);
+    if (isHarmless(file) || lock?.is === 'usual') return [];
+    if (!included.has(path)) return [{ path, cause: 'fork-excluded' }];
+    if (lock?.is === 'foreign') return [{ path, cause: 'fork-source', address: lock.address }];
+    return isBinary ? [{ path, cause: 'fork-binary' }] : [];
+  });
+  const held = new Set(unjudged.map(({ path }) => path));
+  return { unjudged, passed: reviewed.filter((file) => findSkipReason(file) && !held.has(file.path)), of };
+}
