@@ -13,6 +13,7 @@ import {
   REPOSITORY_SETTINGS_FILE,
   type RepositorySettings,
   RepositorySettingsSchema,
+  type WrittenReviews,
 } from './repository-settings.ts';
 import { mergeReviewLayers, type ReviewLayer } from './review-defaults.ts';
 
@@ -40,7 +41,7 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
   const mayLackExclusions =
     problems.some(({ key }) => key === undefined || PATH_RELATED_KEY.test(key)) || hasStrayExclusion(document);
   const written = parseLeniently(RepositorySettingsSchema, document.value);
-  const layers = [{ source: file, values: written.reviews }];
+  const layers = [{ source: file, values: withoutPartialSelections(written.reviews, problems) }];
   const settings = { ...written, reviews: mergeReviewLayers(layers) };
   problems.push(...findExtendedGlobs(settings, document));
   return {
@@ -51,6 +52,14 @@ export function readRepositorySettings(text: string, file = REPOSITORY_SETTINGS_
     ...(problems.length > 0 &&
       problems.every(({ key = '' }) => UNRELATED_TO_TESTS.test(key)) && { hasIntactTests: true }),
   };
+}
+
+/** Keeps only the exclusions of a list with a mistake: its other patterns would skip what the invalid one selects (W12). */
+function withoutPartialSelections(reviews: WrittenReviews, problems: readonly Problem[]): WrittenReviews {
+  const broken = (['branches', 'paths', 'labels', 'authors'] as const)
+    .filter((name) => problems.some(({ key }) => key?.split('[')[0] === `reviews.${name}`))
+    .map((name) => [name, reviews[name]?.filter((pattern) => pattern.startsWith('!')) ?? []]);
+  return { ...reviews, ...Object.fromEntries(broken) };
 }
 
 /** Puts the organisation's defaults below what a repository sets. */

@@ -22,7 +22,7 @@ const SEVERAL_PATTERNS_MESSAGE = 'has several patterns: write each on its own li
 function patternListSchema(
   syntax: RegExp,
   problem: string,
-  normalize: (text: string) => string = (text) => text,
+  normalize: (text: string, excludes: boolean) => string = (text) => text,
   findProblem: (text: string) => string | undefined = () => undefined,
 ) {
   const pattern = z
@@ -37,7 +37,7 @@ function patternListSchema(
           : findProblem(normalized)
         : problem;
       if (message !== undefined) ctx.addIssue({ code: 'custom', message });
-      return mapPattern(normalized, normalize);
+      return mapPattern(normalized, (rest) => normalize(rest, rest !== normalized));
     });
   return listOf(pattern);
 }
@@ -45,12 +45,7 @@ function patternListSchema(
 const branches = patternListSchema(
   /^!?\s*[^\s,!~^:\\]+$/,
   'is not a branch like main, or release/* for several',
-  (text) =>
-    // Other tools take regular expressions, so `.*` is read as a wildcard: no segment of a branch name starts with a dot.
-    text
-      .replace(/^refs\/heads\//, '')
-      .replace(/^\*$/, '**')
-      .replaceAll(/(^|\/)\.\*/g, '$1**'),
+  normalizeBranch,
   findBranchProblem,
 );
 const paths = patternListSchema(
@@ -251,9 +246,20 @@ function normalizeSlashes(pattern: string): string {
   return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
 }
 
+/**
+ * Other tools take regular expressions, so `.*` is a wildcard where no branch has a dot. After a letter, it may be
+ * meant either way, and the reading that reviews more wins.
+ */
+function normalizeBranch(pattern: string, excludes: boolean): string {
+  return pattern
+    .replace(/^refs\/heads\//, '')
+    .replace(/^\*$/, '**')
+    .replaceAll(excludes ? /(?<=^|[/_-])\.\*/g : /(?<=^|[/_\p{L}-])\.\*/gu, '**');
+}
+
 /** `v1.*`, `c++` and `fix(ui)` are also regular expressions, but are more likely globs. */
 function findBranchProblem(pattern: string): string | undefined {
-  const isExpression = /[.\])]\+|[-_]\.\*|\||\$$/.test(pattern);
+  const isExpression = /[.\])]\+|\||\$$/.test(pattern);
   return isExpression
     ? 'is a regular expression: use a glob like release/**, and list the default branch too'
     : undefined;

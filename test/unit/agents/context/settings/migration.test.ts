@@ -120,12 +120,30 @@ test('settings migration / the check names a default branch that is not reviewed
 });
 
 test('settings migration / regular expressions for branches are refused, and similar globs still match', () => {
-  for (const pattern of ['release-.*', '(main|next)', 'v[0-9]+', 'main$'])
+  for (const pattern of ['release-.+', '(main|next)', 'v[0-9]+', 'main$'])
     assert.match(check(`branches: "${pattern}"`).title, /is a regular expression/, pattern);
   for (const [pattern, base] of Object.entries({ 'v1.*': 'v1.2', 'c++': 'c++', 'fix(ui)*': 'fix(ui)-2' })) {
     const setting = `branches: "${pattern}"`;
     assert.deepEqual([check(setting).conclusion, isReviewed(setting, { base })], ['success', true], pattern);
   }
+});
+
+test('settings migration / a branch pattern with .* skips no review that its author may have meant (W12)', () => {
+  const listReviewed = (patterns: string) =>
+    ['stable-7', 'stable.7', 'next'].filter((base) => isReviewed(`branches: [${patterns}]`, { base }));
+  assert.equal(check('branches: [main, "stable-.*"]').conclusion, 'success');
+  assert.deepEqual(listReviewed('main, "stable-.*"'), ['stable-7']);
+  assert.deepEqual(listReviewed('main, "stable.*"'), ['stable-7', 'stable.7']);
+  assert.deepEqual(listReviewed('"!stable-.*"'), ['stable.7', 'next']);
+  assert.deepEqual(listReviewed('"!stable.*"'), ['stable-7', 'next']);
+});
+
+test('settings migration / an invalid pattern skips no review, and the exclusions beside it apply (W12)', () => {
+  const branches = 'branches: [main, "stable-.+", "!next"]';
+  assert.deepEqual([isReviewed(branches, { base: 'stable-7' }), isReviewed(branches, { base: 'next' })], [true, false]);
+  assert.ok(isReviewed('paths: [docs, "^src"]', {}));
+  assert.ok(isReviewed('labels: [ready, "a, b"]', { labels: ['a'] }));
+  assert.ok(isReviewed('authors: [bob, "ada|eve"]', {}));
 });
 
 test('settings migration / an extended glob fails the check, and changes no review', () => {
