@@ -45,6 +45,7 @@ const ROUTES_FIX = `Correct ${ROUTES_FILE}. docs/reference/definitions.md descri
 export function invalidDefinitionsError(
   source: string,
   problems: readonly Problem[],
+  fix?: string,
 ): MeshError<'definitions-invalid'> {
   const omitted = problems.length - MAX_REPORTED_PROBLEMS;
   const lines = [
@@ -53,7 +54,7 @@ export function invalidDefinitionsError(
   ];
   const problem = lines.map((line) => `\n  ${line}`).join('');
   const isAboutRoutes = problems.every(({ source: at }) => at.from === 'file' && isRoutesFile(at.file));
-  return new MeshError('definitions-invalid', { source, problem }, isAboutRoutes ? { fix: ROUTES_FIX } : {});
+  return new MeshError('definitions-invalid', { source, problem }, { fix: isAboutRoutes ? ROUTES_FIX : fix });
 }
 
 function isRoutesFile(path: string): boolean {

@@ -30,9 +30,9 @@ export function splitFrontMatter(file: string, text: string): Parsed<MarkdownPar
   return { value: { frontMatter: frontMatter.join('\n'), body: body.join('\n').trim(), bodyLine: end + 1 } };
 }
 
-/** Whether a text starts with front matter that has one of the keys, even if it is invalid or not closed. */
-export function hasFrontMatterKey(text: string, keys: readonly string[]): boolean {
+/** Returns the keys of a text's front matter in lower case, at any depth, even if it is invalid or not closed. */
+export function listFrontMatterKeys(text: string): string[] {
   const normalized = normalizeNewlines(text);
   const { value = { frontMatter: normalized } } = splitFrontMatter('', normalized);
-  return new RegExp(String.raw`\b(?:${keys.join('|')})["']?\s*:`, 'i').test(value.frontMatter ?? '');
+  return (value.frontMatter ?? '').toLowerCase().match(/\b\w+(?=["']?\s*:)/g) ?? [];
 }

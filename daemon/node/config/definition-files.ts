@@ -4,7 +4,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { DEFINITION_LIMITS, type DefinitionFile, type Definitions } from '#protocols/definitions/definitions.ts';
 import { findFileNameProblem, isIgnoredName, isMarkdownName } from '#protocols/definitions/file-names.ts';
 import { invalidDefinitionsError, type Parsed, problemAt } from '#protocols/definitions/file-problems.ts';
-import { hasFrontMatterKey } from '#protocols/definitions/front-matter.ts';
+import { listFrontMatterKeys } from '#protocols/definitions/front-matter.ts';
 import { getGeneralName } from '#protocols/definitions/general-file.ts';
 import { FrontMatterSchema } from '#protocols/definitions/general-schema.ts';
 import {
@@ -15,8 +15,9 @@ import {
 } from '#protocols/definitions/parse-definitions.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
+import { editDistance } from '#protocols/settings/nearest.ts';
 import { formatProblem, type Problem } from '#protocols/settings/problem.ts';
-import { decodeText, NUL_PROBLEM } from '#protocols/settings/text.ts';
+import { decodeText } from '#protocols/settings/text.ts';
 import { warning } from './concerns.ts';
 import type { Settings } from './config.ts';
 
@@ -42,28 +43,30 @@ export function readDefinitions(dir: string): LoadedDefinitions {
 }
 
 interface LocalDefinitions extends LoadedDefinitions {
-  /** A warning for each file that is ignored because of a problem. */
+  /** A warning for each file with the name of a built-in general that is ignored as a note. */
   readonly concerns: readonly Concern[];
-  /** The problems of those ignored files that are meant as generals, not as notes. */
-  readonly mistakes: readonly Problem[];
 }
 
-/** Notes have names, titles and descriptions too. */
-const GENERAL_KEYS = Object.keys(FrontMatterSchema.omit({ name: true, title: true, description: true }).shape);
+const LOCAL_FILE_FIX = 'Correct the file, or start its name with _ if it only has notes.';
+
+/** Keys that show that a file is meant as a general. Notes have names, titles and descriptions too. */
+const GENERAL_KEYS = [
+  ...Object.keys(FrontMatterSchema.omit({ name: true, title: true, description: true }).shape),
+  'paths',
+  'events',
+];
 
 /**
- * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests.
- * The directory may also hold notes, so an invalid file is a warning, and the node still starts.
- * @throws MeshError `file-unusable` if the directory cannot be read
+ * Reads the Markdown generals of `node.generalsDir`, which also holds directories with manifests, and notes.
+ * @throws MeshError `definitions-invalid`, because a check would pass without an ignored reviewer (W12), `file-unusable`
  */
 export function readLocalDefinitions(dir: string | undefined): LocalDefinitions {
-  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS, concerns: [], mistakes: [] };
+  if (dir === undefined) return { files: [], definitions: NO_DEFINITIONS, concerns: [] };
   const concerns: Concern[] = [];
   const mistakes: Problem[] = [];
   const ignore = (name: string, problem: Problem) => {
-    if (startsWithKey(join(dir, name), GENERAL_KEYS)) mistakes.push(withPath(dir, problem));
-    const fix = 'Correct the file, or start its name with _ if it only has notes.';
-    concerns.push(warning(`${join(dir, name)} is ignored: ${formatProblem(problem)}`, fix));
+    if (isMeantAsGeneral(join(dir, name))) mistakes.push(withPath(dir, problem));
+    else concerns.push(warning(`${join(dir, name)} is ignored: ${formatProblem(problem)}`, LOCAL_FILE_FIX));
   };
   let files: DefinitionFile[] = [];
   for (const name of listNames(dir).filter((each) => isLocalGeneral(dir, each))) {
@@ -74,7 +77,8 @@ export function readLocalDefinitions(dir: string | undefined): LocalDefinitions 
   for (;;) {
     const { definitions, problems } = parseDefinitions(files);
     const [problem] = [...problems, ...checkTwins(dir, definitions)];
-    if (problem === undefined) return { files, definitions, concerns, mistakes };
+    if (problem === undefined && mistakes.length > 0) throw invalidDefinitionsError(dir, mistakes, LOCAL_FILE_FIX);
+    if (problem === undefined) return { files, definitions, concerns };
     // A problem without a file is a limit of the whole set.
     const name = problem.source.from === 'file' ? problem.source.file : (files.at(-1)?.name ?? '');
     ignore(name, problem);
@@ -113,8 +117,6 @@ export function findSkippedFileConcerns(dir: string): Concern[] {
     if (/^routes\.ya?ml$/.test(name))
       return warn(name, 'only `mindmesh apply` reads it', 'Apply it, or move the routes to mindmesh.yaml.');
     if (!isMarkdownName(name) || isLocalGeneral(dir, name)) return [];
-    if (readEntry(dir, name).value?.text.includes('\0'))
-      return warn(name, `it ${NUL_PROBLEM}`, 'If the file defines no general, start its name with _.');
     const fix = 'Add `when` to define a general, or start the file name with _.';
     return warn(name, 'it does not start with front matter that has `when`', fix);
   });
@@ -127,14 +129,18 @@ export function readGeneralFile(path: string): LoadedDefinitions {
 
 function isLocalGeneral(dir: string, name: string): boolean {
   if (!isMarkdownName(name)) return false;
-  return findGeneralKind(getGeneralName(name)) !== undefined || startsWithKey(join(dir, name), ['when']);
+  return findGeneralKind(getGeneralName(name)) !== undefined || isMeantAsGeneral(join(dir, name));
 }
 
-function startsWithKey(path: string, keys: readonly string[]): boolean {
+/** A file that cannot be read may be a general, and so may one in UTF-16 without a byte order mark. */
+function isMeantAsGeneral(path: string): boolean {
   try {
-    return hasFrontMatterKey(decodeText(readStart(path)), keys);
+    const keys = listFrontMatterKeys(decodeText(readStart(path)).replaceAll('\0', ''));
+    return keys.some(
+      (key) => editDistance(key, 'when') <= 1 || GENERAL_KEYS.some((each) => each.toLowerCase() === key),
+    );
   } catch {
-    return false;
+    return true;
   }
 }
 

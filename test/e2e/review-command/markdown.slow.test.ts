@@ -86,12 +86,12 @@ test('e2e / review command / Markdown generals in node.generalsDir join the revi
   );
 });
 
-test('e2e / review command / an invalid file in node.generalsDir is ignored with a warning', async (t) => {
+test('e2e / review command / an invalid file in node.generalsDir stops the review', async (t) => {
   const rig = await startCheckout(t, {
     'mindmesh.yaml': 'node: {generalsDir: generals}\n',
     'generals/auth.md': general('isue'),
   });
   const { code, err } = await rig.review(['--config', 'mindmesh.yaml']);
-  assert.equal(code, 0, err);
-  assert.match(err, /^warning: .*auth\.md is ignored: auth\.md:2/m);
+  assert.equal(code, 2, err);
+  assert.match(err, /generals\/auth\.md:2: .*did you mean issue/);
 });

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import type { Concern } from '#protocols/api/operator.ts';
-import { invalidDefinitionsError } from '#protocols/definitions/file-problems.ts';
 import { findSettingsConcerns } from '../../../../node/config/concerns.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { findMissingEndpoints } from '../../../../node/config/offered-endpoints.ts';
@@ -55,7 +54,6 @@ async function checkGenerals(dir: string, config: Config): Promise<Concern[]> {
     const { loadGenerals } = await import('../../../../adapters/templates/generals.ts');
     await loadGenerals({ own: dir });
   } else if (!roles.includes('orchestrator') || !existsSync(dir)) return [];
-  const { concerns, mistakes, definitions } = readLocalDefinitions(dir);
-  if (mistakes.length > 0) throw invalidDefinitionsError(dir, mistakes);
+  const { concerns, definitions } = readLocalDefinitions(dir);
   return [...concerns, ...findSkippedFileConcerns(dir), ...findMissingEndpoints(definitions, config)];
 }

@@ -60,7 +60,7 @@ test('cli / config validate / Markdown generals are checked for each role that r
     const invalid = await call(cwd, 'config', 'validate');
     assert.equal(invalid.code, 2, role);
     assert.match(invalid.err, /own\/a\.md:2: when\.events\[0\]: .*did you mean issue\?/);
-    writeFileSync(join(cwd, 'own/a.md'), '---\nwen: issue\n---\nText');
+    writeFileSync(join(cwd, 'own/a.md'), '---\ntitle: Notes\n---\nText');
     const skipped = await call(cwd, 'config', 'validate');
     assert.equal(skipped.code, 0, role);
     assert.match(skipped.out, /a\.md is ignored/);

@@ -100,25 +100,38 @@ test('definition files / node.generalsDir / notes and directories do not keep a 
 
 test('definition files / UTF-16 without a byte order mark is named as the cause', async (t) => {
   const dir = await createDirectory(t, { 'a.md': Buffer.from(VALID, 'utf16le') });
-  assert.match(findSkippedFileConcerns(dir)[0]?.problem ?? '', /a\.md is ignored: .*UTF-16 without a byte order mark/);
+  assert.throws(() => readLocalDefinitions(dir), /a\.md:1: .*UTF-16 with a byte order mark/);
   assert.throws(() => readDefinitions(dir), /UTF-16 with a byte order mark/);
 });
 
-test('definition files / node.generalsDir / a file with any problem is ignored with a warning, and the others count', async (t) => {
+test('definition files / node.generalsDir / an invalid general is refused with its file and line (W12)', async (t) => {
   const invalid = {
-    'Meeting notes.md': '---\nwhen: Monday\n---\nText',
-    'architecture.md': '---\ntitle: How our generals fit together\n---\nNotes.\n',
+    'a.md': '---\nwhen:\n  path: [billing/]\n---\nText',
     'b.md': '---\nwhen: issue\nText',
+    'c.md': '---\nwen: issue\n---\nText',
+    'd.md': '---\npaths: [billing/]\n---\nText',
     'billing.md': VALID,
+    'security.md': '---\ntools: raed_file\n---\nText',
+  };
+  const dir = await createDirectory(t, { ...invalid, 'valid.md': VALID, 'billing/manifest.json': '{}' });
+  symlinkSync(join(dir, 'missing'), join(dir, 'link.md'));
+  for (const name of [...Object.keys(invalid), 'link.md'])
+    assert.throws(() => readLocalDefinitions(dir), {
+      message: new RegExp(`/${name}:\\d`),
+      fix: /start its name with _/,
+    });
+  const many = Array.from({ length: DEFINITION_LIMITS.files + 1 }, (_, at) => [`g${at}.md`, VALID]);
+  const crowded = await createDirectory(t, Object.fromEntries(many));
+  assert.throws(() => readLocalDefinitions(crowded), { code: 'definitions-invalid' });
+});
+
+test('definition files / node.generalsDir / a note with the name of a built-in general is ignored with a warning', async (t) => {
+  const invalid = {
+    'architecture.md': '---\ntitle: How our generals fit together\n---\nNotes.\n',
     'deployment.md': 'x'.repeat(3 * DEFINITION_LIMITS.fileBytes),
     'security-general.md': '',
   };
-  const dir = await createDirectory(t, {
-    ...invalid,
-    'a.md': VALID,
-    'security.md': 'Text',
-    'billing/manifest.json': '{}',
-  });
+  const dir = await createDirectory(t, { ...invalid, 'a.md': VALID, 'security.md': 'Text' });
   const { definitions, concerns } = readLocalDefinitions(dir);
   assert.deepEqual(
     [...definitions.generals, ...definitions.extensions].map(({ file }) => file),
@@ -128,7 +141,4 @@ test('definition files / node.generalsDir / a file with any problem is ignored w
     concerns.map(({ problem }) => problem.split(' is ignored: ')[0]).sort(),
     Object.keys(invalid).map((name) => join(dir, name)),
   );
-  const many = Array.from({ length: DEFINITION_LIMITS.files + 1 }, (_, at) => [`g${at}.md`, VALID]);
-  const limited = readLocalDefinitions(await createDirectory(t, Object.fromEntries(many)));
-  assert.deepEqual([limited.files.length, limited.concerns.length], [DEFINITION_LIMITS.files, 1]);
 });
