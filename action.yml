@@ -130,7 +130,7 @@ runs:
         add_switch() {
           case $2 in
             true) args+=("--$1") ;;
-            false) ;;
+            false) args+=(${3:+"--$3"}) ;;
             *) fail "The input $1 must be true or false." ;;
           esac
         }
@@ -161,7 +161,7 @@ runs:
           fail 'This event has no pull request. Check out the repository, and set the input base.'
         fi
         add_switch post "$INPUT_POST"
-        add_switch require-model "$INPUT_REQUIRE_MODEL"
+        add_switch require-model "$INPUT_REQUIRE_MODEL" allow-no-model
         if [ -n "$INPUT_FAIL_ON" ]; then args+=("--fail-on=$INPUT_FAIL_ON"); fi
         if [ -n "$INPUT_REVIEWERS" ]; then args+=("--reviewers=$INPUT_REVIEWERS"); fi
         if [ -n "$RESULTS_DIR" ]; then args+=("--results-dir=$RESULTS_DIR"); fi

@@ -22,6 +22,8 @@ export interface ReviewRequest {
   readonly post: boolean;
   /** Fails before any work if no model is configured, instead of applying the fixed rules. */
   readonly requireModel?: boolean;
+  /** The caller lets the change pass on this result, so the fixed rules may not stand in for a reviewer's model. */
+  readonly isGate?: boolean;
   /** A defect of this severity fails the caller, so it is checked against the code like a serious one. */
   readonly failOn?: Severity;
   /** Proves the defects with tests, which runs the code in the sandbox. Only a flag of the user may set it. */

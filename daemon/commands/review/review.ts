@@ -65,6 +65,9 @@ export interface ReviewOptions {
 
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
 
+const MODEL_FIX =
+  'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
+
 interface Reviewed {
   readonly view: LocalReviewView;
   /** With `prove`: returns the view with its proofs. If the signal aborts, with those that are finished. */
@@ -107,11 +110,10 @@ async function reviewIn(
   const log = new MemoryLog(PEER, runtime.ulid(), redact);
   const providers = listConfiguredProviders(config.model);
   interruption.onEnd(() => options.onUsage?.(sumUsage(log.records, providers)));
-  if ((request.requireModel || request.prove) && buildModelPlan(config.model, providers).classes.small.length === 0) {
-    const fix =
-      'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
+  const hasModel = buildModelPlan(config.model, providers).classes.small.length > 0;
+  if ((request.requireModel || request.prove) && !hasModel) {
     const flag = request.prove ? '--prove' : '--require-model';
-    throw new MeshError('usage', { problem: `${flag} is set, but no model is configured` }, { fix });
+    throw new MeshError('usage', { problem: `${flag} is set, but no model is configured` }, { fix: MODEL_FIX });
   }
   const targetParts = { config, env, dir, runtime, redact, learnSecret: secrets.learn, signal: reading };
   // Loads the model client while git runs.
@@ -159,6 +161,10 @@ async function reviewIn(
   const folders = { ...loaded, manifests: destination ? offered : withoutApprovals(offered) };
   const opened = createOpenedEvent(pull, size, config.node.org, runtime);
   const { manifests, team } = selectGenerals({ ...request, generals: named }, opened, config, folders);
+  if (request.isGate && !hasModel && !manifests.every(hasEndpoint)) {
+    const fix = `${MODEL_FIX} To accept the fixed rules, which miss most bugs, add --allow-no-model.`;
+    throw new MeshError('usage', { problem: 'the change cannot pass, because no model is configured' }, { fix });
+  }
   const event = toRequestedEvent(opened, named.length > 0 ? manifests.map(({ name }) => name) : []);
   const onStep = (general: string, step: string) =>
     onProgress(`${folders.manifests.get(general)?.title ?? 'Check'}: ${step}`);
@@ -186,7 +192,6 @@ async function reviewIn(
   for (const warning of target.warnings ?? []) onProgress(warning);
   const inputs = { request, config, tried, pull, event, manifests, team, files: changed.items, signal, onProgress };
   // A service may have changed since an earlier result.
-  const hasEndpoint = ({ endpoint }: Manifest) => endpoint !== undefined;
   const earlier =
     resultsDir !== undefined && model !== undefined && !changed.cut && !manifests.some(hasEndpoint)
       ? await (await import('./reuse/earlier-results.ts')).openEarlierResults({ ...inputs, dir: resultsDir }, parts)
@@ -283,6 +288,10 @@ async function reviewIn(
   function maskTexts<T>(texts: T): T {
     return redactJson(texts, redact) as T;
   }
+}
+
+function hasEndpoint({ endpoint }: Manifest): boolean {
+  return endpoint !== undefined;
 }
 
 function formatTeam({ manifests, team }: Selection): string {

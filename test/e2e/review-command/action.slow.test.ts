@@ -95,6 +95,7 @@ describe('the GitHub Action, with the workflows of the manual and their token', 
     };
     assert.match(await withoutModel(''), /^2 .*no model is configured/);
     assert.match(await withoutModel('require-model: false'), /^0 /);
+    assert.match(await withoutModel('require-model: false, fail-on: critical'), /^0 .*Fixed rules/s);
     assert.match(await withoutModel('require-model: yes'), /^2 .*require-model must be true or false/);
     assert.match(await withoutModel('require-model: false', {}), /^2 .*This event has no pull request/);
   });

@@ -37,10 +37,9 @@ test('e2e / review command / the hook loads only a configuration file that is na
   rig.commit({ 'src/login.ts': STRICT_LOGIN, 'mindmesh.yaml': 'model: {enabled: "off"}\n' });
   rig.write({ 'src/login.ts': LOGIN });
   rig.git('add', '.');
-  const hook = [...HOOK, '--require-model'];
-  assert.equal((await rig.review(hook)).code, 1);
-  const byVariable = await rig.review(hook, { env: { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml' } });
-  const byFlag = await rig.review([...hook, '--config', 'mindmesh.yaml']);
+  assert.equal((await rig.review(HOOK)).code, 1);
+  const byVariable = await rig.review(HOOK, { env: { ...rig.env, MINDMESH_CONFIG: 'mindmesh.yaml' } });
+  const byFlag = await rig.review([...HOOK, '--config', 'mindmesh.yaml']);
   for (const { err } of [byVariable, byFlag]) assert.match(err, /no model is configured/);
   assert.match((await rig.review(['--staged'])).err, /contains a mindmesh\.yaml/);
 });

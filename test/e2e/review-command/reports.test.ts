@@ -26,3 +26,18 @@ test('e2e / review command / --require-model fails before any work if the key is
     assert.match(err, /--require-model.*OPENAI_API_KEY/s);
   }
 });
+
+test('e2e / review command / a gate passes without a model only if the fixed rules were asked for', async (t) => {
+  const rig = await startRig(t);
+  rig.write({ 'src/a.test.ts': "it.only('works', () => {});\n" });
+  rig.git('add', '.');
+  const review = (...args: string[]) => rig.review(args, { env: rig.bare });
+  for (const gate of ['--fail-on=high', '--pre-commit']) {
+    const { code, out, err } = await review(gate);
+    assert.deepEqual([code, out], [2, '']);
+    assert.match(err, /no model is configured.*OPENAI_API_KEY.*--allow-no-model/s);
+  }
+  assert.equal((await review('--pre-commit', '--fail-on=high', '--allow-no-model')).code, 0);
+  assert.equal((await review('--fail-on=medium', '--allow-no-model')).code, 1);
+  assert.match((await review('--require-model', '--allow-no-model')).err, /not both/);
+});

@@ -60,7 +60,7 @@ test("host / reviews in CI / pre-commit runs the release's package, which stops 
 });
 
 test('host / reviews in CI / pre-commit reviews a range, and the commits of a push', async (t) => {
-  const args = 'args: [--fail-on, high, --require-model, --results-dir, .mindmesh-results]';
+  const args = 'args: [--fail-on, high, --results-dir, .mindmesh-results]';
   assert.ok(readPage('docs/review-in-ci.md').includes(args));
   const rig = await startRepository(t, finding(DEFECT), `stages: [pre-commit, pre-push]\n        ${args}`);
   rig.git('init', '-q', '--bare', '../origin.git');

@@ -14,7 +14,17 @@ const EXIT_CODES: Readonly<Record<TestCheckView['result'], number>> = {
   'not-run': EXIT.failed,
   inconclusive: REVIEW_EXIT.incomplete,
 };
-const REVIEW_OPTIONS = ['staged', 'base', 'prove', 'post', 'fail-on', 'require-model', 'reviewers', 'general'];
+const REVIEW_OPTIONS = [
+  'staged',
+  'base',
+  'prove',
+  'post',
+  'fail-on',
+  'require-model',
+  'allow-no-model',
+  'reviewers',
+  'general',
+];
 
 export const runTestCheck: CommandHandler = async (args, terminal) => {
   const [operand, format = 'table'] = [getString(args, 'url'), getString(args, 'output')];

@@ -9,7 +9,7 @@ export const REVIEW_COMMANDS: CommandTable = [
     summary: 'Review uncommitted changes, a branch or a pull request',
     featured: 'start',
     about:
-      'Requires a model API key (OPENAI_API_KEY) but no daemon. Without a key, only the fixed rules run. If the context window of the model is unknown, a small one is assumed: set AI_CONTEXT_TOKENS. Never modifies the checkout. Exits with 1 if a defect meets --fail-on, and with 6 if the review is incomplete. See docs/review-command.md.',
+      'Requires a model API key (OPENAI_API_KEY) but no daemon. Without a key, only the fixed rules run, and --fail-on and --pre-commit exit with 2. If the context window of the model is unknown, a small one is assumed: set AI_CONTEXT_TOKENS. Never modifies the checkout. Exits with 1 if a defect meets --fail-on, and with 6 if the review is incomplete. See docs/review-command.md.',
     operands: [
       {
         name: 'url',
@@ -49,6 +49,11 @@ export const REVIEW_COMMANDS: CommandTable = [
         name: 'require-model',
         type: 'switch',
         help: 'exit with 2 if no model is configured, as with an empty API key',
+      },
+      {
+        name: 'allow-no-model',
+        type: 'switch',
+        help: 'let --fail-on and --pre-commit rely on the fixed rules if no model is configured',
       },
       {
         name: 'results-dir',

@@ -22,6 +22,10 @@ export const run: CommandHandler = async (given, terminal) => {
   const named = getList(args, 'general').flatMap((text) => text.split(','));
   const paths = named.filter((name) => name.endsWith('.md'));
   if (paths.length > 0 && isOn(args, 'post')) throw usageError('--post cannot be combined with a file in --general');
+  const allowsNoModel = isOn(args, 'allow-no-model');
+  if (allowsNoModel && isOn(args, 'require-model'))
+    throw usageError('pass either --require-model or --allow-no-model, not both');
+  const failOn = SEVERITIES.find((each) => each === getString(args, 'fail-on'));
   const files = paths.map((path) => ({ path, definitions: readGeneralFile(resolve(terminal.cwd, path)).definitions }));
   const request = {
     cwd: terminal.cwd,
@@ -31,10 +35,11 @@ export const run: CommandHandler = async (given, terminal) => {
     staged: isOn(args, 'staged'),
     generals: named.filter((name) => !paths.includes(name)),
     reviewers: REVIEWER_MODES.find((each) => each === getString(args, 'reviewers')),
-    failOn: SEVERITIES.find((each) => each === getString(args, 'fail-on')),
+    failOn,
     post: isOn(args, 'post'),
     prove: isOn(args, 'prove'),
     requireModel: isOn(args, 'require-model'),
+    isGate: !allowsNoModel && (failOn !== undefined || isOn(args, 'pre-commit')),
   };
   const dir = getString(args, 'results-dir');
   const resultsDir = dir ? resolve(terminal.cwd, dir) : undefined;
@@ -53,7 +58,7 @@ export const run: CommandHandler = async (given, terminal) => {
   // The output is for a program, but its log should still show the outcome.
   if (!['table', 'wide'].includes(getString(args, 'output') ?? 'table'))
     terminal.stderr.write(formatOutcome(view, { ...createDisplay(terminal), paint: PLAIN, wide: false }));
-  return signal.aborted ? REVIEW_EXIT.interrupted : toExitCode(view, request.failOn);
+  return signal.aborted ? REVIEW_EXIT.interrupted : toExitCode(view, failOn);
 };
 
 /** A defect fails even an incomplete review: another run would not make it go away. */
