@@ -80,7 +80,7 @@ export const CONSTANT_FLAGS = {
 export const RANKING_WRITE = 'review-defaults';
 
 /**
- * Description of a node. While it runs, only its generals, defaults and polled repositories change. The logs keep the
+ * Description of a node. While it runs, only its generals, announcements and polled repositories change. The logs keep the
  * cards of every release, so a field that a release did not write stays optional.
  */
 export const NodeCardSchema = z.object({
@@ -97,6 +97,16 @@ export const NodeCardSchema = z.object({
   deniedGenerals: z.array(z.string()).optional(),
   /** The defaults for all repositories that this orchestrator has in its configuration and its applied set. */
   reviewDefaults: z.array(ReviewLayerSchema).optional(),
+  /**
+   * The budgets, routes, routing and approvals that somebody has set on this orchestrator, by dotted key and in the
+   * notation of the configuration (T16).
+   */
+  settings: z.record(z.string(), z.unknown()).optional(),
+  /**
+   * Set while this orchestrator's `definitions.dir` has files that were never applied, so that their exclusions are
+   * unknown. Empty until the first attempt has failed.
+   */
+  unapplied: z.object({ problem: z.string().optional(), fix: z.string().optional() }).optional(),
   /** Sources whose webhooks this aggregator accepts. */
   webhooks: z.array(z.string()).optional(),
   /** Webhooks whose deliveries this aggregator can list, each as 8 hex digits of the sha256 of its name (I3). */

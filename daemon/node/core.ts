@@ -55,7 +55,7 @@ import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
 import type { LifecycleStep } from './lifecycle.ts';
 import { describeChannels } from './notice-channels.ts';
-import { OrgReviewDefaults } from './org-review-defaults.ts';
+import { OrgSettings, selectAnnounced } from './org-settings/org-settings.ts';
 import { createDefinitionsStep } from './orgs/definitions.ts';
 import { createIntroductionStep } from './orgs/introduction.ts';
 import { composeMembership, createLoggedCredentials, type OrgMembership } from './orgs/membership.ts';
@@ -85,7 +85,8 @@ export interface Core extends OrgMembership {
   readonly mesh: MeshNode;
   readonly dispatcher: MeshDispatcher;
   readonly roster: MeshRoster;
-  readonly reviewDefaults: OrgReviewDefaults;
+  /** What the organisation has decided. Loaded before the roles start. */
+  readonly orgSettings: OrgSettings;
   readonly announcer: Announcer;
   readonly orgPeers: OrgPeers;
   readonly revoked: RevokedNodes;
@@ -150,9 +151,9 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
   const { disk } = opened;
   const polling = withPolls(configured, config.ingest.poll.repositories);
   const now = runtime.wall();
-  const { reconcilesSince = Math.round(now), reviewDefaults } =
-    getRow(opened.tables, 'cards', polling.peer)?.card ?? {};
-  const card = withSweeps({ ...polling, reconcilesSince, ...omitUndefined({ reviewDefaults }) }, config, {
+  const last = getRow(opened.tables, 'cards', polling.peer)?.card;
+  const reconcilesSince = last?.reconcilesSince ?? Math.round(now);
+  const card = withSweeps({ ...polling, reconcilesSince, ...omitUndefined(selectAnnounced(last)) }, config, {
     platform,
     tables: opened.tables,
     now,
@@ -277,8 +278,10 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     },
   );
   definitions.onReport(() => announcer.changed());
+  const orgSettings = new OrgSettings(loaded, { self: card, roster, replica, sync: logSync, revoked });
   record.onAdd(() => {
     roster.dropRevoked();
+    orgSettings.refresh();
     announcer.changed();
   });
   return {
@@ -291,7 +294,7 @@ export async function composeCore(loaded: LoadedConfig, version: string, commit?
     record,
     orgPeers,
     revoked,
-    reviewDefaults: new OrgReviewDefaults(card.org, { roster, replica, revoked }),
+    orgSettings,
     store,
     stalls,
     replica,

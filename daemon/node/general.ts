@@ -6,6 +6,7 @@ import { skipRedundantReviews } from '#agents/review/routing/redundant-review.ts
 import { chooseHomeCluster } from '#agents/runs/controller/home-cluster.ts';
 import { createSetHandlers } from '#agents/set-handlers.ts';
 import { createServiceSkipCheck } from '#agents/skips-service.ts';
+import type { OfferReply } from '#protocols/work/dispatch.ts';
 import type { RunSource } from '#protocols/work/run.ts';
 import { type BorrowedGenerals, General } from '#roles/general/general.ts';
 import { EndpointHealth } from '#roles/general/offers/endpoint-health.ts';
@@ -28,6 +29,9 @@ import { type ComposedEffects, composeEffects } from './forges/effects.ts';
 import { composeRepositoryAccess } from './forges/repository-access.ts';
 import { formatModelNames, listConfiguredProviders } from './models/model-plan.ts';
 import type { ComposedNodeTools } from './node-tools.ts';
+
+/** A node that has just joined must not work before it knows the org's exclusions and budgets (T16). */
+const NOT_INFORMED: OfferReply = { type: 'busy', retryAfterMs: 1_000 };
 
 export interface ComposedGeneral {
   readonly general: General;
@@ -66,12 +70,11 @@ export async function composeGeneral(
     ? (await import('./models/model.ts')).composeModel(config.model, core, accounts)
     : undefined;
   const model = governed && new MaskingModel({ model: governed, redact });
-  const { isWanted, isMergeWanted, ...approvers } = approvals;
   const folders = await loadGenerals({ own: config.node.generalsDir });
   const access = await composeRepositoryAccess(config, { platform, sandbox, runtime, redact });
   const reads = new SharedReads(logs);
   const reviewing = { model, templates: folders.templates, syntax: access.syntax, reads };
-  const effects = await composeEffects(config, core, approvers, reviewing);
+  const effects = await composeEffects(config, core, approvals, reviewing);
   const hasTools = listToolNames(config.tools).length > 0;
   const nodeTools = hasTools
     ? (await import('./node-tools.ts')).composeNodeTools(config.tools, card.version, { runtime, redact })
@@ -93,7 +96,7 @@ export async function composeGeneral(
     offline: config.effects.offline,
     effects: effects?.service,
     forge: platform.client?.forge,
-    reviewDefaults: core.reviewDefaults.current,
+    reviewDefaults: core.orgSettings.reviewDefaults,
     reads,
     sample: SAMPLE_REPOSITORY,
     addressesOf: (repository) => platform.of(repository).addresses,
@@ -102,13 +105,13 @@ export async function composeGeneral(
     nodeTools,
     findEndpoint: endpoints.find,
     redact,
-    isApprovalWanted: isWanted,
+    isApprovalWanted: approvals.isWanted,
     rereadsOn: config.issues.rereadOn,
-    isMergeWanted,
+    isMergeWanted: approvals.isMergeWanted,
     alerts: config.alerts,
     sources: composeCodeSources(config, core, access.git),
     parseFileUrl: platform.parseFileUrl,
-    approvers,
+    approvers: approvals,
     codeKey: () => loadCodeKey(core.store.tables),
     homeOf: composeHomeClusters(config, core),
     runTerms: composeRunTerms(config, platform),
@@ -132,7 +135,7 @@ export async function composeGeneral(
     },
   );
   copyCheckpoints(card.peer, logs);
-  late.offer = (from, offer) => general.offer(from, offer);
+  late.offer = async (from, offer) => (core.orgSettings.hasHeard() ? general.offer(from, offer) : NOT_INFORMED);
   late.load = () => general.load();
   general.onChange(() => announcer.changed());
   return {

@@ -14,9 +14,9 @@ import { PollListWatch } from './forges/poll-list.ts';
 import { changePolledRepositories } from './forges/poller.ts';
 import { releaseMemoryWhenIdle, tuneHeap } from './heap.ts';
 import { createLifecycle, type Lifecycle, type LifecycleStep } from './lifecycle.ts';
+import { createOrgSettingsStep } from './org-settings/announce.ts';
 import { createRequireCredentialsStep } from './orgs/required-credentials.ts';
 import { createRolesStep } from './orgs/retirement.ts';
-import { createReviewDefaultsStep } from './review-defaults.ts';
 import type { Roles } from './roles.ts';
 import { composeRoles } from './roles.ts';
 import { composeServers } from './servers.ts';
@@ -64,7 +64,7 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
     ...createLifecycle(
       [
         ...below,
-        createReviewDefaultsStep(config, core),
+        createOrgSettingsStep(config, core),
         ...tracing,
         { name: 'offers', start: () => roles.general?.prepare() },
         ...above,

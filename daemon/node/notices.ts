@@ -50,7 +50,7 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
   const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters, stalls: core.stalls });
   const options = {
     self: card.peer,
-    needsApproval: createInvitationPredicate(config, core),
+    needsApproval: createInvitationPredicate(core),
     dashboardUrl: config.notices.dashboardUrl,
     clusterLabel: config.alerts.clusterLabel,
   };

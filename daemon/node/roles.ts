@@ -206,9 +206,12 @@ function createAggregatorStep(aggregator: Aggregator): LifecycleStep {
  * Backpressure: makes no new offers, the first measure against overload. They are retried with backoff, like offers to
  * an unavailable node (I4).
  */
-function createThrottledDispatcher({ dispatcher, pressure }: Core): Dispatcher {
+function createThrottledDispatcher({ dispatcher, pressure, orgSettings }: Core): Dispatcher {
   return {
     offer: async (peer, offer) => {
+      // Held here, so that the task does not even begin, whatever it reads and whichever version its node runs (T16).
+      if (orgSettings.unapplied.length > 0 && offer.event.repository !== '')
+        return { type: 'refuse', reason: 'definitions.dir has files that were never applied', final: false };
       if (canOffer(pressure.now)) return dispatcher.offer(peer, offer);
       throw new MeshError(
         'overloaded',
@@ -225,23 +228,30 @@ function composeOrchestrator(
   core: Core,
   { routes, people }: { readonly routes: RouteSource; readonly people: PeopleOptions },
 ): Orchestrator {
-  const { card, replica, store, roster, runtime, metrics, late } = core;
-  const { unrouted, nearFirst, deadline, waitingDeadline } = config.routing;
+  const { card, replica, store, roster, runtime, metrics, late, orgSettings } = core;
   const { clusterLabel, incidents, investigationsPerHour } = config.alerts;
   const orchestrator = new Orchestrator(
     {
       self: card,
       routes,
-      unrouted,
-      nearFirst,
+      get unrouted() {
+        return orgSettings.current.routing.unrouted;
+      },
+      get nearFirst() {
+        return orgSettings.current.routing.nearFirst;
+      },
+      get deadlineMs() {
+        return orgSettings.current.routing.deadline;
+      },
+      get waitingDeadlineMs() {
+        return orgSettings.current.routing.waitingDeadline;
+      },
       clusterLabel,
       alerts: {
         incidents: incidents === 'on',
         investigationsPerHour: investigationsPerHour === 'unlimited' ? Number.POSITIVE_INFINITY : investigationsPerHour,
       },
       retentionMs: config.node.retention,
-      deadlineMs: deadline,
-      waitingDeadlineMs: waitingDeadline,
       people,
     },
     {

@@ -71,7 +71,6 @@ export async function composeServers(
   const authenticate = withTailnetAuth(config, access.authenticate);
   const dashboard = new Dashboard(config, core, access);
   const servers = new Map<RoleName, HttpServer>();
-  const ops = createOps(core);
   const editors = editorRoutes(composeEditors(core, roles.runs?.openEditor));
   const webhooks = roles.aggregator && composeWebhooks(config, core, roles.aggregator);
   const refusedJoins = await openRefusedJoins(config, core);
@@ -80,7 +79,8 @@ export async function composeServers(
   const health = { loaded, core, roles, queries, tokens, webhooks, refusedJoins, keys, findConfigMistakes };
   const { summaries, steps: filling } = composeSummaries(core);
   const handlers = withResolvedNames(composeOperatorApi({ ...health, servers, summaries }), core.store.tables);
-  const { api, steps: applying } = followDefinitionsDir(config.definitions.dir, handlers, core);
+  const { api, steps: applying, holdsInstall } = followDefinitionsDir(config.definitions.dir, handlers, core);
+  const ops = createOps(core, holdsInstall);
   const operator = operatorRoutes(api, core.redact);
   const serve = (role: RoleName, own: readonly Routes[], front?: FrontHandler) => {
     const routes = [opsRoutes(role, ops), operator, ...own];
@@ -166,7 +166,7 @@ function createOperatorServer(config: Config, core: Core, routes: readonly Route
   );
 }
 
-function createOps(core: Core): OpsApi {
+function createOps(core: Core, holdsInstall: () => boolean): OpsApi {
   const { card, runtime, metrics, logSync, isReady } = core;
   const { damage } = core.store;
   const startedAt = runtime.monotonic();
@@ -180,7 +180,10 @@ function createOps(core: Core): OpsApi {
           : 'the store is damaged';
       const revoked = findOwnRevocation(core) ? [{ name: 'org', ok: false, detail: 'this node is revoked' }] : [];
       const disk = core.stalls.state === 'stalled' ? [{ name: 'disk', ok: false, detail: 'the disk has stalled' }] : [];
-      return [...revoked, ...disk, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
+      const definitions = holdsInstall()
+        ? [{ name: 'definitions', ok: false, detail: 'definitions.dir is not applied: run `mindmesh status`' }]
+        : [];
+      return [...revoked, ...disk, ...definitions, { name: 'log', ok: isReady(), ...(!isReady() && { detail }) }];
     },
     metrics,
   };

@@ -216,6 +216,10 @@ export function checkLocalRoutes(
   const problem = 'the orchestrators have different local routes, which win over those of the set';
   return [
     ...orphaned,
-    { level: 'warning', problem, fix: 'Give them the same `routes` and `routing`. `mindmesh status` names them.' },
+    {
+      level: 'warning',
+      problem,
+      fix: 'Set `routes` and `routing` on only one of them, or to the same values on all. `mindmesh status` names them.',
+    },
   ];
 }

@@ -93,6 +93,6 @@ export function suggestsRetry({ reason, cause, canRetry }: GeneralReview): boole
 const FIXES_BY_CAUSE: ReadonlyMap<string | undefined, string> = new Map([
   ['no-model', 'Configure a model (see docs/models.md).'],
   ['budget', 'Raise model.budgets, or wait until the budget resets.'],
-  ['budget-size', 'Raise model.budgets on the nodes that review, or lower model.maxTokens.'],
+  ['budget-size', 'Raise model.budgets, or lower model.maxTokens.'],
   ['size', 'Split the pull request, or use a model with a larger context window.'],
 ]);

@@ -19,7 +19,7 @@ import { warning } from '../health/concerns/concern.ts';
 
 export interface RoutesInForceOptions {
   readonly self: Pick<NodeCard, 'peer' | 'name' | 'org'>;
-  /** Digest of this node's local routes. */
+  /** Digest of this node's local routes. It changes with the inherited ones. */
   readonly digest: string;
   /** Digest of those in its configuration, if the node is an orchestrator. */
   readonly configured?: string;
@@ -128,7 +128,7 @@ export class RoutesInForce {
         warning(
           'settings',
           `these are the routes of ${source.name}, but other orchestrators have different ones: ${joinNames(different)}`,
-          'Run this command there to see them. Give every orchestrator the same `routes` and `routing`, and restart the nodes that you change.',
+          'Run this command there to see them. Set `routes` and `routing` on only one orchestrator, or to the same values on all, and restart the nodes that you change.',
         ),
       ...checkSet(source, others),
       // Nodes often share one configuration, whose routes are then in force.
@@ -138,7 +138,7 @@ export class RoutesInForce {
         warning(
           'config',
           `\`routes\` and \`routing\` have no effect on ${self.name}: it is not an orchestrator`,
-          'Move them to the configuration of every orchestrator, and restart those nodes.',
+          'Move them to the configuration of an orchestrator, and restart it.',
         ),
     ];
     return {

@@ -129,6 +129,10 @@ export const ConcernSchema = z.object({
 });
 export type Concern = z.infer<typeof ConcernSchema>;
 
+/** A key of the configuration, with its value in the notation of the file, and the orchestrator that announces it. */
+const InheritedSettingSchema = z.object({ key: z.string(), value: z.unknown(), from: z.string() });
+export type InheritedSetting = z.infer<typeof InheritedSettingSchema>;
+
 export const StatusViewSchema = z.object({
   name: z.string(),
   peer: PeerIdSchema,
@@ -169,6 +173,8 @@ export const StatusViewSchema = z.object({
   unmatchedPauses: z.array(z.string()).optional(),
   /** A phrase for each built-in route that the set replaces or disables. Absent if there are none. */
   replacedRoutes: z.array(z.string()).optional(),
+  /** The values that this node follows because another one announces them. Absent if there are none. */
+  inherited: z.array(InheritedSettingSchema).optional(),
   /** Concerns of all live nodes of the org. */
   concerns: z.array(ConcernSchema),
   /** Models of all live nodes whose context window is assumed. Absent if there are none. */
@@ -330,6 +336,8 @@ export const RouteViewSchema = z.object({
   origin: z.enum(['default', 'file']),
   /** `local`: the configuration or `node.generalsDir`. */
   source: z.enum(['built-in', 'local', 'applied']),
+  /** The orchestrator in whose configuration it is, if that is another one. */
+  inheritedFrom: z.string().optional(),
   /** The Markdown file or `routes.yaml` that defines it. */
   file: z.string().optional(),
   /** The applied set that has this file. */

@@ -25,6 +25,12 @@ export const CONFIGURATION_ERRORS = {
     text: 'cannot read any file of {repository}, because its list of excluded paths is unknown: {problem}',
     fix: 'Fix .mindmesh.yaml on the default branch, or grant this node read access to the contents of the repository.',
   },
+  'definitions-unapplied': {
+    retryable: true,
+    http: 503,
+    text: 'cannot read any repository, because definitions.dir of {node} has files that were never applied, and may exclude paths',
+    fix: 'Run `mindmesh status` to see why the files cannot be applied, and correct them. The work then continues by itself.',
+  },
   'policy-invalid': {
     retryable: false,
     http: 400,

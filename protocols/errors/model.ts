@@ -47,7 +47,7 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'the budget of {whose} is too low for this model call: {left} of {limit} are left for the {period}, and the call may use {wanted}',
-    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key} on the nodes that run the general, and restart them. Run `mindmesh dlq retry EVENT` for a dead letter. `mindmesh usage` shows what was spent.',
+    fix: 'Postponed tasks resume when the next {period} starts (UTC). To continue sooner, raise {key}, and restart the nodes that set it. Run `mindmesh dlq retry EVENT` for a dead letter. `mindmesh usage` shows what was spent.',
   },
   'allowance-spent': {
     retryable: false,
@@ -65,6 +65,6 @@ export const MODEL_ERRORS = {
     retryable: false,
     http: 429,
     text: 'this model call exceeds the whole budget of {whose}: the call may use {wanted}, and the limit is {limit} per {period}',
-    fix: 'Raise {key} on the nodes that run the general, use a cheaper model, or lower model.maxTokens.',
+    fix: 'Raise {key}, use a cheaper model, or lower model.maxTokens.',
   },
 } as const satisfies Record<string, ErrorEntry>;

@@ -86,3 +86,10 @@ export interface FileRule extends Partial<Omit<RouteRule, 'generals'>> {
   /** `false` removes the default rule of this name. */
   readonly enabled?: boolean;
 }
+
+/** Denotes this org in the `orgs` of a rule. */
+export const SELF = 'self';
+
+export function nameRules(rules: readonly FileRule[], prefix = 'route'): (FileRule & { readonly name: string })[] {
+  return rules.map((rule, i) => ({ ...rule, name: rule.name ?? `${prefix}-${i + 1}` }));
+}

@@ -26,6 +26,8 @@ export interface Budgets {
   readonly repositories: Readonly<Record<string, Limit>>;
   /** For all people without write access together. Absent: the default allowance. */
   readonly outsiders?: Limit;
+  /** Returns the budgets that other nodes announce now. Each holds too (T16). */
+  readonly inherited?: () => readonly { readonly node: string; readonly budgets: Budgets }[];
   /** Returns what work for another org may cost; undefined if this node does not know. Default: no limit. */
   readonly quotaOf?: (org: string) => Limit | undefined;
 }
@@ -38,9 +40,11 @@ export function listLimits({
   generals,
   perRepository,
   repositories,
+  inherited,
 }: Budgets): readonly Limit[] {
   const limits = [day, month, perGeneral, perRepository, ...Object.values(generals), ...Object.values(repositories)];
-  return limits.filter((limit) => limit !== undefined);
+  const others = inherited?.().flatMap(({ budgets }) => listLimits(budgets)) ?? [];
+  return [...limits.filter((limit) => limit !== undefined), ...others];
 }
 
 /** Who a model call is charged to. */
@@ -56,7 +60,7 @@ export interface BudgetAccount {
   /** Name of the general, the repository or one outsider; empty for the day, the month and all outsiders. */
   readonly name: string;
   readonly limit: Limit;
-  /** Its key in the configuration. */
+  /** Its key in the configuration, followed by the node if that is another one. */
   readonly key: string;
   /** `limit` is only this part of the configured one. */
   readonly share?: number;
@@ -64,9 +68,21 @@ export interface BudgetAccount {
 
 /**
  * Returns the limited budgets that a spender is charged to. Events without a repository are charged to no repository, and
- * those of another org to its quota.
+ * those of another org to its quota. A budget that several nodes limit is returned once for each, so the lowest holds.
  */
 export function resolveBudgetAccounts(spender: Payer, budgets: Budgets): readonly BudgetAccount[] {
+  const sources = [{ node: undefined, budgets }, ...(budgets.inherited?.() ?? [])];
+  // The default allowance must not undercut one that somebody has set.
+  const unset = sources.some((each) => each.budgets.outsiders !== undefined) ? {} : undefined;
+  const accounts = sources.flatMap(({ node, budgets: { outsiders = unset, ...each } }) =>
+    resolveNodeAccounts(spender, { ...each, outsiders, quotaOf: budgets.quotaOf }).map((account) =>
+      node === undefined ? account : { ...account, key: `${account.key} of the node ${node}` },
+    ),
+  );
+  return accounts.sort((a, b) => SCOPES.indexOf(a.scope) - SCOPES.indexOf(b.scope));
+}
+
+function resolveNodeAccounts(spender: Payer, budgets: Budgets): readonly BudgetAccount[] {
   const { general, repository, eventId = '' } = spender;
   const org = parseRequestingOrg(eventId);
   const { generals, perGeneral, repositories } = budgets;

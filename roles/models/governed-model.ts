@@ -52,7 +52,7 @@ const PROBLEM_TTL_MS = BACKOFF_CAP_MS;
  * caller must do without a model (W9).
  */
 export class GovernedModel implements Model {
-  readonly #plan: ModelPlan;
+  #plan: ModelPlan;
   readonly #parts: OneModelParts & Pick<GovernedModelParts, 'runtime'>;
   readonly #usage: UsageLedger;
   readonly #retirements: Retirements;
@@ -84,6 +84,11 @@ export class GovernedModel implements Model {
       runtime,
       meter,
     };
+  }
+
+  /** Replaces the plan with one that has the same models, and other limits for their answers. */
+  replan(plan: ModelPlan): void {
+    this.#plan = plan;
   }
 
   get problem(): MeshError | undefined {

@@ -103,7 +103,7 @@ export class Spending {
 
   /** Keeps no entry for an idle budget, because every outsider has one. */
   #changeReserved(accounts: readonly BudgetAccount[], change: Amount): void {
-    for (const key of accounts.map(keyOf)) {
+    for (const key of new Set(accounts.map(keyOf))) {
       const sum = addAmounts(change, this.#reserved.get(key));
       if (sum.nanoUsd === 0 && sum.tokens === 0) this.#reserved.delete(key);
       else this.#reserved.set(key, sum);

@@ -55,14 +55,12 @@ export interface EventWorkerParts {
 export class EventWorker {
   readonly #options: EventWorkerOptions;
   readonly #parts: EventWorkerParts;
-  readonly #lastChanceMs: number;
   /** Monotonic milliseconds. */
   readonly #startedAt: number;
 
   constructor(options: EventWorkerOptions, parts: EventWorkerParts) {
     this.#options = options;
     this.#parts = parts;
-    this.#lastChanceMs = Math.min(LAST_CHANCE_MS, options.deadlineMs, options.waitingDeadlineMs);
     this.#startedAt = parts.runtime.monotonic();
   }
 
@@ -283,6 +281,10 @@ export class EventWorker {
 
   #buildSettled(eventId: EventId, outcome: EventOutcome): Extract<MeshRecord, { type: 'settled' }> {
     return withVersion({ type: 'settled', at: timestamp(this.#parts.runtime), eventId, outcome });
+  }
+
+  get #lastChanceMs(): number {
+    return Math.min(LAST_CHANCE_MS, this.#options.deadlineMs, this.#options.waitingDeadlineMs);
   }
 
   /** An operator's retry restarts the deadline. */

@@ -27,7 +27,7 @@ import { EventReopener } from './event-reopener.ts';
 import { EventWorker } from './event-worker.ts';
 import { OpenEvents } from './open-events.ts';
 import { areSameOwners, findOwner } from './ownership.ts';
-import { Planner, type SharingPredicate } from './planner.ts';
+import { Planner, type PlannerOptions, type SharingPredicate } from './planner.ts';
 import { fixRoutes, type RouteSource } from './routing/definitions/route-source.ts';
 import { RouteLearner } from './routing/learning/route-learner.ts';
 import { mergeRoutes, type Route } from './routing/routes.ts';
@@ -78,6 +78,26 @@ export interface OrchestratorStats {
 
 const GRACE_MS = 2_000;
 
+/** Reads the options for each decision, because inherited ones change while the node runs (T16). */
+function followRouting(options: OrchestratorOptions, routes: RouteSource): PlannerOptions {
+  return {
+    routes,
+    clusterLabel: options.clusterLabel,
+    get unrouted() {
+      return options.unrouted ?? UNROUTED_GENERAL;
+    },
+    get nearFirst() {
+      return options.nearFirst;
+    },
+    get deadlineMs() {
+      return options.deadlineMs ?? DAY_MS;
+    },
+    get waitingDeadlineMs() {
+      return options.waitingDeadlineMs ?? 7 * DAY_MS;
+    },
+  };
+}
+
 /**
  * Decides who does the work: follows the log, owns its share of the subjects, and drives their events to the end
  * (W1–W5).
@@ -100,19 +120,9 @@ export class Orchestrator {
   /** Subscribes to journal and roster at once, but acts only after `start`. */
   constructor(options: OrchestratorOptions, parts: OrchestratorParts) {
     const { journal, tables, runtime, meter, roster, dispatcher, capabilities = [] } = parts;
-    const times = {
-      deadlineMs: options.deadlineMs ?? DAY_MS,
-      waitingDeadlineMs: options.waitingDeadlineMs ?? 7 * DAY_MS,
-    };
-    const {
-      self,
-      unrouted = UNROUTED_GENERAL,
-      routes: given = mergeRoutes([]),
-      nearFirst,
-      clusterLabel,
-      graceMs = GRACE_MS,
-    } = options;
+    const { self, routes: given = mergeRoutes([]), graceMs = GRACE_MS } = options;
     const routes = 'current' in given ? given : fixRoutes(given);
+    const routing = followRouting(options, routes);
     this.#self = self.peer;
     this.#parts = parts;
     const clusterView = new ClusterView(self, { tables, roster, runtime });
@@ -130,14 +140,19 @@ export class Orchestrator {
           clusterView.offerings(general).some((each) => clusterView.canTake(each, model)),
       },
     );
-    const planner = new Planner(
-      { routes, unrouted, nearFirst, clusterLabel, ...times },
-      { clusterView, numbers, learner, tables, runtime, advisers, isShared: parts.isShared },
-    );
+    const planner = new Planner(routing, {
+      clusterView,
+      numbers,
+      learner,
+      tables,
+      runtime,
+      advisers,
+      isShared: parts.isShared,
+    });
     const events = new OpenEvents({ journal, tables });
     const scheduler = new TaskScheduler({ clusterView, dispatcher, runtime, meter, ...this.#createSchedulerHooks() });
     const acts = new ActDeduplicator({ journal, tables });
-    const worker = new EventWorker(times, { journal, events, planner, acts, scheduler, advisers, runtime, meter });
+    const worker = new EventWorker(routing, { journal, events, planner, acts, scheduler, advisers, runtime, meter });
     this.#flow = new EventFlow(
       { self: self.peer, graceMs },
       { tables, runtime, clusterView, events, scheduler, worker },

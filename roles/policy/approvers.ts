@@ -6,7 +6,10 @@ import { withHostOf } from '#protocols/repositories/repository-name.ts';
 import { isFromForge } from './forges/forges.ts';
 import { getTrustLevel } from './trust.ts';
 
-/** Who may approve. An account is a login on GitHub, or `host/login`: see `scopeApprovers`. */
+/**
+ * Who may approve. An account is a login on GitHub, or `host/login`: see `scopeApprovers`. Keep no copy beyond one
+ * decision, because an announcement can change `by` (T16).
+ */
 export interface ApproverOptions {
   /** Compared with the event's association if no node has a credential for the forge. Default: owners and members. */
   readonly by?: readonly Trust[];

@@ -9,7 +9,7 @@ import { FORGES } from './forges/forges.ts';
  * which does not count as an attempt. Failed: counts as an attempt; another may succeed. Final: no retry can help until
  * a person changes something.
  */
-type Service = Source | 'git' | 'model' | 'endpoint' | 'cluster' | 'discord' | 'slack' | 'org' | 'disk';
+type Service = Source | 'git' | 'model' | 'endpoint' | 'cluster' | 'discord' | 'slack' | 'org' | 'disk' | 'definitions';
 
 const SERVICE_NAMES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(FORGES.map(({ source, name }) => [source, name])),
@@ -21,6 +21,7 @@ const SERVICE_NAMES: Readonly<Record<string, string>> = {
   slack: 'Slack',
   org: 'the other organisation',
   disk: 'the disk',
+  definitions: 'the organisation’s list of excluded paths',
   quota: 'the quota of the other organisation',
 };
 
@@ -43,6 +44,7 @@ const SERVICE_BY_ERROR: Partial<Record<ErrorCode, Service>> = {
   'discord-unavailable': 'discord',
   'slack-unavailable': 'slack',
   'disk-stalled': 'disk',
+  'definitions-unapplied': 'definitions',
   'org-busy': 'org',
   'org-unreachable': 'org',
 };

@@ -90,12 +90,16 @@ describe('a mesh whose model cannot be used for a while', () => {
     await settledStory(mesh, await discuss('acme/other', 4));
     assert.match(await listProblems(), /1 task is postponed .* the budget of the repository acme\/thrifty/);
 
-    const { config } = nodeFilePaths(mesh.node(AGENTS).dir);
-    const document = parseDocument(await readFile(config, 'utf8'));
-    document.setIn(['model', 'budgets', 'perRepository', 'tokens'], 2_000_000);
-    await writeFile(config, String(document));
-    await mesh.kill(AGENTS);
-    mesh.start(AGENTS);
+    // The orchestrator's budget holds for the generals too, until it is raised last.
+    for (const name of [AGENTS, NODE]) {
+      const { config } = nodeFilePaths(mesh.node(name).dir);
+      const document = parseDocument(await readFile(config, 'utf8'));
+      document.setIn(['model', 'budgets', 'perRepository', 'tokens'], 2_000_000);
+      await writeFile(config, String(document));
+      await mesh.kill(name);
+      mesh.start(name);
+      await mesh.waitUntilReady();
+    }
     await assertAnsweredOnce(delivery, 3);
   });
 

@@ -136,20 +136,14 @@ describe('tailnet / join', { timeout: 1_200_000 }, () => {
     await waitForPeer(general, 'issuer');
   });
 
-  test('a joined orchestrator is told to copy the rules, and status warns until it has them', async () => {
+  test('a joined orchestrator inherits the routes, so status does not warn', async () => {
     second = await addMachine('mindmesh-orchestrator', 'org-acme');
     configure(second, { name: 'second' });
     await getFromIssuer(second, 8_090, '/health');
-    assert.match(
-      mindmesh(second, 'join', invite('orchestrator')),
-      /copy from another orchestrator.*routes.*orgs\.yaml/s,
-    );
-    await start(second);
-    await waitFor('the warning', () => hasConcern(issuer, /have different routes: issuer vs\. second/), DEADLINE_MS);
-    await stop(second);
-    configure(second, { name: 'second' }, { routes: ROUTES });
+    assert.match(mindmesh(second, 'join', invite('orchestrator')), /inherits the routes.*partners.*orgs\.yaml/s);
     await start(second);
     await waitForPeer(issuer, 'second');
+    await waitFor('the routes', () => /routes from issuer/.test(mindmesh(second, 'status')), DEADLINE_MS);
     await waitFor('they agree', async () => !(await hasConcern(issuer, /have different/)), DEADLINE_MS);
   });
 

@@ -29,13 +29,13 @@ import { buildStopRecords, isIssueClosing } from './stop-work.ts';
 
 /** Decides when the development of an issue begins or stops, and which events are for the developer. */
 export class Developments implements Adviser {
-  readonly #options: PeopleOptions & Required<Pick<PeopleOptions, 'isWanted' | 'isMergeWanted'>>;
+  readonly #options: PeopleOptions;
   readonly #parts: EventHistoryParts;
   /** The event with which the development of a text began in this process. Its record may not be in the tables yet. */
   readonly #begun = new Map<string, EventId>();
 
   constructor(options: PeopleOptions, parts: EventHistoryParts) {
-    this.#options = { isWanted: () => true, isMergeWanted: () => false, ...options };
+    this.#options = options;
     this.#parts = parts;
   }
 
@@ -81,7 +81,7 @@ export class Developments implements Adviser {
     const { tables } = this.#parts;
     const answer = decideDevelopment({
       event,
-      isWanted: this.#options.isWanted(event.repository) || isProposalIssue(event, tables),
+      isWanted: (this.#options.isWanted?.(event.repository) ?? true) || isProposalIssue(event, tables),
       verdictOn: (hash) => {
         const approval = getRow(tables, 'approvals', tableKey(event.subject, hash));
         // Approving a plan means that the issue must not be implemented as a whole.
@@ -113,7 +113,7 @@ export class Developments implements Adviser {
       return isAsked ? 'reviewed' : undefined;
     }
     if (review.state !== 'approved') return 'reviewed';
-    return this.#options.isMergeWanted(event.repository) ? 'approved' : undefined;
+    return this.#options.isMergeWanted?.(event.repository) ? 'approved' : undefined;
   }
 
   /** Remembers a development whose decision is about to be recorded, and returns it for that record. */

@@ -46,13 +46,14 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
   return { ...api, applyDefinitions };
 }
 
-/** Adds the applied set and its problems. */
+/** Adds the applied set with its problems, and the inherited settings. */
 export async function addDefinitionsToStatus(status: StatusView, { core, queries }: HealthParts): Promise<StatusView> {
   const { card: self, definitions: sets, runtime } = core;
   const current = sets.current();
   const concerns = status.isRevoked
     ? []
     : checkDefinitions({ self, members: queries.members(), sets, now: runtime.wall() });
+  const { inherited } = core.orgSettings.current;
   const paused = current?.definitions.paused ?? [];
   const unmatched = paused.length > 0 ? selectUnmatched(paused, await loadRepositories(core)) : [];
   const replacedRoutes = current === undefined ? [] : listReplacedRoutes(current.definitions);
@@ -62,6 +63,7 @@ export async function addDefinitionsToStatus(status: StatusView, { core, queries
     paused: paused.length > 0 ? paused.map((each) => (each === '**' ? '*' : each)) : undefined,
     unmatchedPauses: unmatched.length > 0 ? unmatched : undefined,
     replacedRoutes: replacedRoutes.length > 0 ? replacedRoutes : undefined,
+    inherited: inherited.length > 0 ? [...inherited] : undefined,
     concerns: [...status.concerns, ...concerns],
   };
 }

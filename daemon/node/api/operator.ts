@@ -65,7 +65,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     queries,
     addresses,
     org: card.org,
-    isWanted: createInvitationPredicate(config, core),
+    isWanted: createInvitationPredicate(core),
   });
   const onEvent = (listener: (line: EventLine) => void) => queries.onEvent(listener);
   const live = new LiveFeed({ journal, roster: core.roster, runtime, onEvent, onConversation: people.onConversation });

@@ -14,13 +14,19 @@ import type { Roles } from '../roles.ts';
 
 /** Must be called before the mesh starts. */
 export function composeRoutes(config: Config, core: Core, { orchestrator, routes }: Roles): RoutesInForce {
-  const { card, mesh, roster, runtime, store } = core;
+  const { card, mesh, roster, runtime, store, orgSettings } = core;
   const { defaults, unrouted } = config.routing;
   const own: OwnRoutes | undefined = orchestrator && {
     list: () => {
       const now = runtime.wall();
-      const facts = routes.current().routes.map((route) => toRouteFacts(route, now));
-      return countMatches(buildRouteViews(facts, unrouted), { now, keepMs: config.node.retention }, store.tables);
+      const { routing, inherited } = orgSettings.current;
+      const from = inherited.find(({ key }) => key === 'routes')?.from;
+      const facts = routes.current().routes.map((route) => {
+        const isConfigured = route.origin === 'file' && route.file === undefined;
+        return { ...toRouteFacts(route, now), ...(isConfigured && from && { inheritedFrom: from }) };
+      });
+      const views = buildRouteViews(facts, routing.unrouted);
+      return countMatches(views, { now, keepMs: config.node.retention }, store.tables);
     },
     describeSet: () => {
       const { applied } = routes.current();
@@ -29,9 +35,17 @@ export function composeRoutes(config: Config, core: Core, { orchestrator, routes
     test: (event) => orchestrator.routeTest(event),
   };
   const isCustomised = config.routes.length > 0 || !defaults || unrouted !== UNROUTED_GENERAL;
-  const { digest = '' } = routes.current();
   return new RoutesInForce(
-    { self: card, digest, configured: digestRoutes(config), isCustomised },
+    {
+      self: card,
+      isCustomised,
+      get digest() {
+        return routes.current().digest ?? '';
+      },
+      get configured() {
+        return digestRoutes({ ...config, ...orgSettings.current });
+      },
+    },
     { mesh, roster, runtime, own },
   );
 }

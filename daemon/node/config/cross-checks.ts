@@ -3,6 +3,8 @@ import { toEnrolmentPort } from '#protocols/orgs/enrolment.ts';
 import { parseRepositoryName, toForgeHost } from '#protocols/repositories/repository-name.ts';
 import { formatPath } from '#protocols/settings/issues.ts';
 import { checkLearningRoutes, checkSchedules } from '#protocols/settings/route-checks.ts';
+import { formatSize } from '#protocols/settings/size.ts';
+import { MAX_ANNOUNCED_BYTES, selectAnnouncedValues } from './announced.ts';
 import type { Settings } from './config.ts';
 import { listEnabledWrites } from './sections/effects.ts';
 
@@ -38,7 +40,17 @@ export function crossCheck(settings: Settings, sharingRoles: readonly RoleName[]
     ...checkRuns(settings),
     ...checkRetention(settings),
     ...checkRoutes(settings),
+    ...checkAnnouncement(settings),
   ];
+}
+
+/** An orchestrator sends these values with each of its presences. */
+function checkAnnouncement(settings: Settings): ConfigConflict[] {
+  if (!settings.node.roles.includes('orchestrator')) return [];
+  const bytes = Buffer.byteLength(JSON.stringify([selectAnnouncedValues(settings), settings.reviews]));
+  if (bytes <= MAX_ANNOUNCED_BYTES) return [];
+  const text = `together with routing, approvals, reviews and model.budgets takes ${bytes} bytes, but an orchestrator can announce only ${formatSize(MAX_ANNOUNCED_BYTES)}: replace lists of repositories with patterns, or move routes to a file routes.yaml and run \`mindmesh apply\``;
+  return [{ key: 'routes', text }];
 }
 
 function checkRoutes({ routes, node }: Settings) {

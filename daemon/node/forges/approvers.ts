@@ -16,9 +16,10 @@ const LOGIN_LOOKUP_INTERVAL_MS = 60_000;
 
 export type ApprovalPolicy = PeopleOptions & Required<Pick<PeopleOptions, 'isWanted' | 'isMergeWanted'>>;
 
-/** Reads from the configuration who may approve in comments, and where an approval is required. */
+/** Says who may approve in comments, and where an approval is required. Announcements may tighten both (T16). */
 export function buildApprovalPolicy({ approvals }: Config, core: Core): ApprovalPolicy {
-  const never = new Set(approvals.never.map((login) => login.toLowerCase()));
+  const isNever = (account: string) =>
+    core.orgSettings.current.approvals.never.some((login) => login.toLowerCase() === account);
   const always = new Set(approvals.always.map((login) => login.toLowerCase()));
   const { github, others } = core.platform;
   /** Keyed by the forge's account prefix. */
@@ -31,17 +32,19 @@ export function buildApprovalPolicy({ approvals }: Config, core: Core): Approval
   };
   // An entry without a host applies to every forge.
   const isOwn = (account: string) =>
-    isSelf(account) === true || never.has(account) || never.has(splitAccount(account).login);
+    isSelf(account) === true || isNever(account) || isNever(splitAccount(account).login);
   const isAskable = (account: string) => {
     const { prefix, login } = splitAccount(account);
     const own = logins.get(prefix)?.();
     return own === undefined ? undefined : toMentionedLogin(own) === login;
   };
   return {
-    isWanted: createApprovalPredicate({ approvals }),
+    isWanted: createApprovalPredicate(core),
     isMergeWanted: (repository) => approvals.autoMerge.some((pattern) => matchesRepository(pattern, repository)),
-    by: approvals.by,
     mayVouch: (card) => isVouching(core, card),
+    get by() {
+      return core.orgSettings.current.approvals.by;
+    },
     isOwn: (account) => isOwn(account.toLowerCase()),
     isSelf: (account) => isSelf(account.toLowerCase()),
     isAskable: (account) => isAskable(account.toLowerCase()),
@@ -72,15 +75,17 @@ function isVouching({ replica }: Core, node: NodeCard): boolean {
 }
 
 /** Whether people are asked to approve the ready issues of a repository: not if no node may build them. */
-export function createInvitationPredicate(config: Config, { card, roster }: Core): (repository: string) => boolean {
-  const isWanted = createApprovalPredicate(config);
+export function createInvitationPredicate(core: Core): (repository: string) => boolean {
+  const { card, roster } = core;
+  const isWanted = createApprovalPredicate(core);
   return (repository) =>
     isWanted(repository) && mayBuildIssues([card, ...roster.members().map(({ presence }) => presence.card)]);
 }
 
 /** Whether development in a repository requires an approval. */
-function createApprovalPredicate({ approvals }: Pick<Config, 'approvals'>): (repository: string) => boolean {
-  return (repository) => approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
+function createApprovalPredicate({ orgSettings }: Core): (repository: string) => boolean {
+  return (repository) =>
+    orgSettings.current.approvals.wanted.some((pattern) => restrictsRepository(pattern, repository));
 }
 
 function splitAccount(account: string): { readonly prefix: string; readonly login: string } {

@@ -20,7 +20,7 @@ export function composeCodeSources(config: Config, core: Core, git: GitReader | 
   const logs = { journal: replica, tables: store.tables };
   const listRepositories = async (pattern: string, signal: AbortSignal) =>
     (await listCandidates(platform, pattern, signal)).map(({ name }) => name);
-  const repositories = { forge: client.forge, reviewDefaults: core.reviewDefaults.current };
+  const repositories = { forge: client.forge, reviewDefaults: core.orgSettings.reviewDefaults };
   const own = new CodeServer({ ...parts, ...logs, ...repositories, git, ownCommits, listRepositories, redact });
   return new CodeSources({ ...parts, own });
 }

@@ -26,7 +26,7 @@ export async function composeEffects(
   const { card, replica, store, runtime, metrics, platform, roster, redact, definitions: sets } = core;
   const { client } = platform;
   if (client === undefined) return undefined;
-  const repositories = { forge: client.forge, reviewDefaults: core.reviewDefaults.current };
+  const repositories = { forge: client.forge, reviewDefaults: core.orgSettings.reviewDefaults };
   const adapters = await client.loadEffects();
   if (Object.keys(adapters).length === 0) return undefined;
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };

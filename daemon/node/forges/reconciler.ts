@@ -27,7 +27,7 @@ export function composeReconciler(config: Config, core: Core, poller: Poller | u
       forge,
       sets: core.definitions,
       loadSettings: (repository, signal) =>
-        loadSettingsWithProblems({ repository, forge, reviewDefaults: core.reviewDefaults.current, signal }),
+        loadSettingsWithProblems({ repository, forge, reviewDefaults: core.orgSettings.reviewDefaults, signal }),
     },
   );
 }

@@ -17,6 +17,7 @@ import type { Config } from '../config/config.ts';
 import type { Core } from '../core.ts';
 import { pollsGitHub, servesGitHub } from '../forges/swept-hooks.ts';
 import { findPriceConcerns } from '../models/model-concerns.ts';
+import { findUnappliedConcerns } from '../org-settings/unapplied.ts';
 import { collectRevocationFacts, findOwnCredentialGap, findPartnerCredentialGap } from '../orgs/org-nodes.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { listExpiringKeys } from './expiries.ts';
@@ -27,7 +28,7 @@ import { findOwnUnposted } from './unposted.ts';
 export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts> {
   const { loaded, core, roles, keys, webhooks } = parts;
   const { config } = loaded;
-  const { card, roster, replica, logSync, pressure, mesh } = core;
+  const { card, roster, replica, logSync, pressure, mesh, orgSettings } = core;
   const closed = roles.aggregator?.closed;
   const log = replica.stats();
   const offered = roster.members().flatMap(({ presence }) => presence.card.generals.map(({ name }) => name));
@@ -59,7 +60,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       mesh.refusedUnlisted().filter((peer) => !core.revoked.has(peer)),
     ),
     routed: roles.orchestrator
-      ? [...listLocallyRouted(roles.routes.current().routes, roster.members()), config.routing.unrouted]
+      ? [...listLocallyRouted(roles.routes.current().routes, roster.members()), orgSettings.current.routing.unrouted]
       : [],
     defined: roles.routes.current().generals,
     endpointOutages: roles.endpointHealth?.outages,
@@ -68,7 +69,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       configured: roles.model !== undefined,
       problem: roles.model?.problem,
       retiring: roles.model?.retiring,
-      unpriced: findPriceConcerns(config),
+      unpriced: findPriceConcerns(config, orgSettings.current.budgets),
     },
     twins: roster.twins.list(),
     refusedKeys: keys.refused(),
@@ -102,6 +103,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
       ...parts.findConfigMistakes(),
       ...findSettingsConcerns(loaded.settings, offered),
       ...core.orgPolicy.concerns,
+      ...findUnappliedConcerns(orgSettings.unapplied),
     ],
     refusedPolicy: core.orgPolicy.problem,
     ...collectCredentialFacts(core),

@@ -56,7 +56,7 @@ async function addKnownNodes(facts: ConcernFacts, parts: HealthParts): Promise<C
 
 /** Announces the concerns of this node to the others. */
 export function composeHealth(parts: HealthParts): LifecycleStep {
-  const { announcer, late, redact, runtime, metrics, orgPolicy } = parts.core;
+  const { announcer, late, redact, runtime, metrics, orgPolicy, orgSettings } = parts.core;
   const { orchestrator, routes } = parts.roles;
   const report = new HealthReport({
     concerns: async () => {
@@ -68,7 +68,8 @@ export function composeHealth(parts: HealthParts): LifecycleStep {
     assumedContexts: () => parts.roles.model?.assumedContexts,
     polls: () => parts.roles.poller?.reports(),
     posted: () => parts.roles.notices?.posted?.(),
-    settings: () => digestSharedSettings(parts.loaded.config, orgPolicy, routes.current().digest),
+    settings: () =>
+      digestSharedSettings({ ...parts.loaded.config, ...orgSettings.current }, orgPolicy, routes.current().digest),
     reviewRoutes: () => (orchestrator === undefined ? undefined : routes.current().reviewDigest),
     changed: () => announcer.changed(),
     redact,

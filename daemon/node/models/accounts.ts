@@ -17,7 +17,7 @@ export function composeAccounts(config: Config['model'], core: Core): Accounts {
     rate === undefined ? [] : [[name, rate] as const],
   );
   return openAccounts(
-    { budgets: { ...resolveBudgets(config), quotaOf }, perMinute: new Map(limited) },
+    { budgets: { ...resolveBudgets(config, core.orgSettings), quotaOf }, perMinute: new Map(limited) },
     { journal: replica, tables: store.tables, runtime, meter: metrics, sharersOf },
   );
 }

@@ -3,6 +3,7 @@ import { type Budgets, listLimits } from '#roles/models/budget.ts';
 import { type ModelChoice, type ModelPlan, modelIdOf } from '#roles/models/model-plan.ts';
 import type { ModelClientOptions } from '../../adapters/model/model-client.ts';
 import type { Config } from '../config/config.ts';
+import type { OrgSettings } from '../org-settings/org-settings.ts';
 import { resolveModelChoice } from './model-choice.ts';
 
 // Reads the configuration of models. The client that calls them is loaded only where it is used.
@@ -15,10 +16,15 @@ export interface ConfiguredProvider extends ModelClientOptions {
   readonly models: readonly ModelChoice[];
 }
 
-/** Returns budgets by full name of each general: the configuration may say just `security`. */
-export function resolveBudgets({ budgets }: Pick<ModelConfig, 'budgets'>): Budgets {
+/**
+ * Returns budgets by full name of each general: the configuration may say just `security`.
+ * @param org adds the budgets of other nodes. Absent outside a node
+ */
+export function resolveBudgets({ budgets }: Pick<ModelConfig, 'budgets'>, org?: Pick<OrgSettings, 'current'>): Budgets {
   const generals = Object.entries(budgets.generals).map(([name, limit]) => [resolveGeneralName(name), limit]);
-  return { ...budgets, generals: Object.fromEntries(generals) };
+  const inherited =
+    org && (() => org.current.budgets.map((each) => ({ node: each.node, budgets: resolveBudgets(each) })));
+  return { ...budgets, generals: Object.fromEntries(generals), ...(inherited && { inherited }) };
 }
 
 /**
@@ -31,12 +37,18 @@ export function formatModelNames(config: ModelConfig): string {
   return [first, ...others].map(modelIdOf).join(', ');
 }
 
-/** Returns the provider of the `model` section, if it has a key or a URL, followed by `model.providers`. */
-export function listConfiguredProviders(config: ModelConfig): readonly ConfiguredProvider[] {
+/**
+ * Returns the provider of the `model` section, if it has a key or a URL, followed by `model.providers`.
+ * @param budgets shorten the answers of the models
+ */
+export function listConfiguredProviders(
+  config: ModelConfig,
+  budgets: Budgets = config.budgets,
+): readonly ConfiguredProvider[] {
   const { enabled, name, provider, apiKey, baseUrl, protocol, timeout, requestsPerMinute, providers, catalog } = config;
   if (enabled === 'off') return [];
   const isConfigured = apiKey !== undefined || baseUrl !== undefined;
-  const limits = listLimits(config.budgets);
+  const limits = listLimits(budgets);
   const models = listOwnModelNames(config).map((each) => {
     // `model.prices` and `model.context` apply only to the model in `model.name`.
     const { prices, context, ...rest } = config;

@@ -14,7 +14,7 @@ type ModelConfig = Config['model'];
 /** Puts all configured models behind one interface. Requires at least one model. */
 export function composeModel(config: ModelConfig, core: Core, accounts: Accounts): Model {
   const offered = listConfiguredProviders(config);
-  const { replica, store, runtime, metrics } = core;
+  const { replica, store, runtime, metrics, orgSettings } = core;
   const parts = {
     journal: replica,
     tables: store.tables,
@@ -29,10 +29,12 @@ export function composeModel(config: ModelConfig, core: Core, accounts: Accounts
     if (entries.some(({ decoded }) => decoded.ok && decoded.record.type === 'retried'))
       for (const { provider } of providers.values()) provider.endPause();
   });
-  return new GovernedModel(
-    { plan: buildModelPlan(config, offered), budgets: resolveBudgets(config) },
-    { ...parts, providers },
-  );
+  const budgets = resolveBudgets(config, orgSettings);
+  const buildPlan = () => buildModelPlan(config, listConfiguredProviders(config, budgets));
+  const model = new GovernedModel({ plan: buildPlan(), budgets }, { ...parts, providers });
+  // The longest answer is reserved for each call, so it must shrink with an inherited budget.
+  orgSettings.onChange(() => model.replan(buildPlan()));
+  return model;
 }
 
 /** Caches answers, unless the disk is nearly full or the answer contains a secret. */

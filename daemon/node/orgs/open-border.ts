@@ -30,7 +30,7 @@ export async function openBorder(
   meter.gauge('mindmesh_border_connections', () =>
     [...border.connections()].map(([org, value]) => ({ labels: { org }, value })),
   );
-  const settings = () => ({ forge: core.platform.client?.forge, reviewDefaults: core.reviewDefaults.current });
+  const settings = () => ({ forge: core.platform.client?.forge, reviewDefaults: core.orgSettings.reviewDefaults });
   const work = composeOrgWork(core, {
     ...parts,
     policy,

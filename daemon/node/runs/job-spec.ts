@@ -19,6 +19,7 @@ import { getProcessNetwork } from '../../adapters/network/settings.ts';
 import type { RunTemplatesProvider } from '../../adapters/templates/runs.ts';
 import type { Config } from '../config/config.ts';
 import { listConfiguredProviders, resolveBudgets } from '../models/model-plan.ts';
+import type { OrgSettings } from '../org-settings/org-settings.ts';
 import { issueInitialGitToken } from './git-tokens.ts';
 import { usesKubernetes } from './kube.ts';
 import type { LentRuns } from './lent-runs.ts';
@@ -26,12 +27,15 @@ import type { LentRuns } from './lent-runs.ts';
 interface JobSpecParts {
   readonly platform: Platforms;
   readonly gatewayUrl: () => string;
+  /** Default: only the node's own budgets hold. */
+  readonly orgSettings?: Pick<OrgSettings, 'current'>;
   readonly lent: Pick<LentRuns, 'loadTask'>;
 }
 
 /** Prepares the job of a run: the output of `composeRunRenderer`, plus the job's tokens. */
-export function composeJobSpecs(config: Config, { platform, gatewayUrl, lent }: JobSpecParts) {
-  const render = composeRunRenderer(config, { platform, gatewayUrl });
+export function composeJobSpecs(config: Config, { lent, ...parts }: JobSpecParts) {
+  const { platform } = parts;
+  const render = composeRunRenderer(config, parts);
   return async (requested: RunRequestedRecord, token: string): Promise<PreparedJob> => {
     const { buildModelSecretEnv } = await import('#agents/runs/controller/model-access.ts');
     const withTokens = (job: PreparedJob, git: string | undefined) => ({
@@ -62,7 +66,7 @@ function withoutOwnAccess({ workspace: _workspace, ...job }: PreparedJob): Prepa
 type RunRequest = Pick<RunRequestedRecord, 'task' | 'branches' | 'eventId' | 'slot' | 'trust'>;
 
 /** Renders the files and variables of a run's job without contacting any server. The first call loads the templates. */
-export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omit<JobSpecParts, 'lent'>) {
+export function composeRunRenderer(config: Config, { platform, gatewayUrl, orgSettings }: Omit<JobSpecParts, 'lent'>) {
   const { agent, model: defaultModel = config.model.name } = chooseAgent(
     config.jobs,
     listConfiguredProviders(config.model),
@@ -97,7 +101,7 @@ export function composeRunRenderer(config: Config, { platform, gatewayUrl }: Omi
       model,
       image: images.find((each) => matchesRepository(each.repository, repository))?.image,
       gatewayUrl: gatewayUrl(),
-      ...(await resolveModelSettings(model, spender, config)),
+      ...(await resolveModelSettings(model, spender, config, orgSettings)),
     };
     current ??= createRunTemplatesProvider();
     const rendered = renderRun(task, settings, { templates: current(findTemplatesDir(config)) });
@@ -139,10 +143,11 @@ async function resolveModelSettings(
   name: string,
   spender: Pick<Spender, 'general' | 'repository'>,
   { model: configured }: Pick<Config, 'model'>,
+  orgSettings: JobSpecParts['orgSettings'],
 ): Promise<Pick<RunSettings, 'protocol' | 'answerTokens'>> {
   const offered = listConfiguredProviders(configured);
   const models = offered.flatMap((provider) => provider.models);
-  const found = resolveRunModel(name, spender, { models, budgets: resolveBudgets(configured) });
+  const found = resolveRunModel(name, spender, { models, budgets: resolveBudgets(configured, orgSettings) });
   const provider = offered.find((each) => each.name === found?.choice.provider);
   if (found === undefined || provider === undefined) return {};
   const { resolveProtocol } = await import('../../adapters/model/protocols.ts');

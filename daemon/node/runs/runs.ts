@@ -32,6 +32,7 @@ export async function composeRuns(
   { accounts, codes }: { readonly accounts: Accounts; readonly codes: LentCodes },
 ): Promise<Runs> {
   const { card: self, replica: journal, store, roster, runtime, isReady, blobs, redact, secrets } = core;
+  const { platform, orgSettings } = core;
   const { tables } = store;
   const kube = await composeKube(config, core);
   const lent = composeLentRuns(core, codes);
@@ -53,13 +54,13 @@ export async function composeRuns(
       redact,
       seal: lent.seal,
       mayAppend: (record) => journal.mayAppend(record),
-      prepare: composeJobSpecs(config, { platform: core.platform, gatewayUrl, lent }),
+      prepare: composeJobSpecs(config, { platform, orgSettings, gatewayUrl, lent }),
       secret: () => secrets.learn(randomBytes(32).toString('base64url')),
     },
   );
   replicateArtifacts(self.cluster, { journal, tables, blobs, runtime });
   const resourceSync = kube && composeRunResourceSync(kube, core, runLeadership);
-  const render = composeRunRenderer(config, { platform: core.platform, gatewayUrl });
+  const render = composeRunRenderer(config, { platform, orgSettings, gatewayUrl });
   const queries = composeRunHostQueries({ core, host, redact, kube, render });
   const steps = [
     ...(gateway ? [{ name: 'model gateway', start: () => gateway.start(), stop: () => gateway.stop() }] : []),

@@ -148,6 +148,11 @@ export function checkDuplicateNodes({ twins = [] }: ConcernFacts): Concern[] {
   );
 }
 
+const NOT_INHERITED: Readonly<Record<string, string>> = {
+  routes: 'One without routes inherits them, except those for partners and schedules. ',
+  approvals: 'Values that loosen approvals are not inherited. ',
+};
+
 /** Any orchestrator may route an event, so with different settings the outcome would depend on which one does. */
 export function checkSettingsDrift({ self, members }: ConcernFacts): Concern[] {
   const digests = members
@@ -167,7 +172,7 @@ export function checkSettingsDrift({ self, members }: ConcernFacts): Concern[] {
       )
       .sort();
     const restart = setting === 'orgs.yaml' ? 'No restart is needed.' : 'Restart the nodes that you change.';
-    const fix = `Give every orchestrator the same ${setting}. ${restart}`;
+    const fix = `Give every orchestrator the same ${setting}. ${NOT_INHERITED[setting] ?? ''}${restart}`;
     return [warning('settings', `the orchestrators have different ${setting}: ${sides.join(' vs. ')}`, fix)];
   });
 }

@@ -1,10 +1,7 @@
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
-import type { RouteRule } from '#protocols/work/route.ts';
+import { type RouteRule, SELF } from '#protocols/work/route.ts';
 import type { MeshView } from './mesh-view.ts';
-
-/** Denotes this org in the `orgs` of a rule. */
-export const SELF = 'self';
 
 /** Whether the policy shares the event with a general of another org. */
 export type IsShared = (org: string, general: string) => boolean;

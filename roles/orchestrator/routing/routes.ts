@@ -5,7 +5,7 @@ import { hasTrait, resolveGeneralName } from '#protocols/generals.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { type Priority, PrioritySchema, StrategySchema } from '#protocols/work/dispatch.ts';
 import type { ReviewerMode } from '#protocols/work/review-team.ts';
-import type { FileRule, RouteRule } from '#protocols/work/route.ts';
+import { type FileRule, nameRules, type RouteRule } from '#protocols/work/route.ts';
 import { type EventStanding, matchesRule, resolveCapabilities, toOpening } from '../../policy/definitions/rule.ts';
 import { highestPriority } from '../../policy/priority.ts';
 import { getTrustLevel } from '../../policy/trust.ts';
@@ -40,10 +40,6 @@ export function mergeRoutes(
     ...named.filter(({ enabled }) => enabled !== false).map(toRoute),
     ...defaults.map((rule) => ({ ...rule, origin: 'default' as const })),
   ];
-}
-
-export function nameRules(rules: readonly FileRule[], prefix = 'route'): (FileRule & { readonly name: string })[] {
-  return rules.map((rule, i) => ({ ...rule, name: rule.name ?? `${prefix}-${i + 1}` }));
 }
 
 export function toRoute(rule: FileRule & { readonly name: string }): Route {

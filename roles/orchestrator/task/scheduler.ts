@@ -122,7 +122,7 @@ export class TaskScheduler {
     this.#runTries();
   }
 
-  /** Call when a node has started. It may have a higher budget, so the tasks that wait for one are tried again. */
+  /** Call when a node has recorded its card. It may have a higher budget, so the tasks that wait for one are tried again. */
   endPostponements(): void {
     for (const entry of this.#store.listPostponed()) this.#store.setState(entry, toReady(entry.state));
     this.#runTries();

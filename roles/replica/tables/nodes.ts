@@ -29,7 +29,7 @@ export const GENERALS: Projection = {
  */
 export const CARDS: Projection = {
   name: 'cards',
-  version: 3,
+  version: 4,
   tables: ['cards', 'credentials'],
   keeps: (table, _key, value, isCut) => {
     if (table === 'cards') return isRowCut(decodeRow('cards', value), isCut);

@@ -14,6 +14,7 @@ import { DEFAULT_TIME_MS as GREP_TIME_MS } from '../../../daemon/adapters/git/re
 import { MAX_WAIT_MS as FETCH_WAIT_MS } from '../../../daemon/adapters/git/reader/shared-fetch.ts';
 import { DEFAULT_BOUNDS as INDEX } from '../../../daemon/adapters/git/retrieval/retrieval-bounds.ts';
 import { DEFAULT_WORKSPACE_BOUNDS as TREE } from '../../../daemon/adapters/git/workspace-bounds.ts';
+import { MAX_ANNOUNCED_BYTES } from '../../../daemon/node/config/announced.ts';
 import { MAX_ENDPOINTS, MAX_GENERALS } from '../../../daemon/node/config/sections/endpoints.ts';
 import { MAX_FACTS } from '../../../operator/events/api-event.ts';
 import { INCIDENT_WAIT_MS } from '../../../operator/notices/alerts/incident-wait.ts';
@@ -43,6 +44,11 @@ export const GENERAL_LIMITS: Limits = {
   'Markdown generals': [
     ['`NAME.md` or `routes.yaml`', size(DEFINITION_LIMITS.fileBytes), REJECTED],
     ['`reviews` in `routes.yaml` or the configuration', size(MAX_DEFAULTS_BYTES), 'The file is rejected.'],
+    [
+      '`routes`, `routing`, `approvals`, `reviews` and `model.budgets` of an orchestrator, as [announced](reference/shared-settings.md)',
+      size(MAX_ANNOUNCED_BYTES),
+      'The node does not start.',
+    ],
     ['Directory', filesAndSize(DEFINITION_LIMITS.files, DEFINITION_LIMITS.setBytes), REJECTED],
     ['`budget`', `${BUDGET.turns} turns, ${count(BUDGET.tokens, 'tokens')}, ${count(BUDGET.seconds, 's')}`, REJECTED],
     ['Frequency of a schedule', count(MAX_SCHEDULED_TIMES_PER_HOUR, 'times an hour'), REJECTED],

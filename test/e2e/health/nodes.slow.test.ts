@@ -64,7 +64,10 @@ testFaults(
       seenOn: 'general',
       problem: /the orchestrators have different routes: aggregator vs\. orchestrator/,
       fix: /Give every orchestrator the same routes/,
-      cause: (org) => addOrchestrator(org, { routes: ROUTES }),
+      cause: async (org) => {
+        await org.reconfigure('orchestrator', (config) => (config.routes = [{ ...ROUTES[0], priority: 'high' }]));
+        await addOrchestrator(org, { routes: ROUTES });
+      },
       mend: (org) => org.reconfigure('orchestrator', (config) => (config.routes = ROUTES)),
     },
     {

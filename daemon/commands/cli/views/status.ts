@@ -61,6 +61,7 @@ function renderOverview(view: StatusView, display: Display): string {
         'definitions',
         view.definitions && [formatSet(view.definitions), ...(view.replacedRoutes ?? [])].join('; '),
       ),
+      ...optionalRow('inherited', view.inherited && formatInherited(view.inherited)),
       ...optionalRow('Slack', view.slack),
       ...optionalRow('paused', view.paused && formatPaused(view.paused, view.unmatchedPauses)),
       ['events', `${events.total} received, ${events.open} open`],
@@ -157,4 +158,9 @@ export function renderProblem(
     renderParagraph(`${label}: ${sanitize(problem)}`, display, { hanging: 2 }) +
     renderParagraph(`fix: ${sanitize(fix)}`, display, { indent: 2, hanging: 'fix: '.length })
   );
+}
+
+function formatInherited(settings: NonNullable<StatusView['inherited']>): string {
+  const byNode = [...Map.groupBy(settings, ({ from }) => from)];
+  return byNode.map(([node, all]) => `${all.map(({ key }) => key).join(', ')} from ${node}`).join('; ');
 }

@@ -31,7 +31,7 @@ export const definitionsSection = {
         .min(1)
         .optional()
         .describe(
-          'Directory that this node applies whenever its files change, for example one that comes from git. While it has files, the node refuses `mindmesh apply`. Relative to the configuration file.',
+          'Directory that this node applies whenever its files change, for example one that comes from git. While it has files, the node refuses `mindmesh apply`. While an orchestrator cannot apply them, work on repositories waits. Relative to the configuration file.',
         ),
     })
     .prefault({}),

@@ -56,7 +56,7 @@ const schema = z
 export const modelSection = {
   name: 'model',
   about:
-    'The language models that generals use. Without one, generals fall back to the fixed rules and say so. For a single model, set `model.apiKey` or `model.baseUrl`, and optionally `model.name`. For several models and for budgets, see docs/models.md.',
+    'The language models that generals use. Without one, generals fall back to the fixed rules and say so. For a single model, set `model.apiKey` or `model.baseUrl`, and optionally `model.name`. For several models and for budgets, see docs/models.md. The budgets of an orchestrator hold on every node.',
   schema,
   variables: [
     { name: 'OPENAI_API_KEY', key: 'model.apiKey', parse: secretFromEnv('OPENAI_API_KEY') },

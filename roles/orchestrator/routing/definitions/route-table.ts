@@ -3,9 +3,9 @@ import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import type { ReviewerMode } from '#protocols/work/review-team.ts';
-import type { FileRule } from '#protocols/work/route.ts';
+import { type FileRule, nameRules } from '#protocols/work/route.ts';
 import type { AppliedSet } from '../../../ports/applied-definitions.ts';
-import { mergeRoutes, nameRules, type Route, toRoute } from '../routes.ts';
+import { mergeRoutes, type Route, toRoute } from '../routes.ts';
 import { mayMatchReview } from './review-routes.ts';
 
 /** What a node's own files say about routes. */

@@ -192,6 +192,16 @@ test('orchestrator / people / the configuration says who may approve', async () 
   assert.equal((await all.buildRecords(comment('/mindmesh deny', { authorassociation: 'OWNER' }), AT)).length, 0);
 });
 
+test('orchestrator / people / an announcement that tightens who may approve applies at once (T16)', async () => {
+  const options: { by: PeopleOptions['by'] } = { by: ['owner', 'member'] };
+  const { people: all } = await people(options);
+  const said = comment('/mindmesh fix', { kind: 'pr_commented' });
+  const request = { ...said, data: { ...said.data, pullRequest: pullRequestEvent().data.pullRequest } };
+  assert.notEqual(all.describe(request).development, undefined);
+  options.by = ['owner'];
+  assert.equal(all.describe(request).development, undefined);
+});
+
 test('orchestrator / people / on a pull request ok approves what an agent asked about, or a head that is named', async () => {
   const issue = { ...ISSUE.data.issue, isPullRequest: true } as NonNullable<MeshEvent['data']['issue']>;
   const data = (body: string) => ({ issue, comment: { id: 1, body, author: 'ada', url: '' } });

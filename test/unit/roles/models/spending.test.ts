@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { hasCode } from '../../../../protocols/errors.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
+import type { Budgets } from '../../../../roles/models/budget.ts';
 import { maxPromptTokens, ZERO_AMOUNT } from '../../../../roles/models/cost.ts';
 import { Spending } from '../../../../roles/models/spending.ts';
 import { choiceOf, FakeProvider, governed, NO_BUDGETS, saying, spenderOf } from '../../../fakes/governed.ts';
@@ -192,3 +193,30 @@ for (let seed = 1; seed <= 30; seed++) {
     assert.ok(ofB.usd <= 0.001 && ofB.tokens <= 900);
   });
 }
+
+function inheriting(own: Partial<Budgets>, announced: Partial<Budgets>) {
+  const inherited = () => [{ node: 'home', budgets: { ...NO_BUDGETS, ...announced } }];
+  const parts = { spentOf: () => ZERO_AMOUNT, runtime: manualRuntime(), meter: countingMeter() };
+  return new Spending({ ...NO_BUDGETS, ...own, inherited }, parts);
+}
+
+test('models / spending / the lowest budget holds, own or inherited, and a refusal names its node (T16)', async () => {
+  const spender = spenderOf();
+  const [low, high] = [{ perGeneral: { tokens: 10 } }, { generals: { [spender.general]: { tokens: 100 } } }];
+  assert.equal(inheriting(low, high).getRemaining(spender).tokens, 10);
+  await assert.rejects(inheriting(high, low).reserve(spender, tokens(11), never), {
+    fix: /model\.budgets\.perGeneral of the node home/,
+  });
+});
+
+test('models / spending / a budget that two nodes set is reserved once', async () => {
+  const spending = inheriting({ day: { tokens: 100 } }, { day: { tokens: 100 } });
+  await spending.reserve(spenderOf(), tokens(50), never);
+  await spending.reserve(spenderOf(), tokens(50), AbortSignal.abort());
+});
+
+test('models / spending / the default allowance does not undercut an inherited one', () => {
+  const outsider = { ...spenderOf(), outsider: 'carol' };
+  assert.equal(inheriting({}, { outsiders: {} }).getRemaining(outsider).tokens, Number.POSITIVE_INFINITY);
+  assert.ok(Number.isFinite(inheriting({}, {}).getRemaining(outsider).tokens));
+});

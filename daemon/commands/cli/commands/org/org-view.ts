@@ -182,10 +182,8 @@ export interface JoinedView {
 }
 
 const ORCHESTRATOR_NOTE = `
-This node will route events, but an invite does not include the routing rules. Before you start it, copy from another orchestrator:
-  - routes, routing and approvals in mindmesh.yaml
-  - orgs.yaml, if you have partners; on a tailnet, set overlay to find them
-\`mindmesh status\` warns if orchestrators have different rules.
+This node will route events, and inherits the routes of the other orchestrators.
+If you have partners, copy from another orchestrator its routes and orgs.yaml. On a tailnet, set overlay to find them.
 `;
 
 const OPT_IN_NOTE = `

@@ -111,6 +111,7 @@ function listDetails(route: RouteView): Detail[] {
     ...listReceivers(route).map((text): Detail => ['to', text]),
     ...(clusters ? [['in', clusters.join(', ')] as const] : []),
     ...(route.incidents === 'on' ? [['limit', 'per incident and per hour'] as const] : []),
+    ...(route.inheritedFrom ? [['from', `the configuration of ${route.inheritedFrom}`] as const] : []),
     ...(file
       ? [['from', `${file}, ${definitions ? formatSetStamp(definitions) : 'in node.generalsDir'}`] as const]
       : []),

@@ -1,8 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
 import { describeUsageNames } from '#protocols/display/usage-text.ts';
-import type { ApiResponse } from '../api.ts';
-import { computeUsedShare, formatBudgets } from '../parts/budget-lines.ts';
+import { computeUsedShare, formatBudgets, type Setting } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
 import { renderHiddenHeader, renderNumberHeader, Table } from '../parts/table.tsx';
@@ -125,9 +124,11 @@ function Usage({ by, usage }: UsageProps) {
   );
 }
 
-/** The budgets configured on this node. */
+/** The budgets that hold on this node. */
 function Budgets() {
   const query = useQuery('config');
+  const inherited = useQuery('status').answer?.inherited ?? [];
+  const settings = [...(query.answer ?? []), ...inherited];
   const today = new Date().toISOString().slice(0, 10);
   const { answer: month } = useQuery('usage', { by: 'day', since: `${today.slice(0, 8)}01` });
   return (
@@ -135,11 +136,11 @@ function Budgets() {
       <h2>Budgets</h2>
       {month && (
         <>
-          <Spent period="day" spent={month.lines.find(({ name }) => name === today)} settings={query.answer ?? []} />
-          <Spent period="month" spent={month.total} settings={query.answer ?? []} />
+          <Spent period="day" spent={month.lines.find(({ name }) => name === today)} settings={settings} />
+          <Spent period="month" spent={month.total} settings={settings} />
         </>
       )}
-      <QueryResult asked={query}>{(settings) => <BudgetList lines={formatBudgets(settings)} />}</QueryResult>
+      <QueryResult asked={query}>{() => <BudgetList lines={formatBudgets(settings)} />}</QueryResult>
     </>
   );
 }
@@ -147,7 +148,7 @@ function Budgets() {
 interface SpentProps {
   readonly period: 'day' | 'month';
   readonly spent: UsageView['total'] | undefined;
-  readonly settings: ApiResponse<'config'>;
+  readonly settings: readonly Setting[];
 }
 
 function Spent({ period, spent, settings }: SpentProps) {
@@ -169,7 +170,7 @@ function BudgetList({ lines }: { readonly lines: readonly string[] }) {
   if (lines.length === 0) {
     return (
       <Empty title="This node has no budget.">
-        Set <code>model.budgets.day.usd</code> or <code>model.budgets.month.usd</code> on every node to cap the
+        Set <code>model.budgets.day.usd</code> or <code>model.budgets.month.usd</code> on an orchestrator to cap the
         spending.
       </Empty>
     );

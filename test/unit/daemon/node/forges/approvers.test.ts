@@ -20,6 +20,7 @@ async function loadPolicy(members: readonly Member[], ownLogin = async () => 'me
   ]);
   const core = {
     card: NEW.presence.card,
+    orgSettings: { current: config },
     roster: { members: () => members },
     platform: { github: { client: { ownLogin } }, others },
     runtime: { monotonic, log: silentLogger },

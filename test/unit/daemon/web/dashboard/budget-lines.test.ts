@@ -36,3 +36,15 @@ test('dashboard / budgets / the used share is that of the tighter limit', () => 
   assert.equal(computeUsedShare(settings, 'day', { ...spent, costNanoUsd: 3e9 }), 0.75);
   assert.equal(computeUsedShare(settings, 'month', spent), undefined);
 });
+
+test('dashboard / budgets / an inherited budget names its orchestrator, and counts if it is the lowest', () => {
+  const settings = [
+    { key: 'model.budgets.day', value: { usd: 4 } },
+    { key: 'model.budgets.day', value: { usd: 2 }, from: 'home' },
+  ];
+  assert.deepEqual(formatBudgets(settings), ['The organisation: $4 a day', 'The organisation: $2 a day, set on home']);
+  assert.equal(
+    computeUsedShare(settings, 'day', { calls: 1, costNanoUsd: 1e9, promptTokens: 0, completionTokens: 0 }),
+    0.5,
+  );
+});
