@@ -22,6 +22,8 @@ const PLAIN_WORD =
   /^(?:true|false|yes|no|on|off|null|none|localhost|127\.0\.0\.1|0\.0\.0\.0|local|dev|development|test|testing|staging|prod|production|debug|info|warn|warning|error)$/i;
 /** A port or a count. */
 const PLAIN_NUMBER = /^\d{1,5}$/;
+/** Some registries have a token in their URL, so only one without a login and with short words as its path is plain. */
+const PLAIN_REGISTRY = /^https?:\/\/[\w.-]+(?::\d+)?(?:\/[a-z-]{0,15}\d?)*$/;
 /** A longer line is data. It is one value, which bounds the time of the patterns above. */
 const MAX_LINE_CHARS = 20_000;
 
@@ -56,6 +58,7 @@ function replaceScalar(text: string, name: string | undefined, replace: ReplaceV
   const quote = /^(["']).*\1$/s.exec(text)?.[1] ?? '';
   const value = text.slice(quote.length, text.length - quote.length);
   const isPassword = name !== undefined && (isSecretName(name) || /(?:^|[_.-])(?:pin|pass|pwd?|key)$/i.test(name));
-  const isPlain = PLAIN_WORD.test(value) || (name !== undefined && PLAIN_NUMBER.test(value));
+  const isRegistry = name?.endsWith('registry') === true && PLAIN_REGISTRY.test(value);
+  const isPlain = isRegistry || PLAIN_WORD.test(value) || (name !== undefined && PLAIN_NUMBER.test(value));
   return NO_VALUE.test(value) || (isPlain && !isPassword) ? text : quote + replace(value) + quote;
 }

@@ -41,6 +41,8 @@ DEBUG=true\nPORT=8080\nPIN=«1234»\nDB_PASSWORD=«test»\nEMPTY=\nURL=\${BASE}\
   'tls.pem': '-----BEGIN PRIVATE KEY-----\n«MIIEvQ»\n«AB=»\n-----END PRIVATE KEY-----\n',
   '.pgpass': '«db.example.com:5432:shop:app:hunter2»\n',
   '.npmrc': '//registry.example.com/:_authToken=«abc»\nsave-exact=true\n',
+  'web/.npmrc':
+    'registry=https://registry.example.com/npm/\n@a:registry=«https://npm.example.com/x7Kq2mPz9Lw4/acme/»\n',
   '.aws/credentials': '[default]\naws_access_key_id = «abc»\n',
   'prod.tfvars': 'db = "«abc»"\nreplicas = 3\nusers = ["«ada»", "«bob»"]\ntags = {\n  team = "«shop»"\n}\n',
   'credentials.json': '{"id":"«abc»","nested":{"on":true,"list":["«x»"]}}\n',
