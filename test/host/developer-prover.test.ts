@@ -2,9 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { loadExclusions } from '../../agents/repository/testing/hidden-files.ts';
 import { showsBehaviour } from '../../protocols/display/proof-text.ts';
+import { NO_REVIEW_DEFAULTS } from '../../protocols/repositories/review-defaults.ts';
+import { MemoryForge } from '../fakes/memory-forge.ts';
 import { answerWithTest, prove } from '../fakes/prover.ts';
-import { type Files, withBuilds } from './build-world.ts';
+import { type Files, never, withBuilds } from './build-world.ts';
 import { needTool } from './need.ts';
 import { startEmptyIndex, withEnv } from './package-sources.ts';
 
@@ -143,14 +146,13 @@ test('host / prover / tests that only look like a reproduction are not accepted'
     [write("fs.existsSync('private/note.txt')", 'false'), /passes with the reviewed code/],
   ];
   await withBuilds(files, async ({ open }) => {
-    const workspace = await open();
+    const settings = 'reviews:\n  paths: ["!private/**"]\n';
+    const forge = new MemoryForge({ files: { '.mindmesh.yaml': settings } });
+    const source = { repository: 'acme/app', forge, reviewDefaults: NO_REVIEW_DEFAULTS, signal: never };
+    const workspace = await open({ exclusions: await loadExclusions(source) });
     for (const [code, reason] of cases) {
       const turns = [answerWithTest({ path, name, code }), giveUp];
-      const { proof } = await prove(workspace, {
-        claim: toClaim(NODE),
-        turns,
-        settings: 'reviews:\n  paths: ["!private/**"]\n',
-      });
+      const { proof } = await prove(workspace, { claim: toClaim(NODE), turns, settings });
       assert.ok(!showsBehaviour(proof), code);
       assert.match(proof.reason, reason, JSON.stringify(proof));
     }

@@ -50,7 +50,9 @@ const FILTER = 'roles/text/secrets/redact.ts';
 const DIFFS = 'roles/text/diff/';
 /** Where Markdown may be truncated so that its code stays code. */
 const CUT = 'roles/text/markdown/clip-markdown.ts';
-const GIT = [...ADAPTER, DIFFS, 'roles/policy/failure.ts'];
+/** A workspace masks the values of key files itself, so that no caller of a command can forget that. */
+const KEYS = 'roles/text/secrets/mask-keys.ts';
+const GIT = [...ADAPTER, DIFFS, KEYS, 'roles/policy/failure.ts'];
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
   except: ['daemon/commands/cli/', 'daemon/commands/dev/', 'daemon/main.ts'],
@@ -170,7 +172,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/adapters/git/', imports: GIT },
     {
       path: 'daemon/adapters/sandbox/workspace/',
-      imports: [...GIT, 'daemon/adapters/git/', 'daemon/adapters/sandbox/shared/'],
+      imports: [...GIT, FILTER, 'daemon/adapters/git/', 'daemon/adapters/sandbox/shared/'],
     },
     { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts'] },
     // Shared by the forge adapters.
