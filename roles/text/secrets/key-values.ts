@@ -1,10 +1,12 @@
 // Finds the values in one line of a key file. A line is judged alone, and whatever is not clearly a name is a value.
+import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
 import { isSecretName } from './redact.ts';
 
 /** Returns what replaces a value. */
 export type ReplaceValue = (value: string) => string;
 
-const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'`;
+/** A mask counts as one word, so that a text can be masked twice. */
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'[^']*'|${RegExp.escape(KEY_MASK)}`;
 /** `NAME=`, `export NAME=`, `- name: `, `"name":` and npm's `//host/:name=`, also if commented out. */
 const ASSIGNMENT =
   /^(\s*(?:[#;]\s*)?(?:-\s+|export\s+)?(?:"([\w.@/:-]{1,100})"\s*[:=]|([\w.-]{1,100}|(?:@|\/\/)[\w.:/-]{1,200})(?:\s*=|:(?=\s|$)))\s*)(.*)$/s;

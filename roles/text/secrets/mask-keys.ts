@@ -3,7 +3,7 @@ import { KEY_MASK } from '#protocols/secrets/replace-secrets.ts';
 import { parseHunkHeader, splitHunks } from '../diff/lines.ts';
 import { hasBareKeys, isKeyFile, mayBeManifest } from './key-files.ts';
 import { type ReplaceValue, replaceBareKey, replaceValues } from './key-values.ts';
-import { buildPattern } from './own-secrets.ts';
+import { listEncodings, MIN_CHARS } from './own-secrets.ts';
 import type { Redact } from './redact.ts';
 import { declaresSecret, findSecretData } from './secret-manifests.ts';
 
@@ -75,9 +75,25 @@ export function createKeyMask(files: Iterable<readonly [path: string, text: stri
       if (line !== masked[index]) maskedLines.set(line.trim(), masked[index]?.trim() ?? KEY_MASK);
     for (const value of listKeyValues(path, text)) values.push(value);
   }
-  const pattern = buildPattern([...maskedLines.keys(), ...values]);
-  return (text) =>
-    pattern === undefined ? text : text.replace(pattern, (found) => maskedLines.get(found) ?? KEY_MASK);
+  // A bundle of certificates has too many lines for one regular expression. Longest first, so that no rest remains.
+  const encodings = [...new Set([...maskedLines.keys(), ...values].flatMap(listEncodings))];
+  const lengths = new Map<string, number[]>();
+  for (const [start, all] of Map.groupBy(encodings, (each) => each.slice(0, MIN_CHARS)))
+    lengths.set(
+      start,
+      [...new Set(all.map(({ length }) => length))].sort((a, b) => b - a),
+    );
+  const known = new Set(encodings);
+  return (text) => {
+    let [masked, copied] = ['', 0];
+    for (let at = 0; known.size > 0 && at < text.length; at = Math.max(at + 1, copied)) {
+      const length = lengths.get(text.slice(at, at + MIN_CHARS))?.find((each) => known.has(text.slice(at, at + each)));
+      if (length === undefined) continue;
+      masked += text.slice(copied, at) + (maskedLines.get(text.slice(at, at + length)) ?? KEY_MASK);
+      copied = at + length;
+    }
+    return masked + text.slice(copied);
+  };
 }
 
 function replaceInFile(path: string, text: string, replace: ReplaceValue): string {

@@ -1,7 +1,7 @@
 import { OWN_SECRET_MASK } from '#protocols/secrets/own-secret-mask.ts';
 
 /** Shorter values occur in unrelated texts. */
-const MIN_CHARS = 6;
+export const MIN_CHARS = 6;
 /** Shortest line of a secret that is masked on its own: a shorter one may be a word of a comment. */
 const MIN_LINE_CHARS = 12;
 /** Maximum number of tokens created at run time that are kept. The oldest are evicted first: they live for an hour. */
@@ -42,8 +42,8 @@ function hideLines(secret: string): string {
   return secret.replaceAll(/[^\r\n]+/g, OWN_SECRET_MASK);
 }
 
-/** Matches the values in any encoding. Longest first, so that nothing remains of a secret that contains another. */
-export function buildPattern(values: readonly string[]): RegExp | undefined {
+/** Longest first, so that nothing remains of a secret that contains another. */
+function buildPattern(values: readonly string[]): RegExp | undefined {
   const encodings = [...new Set(values.flatMap(listEncodings))].sort((a, b) => b.length - a.length);
   return encodings.length === 0 ? undefined : new RegExp(encodings.map(RegExp.escape).join('|'), 'g');
 }
@@ -52,7 +52,7 @@ export function buildPattern(values: readonly string[]): RegExp | undefined {
  * Returns the encodings of a secret: plain, in a URL, in JSON and in base64, and each of its lines, because texts are
  * wrapped and joined.
  */
-function listEncodings(value: string): string[] {
+export function listEncodings(value: string): string[] {
   const trimmed = value.trim();
   if (trimmed.length < MIN_CHARS) return [];
   const lines = trimmed.split(/\s*\n\s*/).flatMap((line) => [line, extractValue(line)]);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { KEY_MASK } from '../../../../../protocols/secrets/replace-secrets.ts';
 import { isKeyFile, namesKeyFile } from '../../../../../roles/text/secrets/key-files.ts';
@@ -100,4 +101,14 @@ test('key files / their values are masked in any text, and short ones only in th
     mask('.env:1:SHORT=one\none first-value second-value third-value true'),
     `.env:1:SHORT=${KEY_MASK}\none ${KEY_MASK} ${KEY_MASK} ${KEY_MASK} true`,
   );
+});
+
+test('key files / a masked file stays the same when it is masked again', () => {
+  const masked = maskKeys('prod.tfvars', 'a = one\nb = "two"\nc = ["three"]\n');
+  assert.equal(maskKeys('prod.tfvars', masked), masked);
+});
+
+test('key files / the lines of a large bundle are masked in any text', () => {
+  const lines = Array.from({ length: 5_000 }, (_, index) => createHash('sha256').update(`${index}`).digest('hex'));
+  assert.equal(createKeyMask([['ca.pem', lines.join('\n')]])(`at ${lines.at(-1)}.`), `at ${KEY_MASK}.`);
 });
