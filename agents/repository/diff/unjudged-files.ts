@@ -2,6 +2,7 @@ import type { UnjudgedCause } from '#protocols/work/incomplete.ts';
 import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
 import { isKnownLockFile } from '#roles/text/diff/lock-sources.ts';
 import { isFromFork, isHarmless, judgeLockFiles } from '../../context/task/fork-files.ts';
+import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { fetchChange, findSkipReason } from './changed-files.ts';
 
@@ -29,9 +30,12 @@ export async function listUnjudgedFiles(toolContext: ToolContext, forge: Forge):
   const { all, reviewed } = await fetchChange(toolContext, forge);
   const of = all.length;
   const isRead = (file: ChangedFile) => findSkipReason(file) === undefined && !isKnownLockFile(file.path);
-  if (reviewed.filter(isRead).length === of || !(await isFromFork(toolContext)))
-    return { unjudged: [], passed: [], of };
+  if (reviewed.filter(isRead).length === of) return { unjudged: [], passed: [], of };
   const included = new Set(reviewed.map(({ path }) => path));
+  if (!(await isFromFork(toolContext))) {
+    const withheld = (await listDueFiles(all, toolContext)).filter(({ path }) => !included.has(path));
+    return { unjudged: withheld.map(({ path }) => ({ path, cause: 'own-exclusion' })), passed: [], of };
+  }
   const locks = await judgeLockFiles(all, toolContext);
   const unjudged = all.flatMap((file): UnjudgedFile[] => {
     const { path, isBinary } = file;
@@ -43,4 +47,13 @@ export async function listUnjudgedFiles(toolContext: ToolContext, forge: Forge):
   });
   const held = new Set(unjudged.map(({ path }) => path));
   return { unjudged, passed: reviewed.filter((file) => findSkipReason(file) && !held.has(file.path)), of };
+}
+
+/** Returns the files that a review would read without the exclusions that the change adds; none if it adds none (T17). */
+async function listDueFiles(files: readonly ChangedFile[], toolContext: ToolContext): Promise<ChangedFile[]> {
+  const added = (await toolContext.addedExclusions?.()) ?? [];
+  if (added.length === 0) return [];
+  const settled = (await toolContext.reviewedPaths?.())?.filter((pattern) => !added.includes(pattern)) ?? [];
+  const due = await filterReviewedFiles(files, { ...toolContext, reviewedPaths: async () => settled });
+  return due.filter((file) => findSkipReason(file) === undefined);
 }

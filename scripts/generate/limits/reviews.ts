@@ -1,3 +1,5 @@
+import { MAX_MANIFEST_READS } from '../../../agents/context/gate/gate-changes.ts';
+import { MAX_LOG_KEY_FILES } from '../../../agents/context/task/key-mask.ts';
 import { MAX_HEADER_READS, MIN_HEADER_READ_LINES } from '../../../agents/context/task/marked-files.ts';
 import { MAX_MOVED_FILES } from '../../../agents/context/task/moved-files.ts';
 import { MAX_SUITE_FILES } from '../../../agents/proof/judge.ts';
@@ -47,6 +49,12 @@ export const REVIEW_LIMITS: Limits = {
       `${count(MAX_HEADER_READS)}, with at least ${count(MIN_HEADER_READ_LINES, 'changed lines')}`,
       'The others are read.',
     ],
+    [
+      'Changed manifests read to recognise a Secret',
+      count(MAX_MANIFEST_READS),
+      'In the others, all data of an unknown kind is masked.',
+    ],
+    ['Key files whose values are masked in a log', count(MAX_LOG_KEY_FILES), 'Those nearest to the root are used.'],
     ['Files moved out of excluded paths', count(MAX_MOVED_FILES), 'The review is partial.'],
     [
       'Diff outside the field of a specialist',

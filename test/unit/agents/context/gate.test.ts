@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { toFileRules } from '../../../../agents/context/gate/file-rules.ts';
+import { gateForge } from '../../../../agents/context/gate/gate-forge.ts';
+import { gateGit } from '../../../../agents/context/gate/gate-git.ts';
+import { loadAddedExclusions } from '../../../../agents/context/settings/added-exclusions.ts';
+import { loadKeyMask } from '../../../../agents/context/task/key-mask.ts';
+import { interdiff } from '../../../../agents/repository/diff/interdiff.ts';
+import { KEY_MASK } from '../../../../protocols/secrets/replace-secrets.ts';
+import type { ChangedFile } from '../../../../roles/ports/forge/forge.ts';
+import { MemoryForge } from '../../../fakes/memory-forge.ts';
+import { Checkout } from '../../../support/checkout.ts';
+
+const { signal } = new AbortController();
+const at = { repository: 'acme/app', ref: 'HEAD', number: 7 };
+const FILES = { '.env': 'NAME=first-value\n', 'ci/test.env': 'NAME=shown\n', 'private/a.ts': 'NAME\n' };
+const PATTERNS = ['**', 'ci/test.env', '!private/**'];
+const loadPaths = async () => PATTERNS;
+const add = (path: string, line: string): ChangedFile => ({
+  path,
+  status: 'added',
+  additions: 1,
+  deletions: 0,
+  patch: `@@ -0,0 +1 @@\n+${line}`,
+});
+const listChanges = async (changed: readonly ChangedFile[], files = {}) =>
+  (await gateForge(new MemoryForge({ changed, files }), loadPaths).changedFiles(at, signal)).items;
+
+test('gate / an excluded file does not exist, a key file is masked, and a named one is read (T17)', async () => {
+  const forge = gateForge(new MemoryForge({ files: FILES }), loadPaths);
+  const texts = Object.keys(FILES).map(async (path) => (await forge.file({ ...at, path }, signal))?.text);
+  assert.deepEqual(await Promise.all(texts), [`NAME=${KEY_MASK}\n`, 'NAME=shown\n', undefined]);
+  assert.deepEqual((await forge.paths(at, signal)).items, ['.env', 'ci/test.env']);
+  const [excluded, moved] = await listChanges([
+    add('private/a.ts', 'x'),
+    { ...add('notes.txt', 'A=b'), previousPath: '.env' },
+  ]);
+  assert.deepEqual([excluded?.patch, moved?.patch], [undefined, `@@ -0,0 +1 @@\n+A=${KEY_MASK}`]);
+});
+
+test('gate / a search cannot guess a value (T17)', async () => {
+  using checkout = new Checkout();
+  checkout.commit(FILES);
+  const git = gateGit(checkout.toToolContext().git ?? assert.fail(), loadPaths);
+  const search = async (pattern: string) =>
+    (await git.grep({ ...at, pattern, syntax: 'fixed' }, signal)).items.map(({ text }) => text);
+  assert.deepEqual(await search('NAME'), [`NAME=${KEY_MASK}`, 'NAME=shown']);
+  assert.deepEqual(await search('NAME=f'), []);
+});
+
+test('gate / the whole file decides whether a patch is part of a Secret (T17)', async () => {
+  const patch = '@@ -3 +3 @@\n-  a: one\n+  a: two';
+  const changed = ['secret', 'map'].map((name) => ({
+    ...add(`k8s/a${name}.yaml`, ''),
+    status: 'modified' as const,
+    patch,
+  }));
+  const files = {
+    'k8s/asecret.yaml': 'kind: Secret\ndata:\n  a: two\n',
+    'k8s/amap.yaml': 'kind: ConfigMap\ndata:\n  a: two\n',
+  };
+  assert.deepEqual(
+    (await listChanges(changed, files)).map((file) => file.patch),
+    [patch.replace(/one|two/g, KEY_MASK), patch],
+  );
+});
+
+test('gate / a new value of a key is a change to review, although its masked patch is the same', async () => {
+  const [before, now] = [await listChanges([add('.env', 'A=one')]), await listChanges([add('.env', 'A=two')])];
+  assert.equal((await interdiff({ before, now, pushed: [] }, async () => [])).length, 1);
+  assert.deepEqual(await interdiff({ before, now: before, pushed: [] }, async () => []), []);
+});
+
+test('gate / the exclusions of a head count only if its change edits the settings (T17)', async () => {
+  const files = { '.mindmesh.yaml': 'reviews: { paths: ["!known", "!new"] }\n' };
+  const load = (path: string) =>
+    loadAddedExclusions({ number: 7, head: 'abc' }, ['!known'], {
+      ...at,
+      forge: new MemoryForge({ files, changed: [add(path, '')] }),
+      signal,
+    });
+  assert.deepEqual([await load('.mindmesh.yaml'), await load('new')], [['!new'], []]);
+});
+
+test('gate / the values of key files are masked in a log (T17)', async () => {
+  const mask = await loadKeyMask(at, toFileRules(PATTERNS), new MemoryForge({ files: FILES }), signal);
+  assert.equal(mask('got first-value, NAME=shown'), `got ${KEY_MASK}, NAME=shown`);
+});
