@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { test } from 'node:test';
 import { describeBreach, findBreaches } from '../scripts/check/layers/find-breaches.ts';
+import { findUngatedReads } from '../scripts/check/layers/gate.ts';
 import { findIdioms } from '../scripts/check/layers/idioms.ts';
 import { readSource, type SourceFile } from '../scripts/check/layers/read-source.ts';
 import { LAYER_RULES } from '../scripts/check/layers/rules.ts';
@@ -48,6 +49,22 @@ test('layers / idioms / no file has a construct or a word that has a replacement
     files.flatMap((path) => findIdioms(path, read(path))),
     [],
   );
+});
+
+test('layers / gate / no file reads a repository past the gate (T17)', () => {
+  assert.deepEqual(
+    listSources().flatMap((path) => findUngatedReads(path, read(path))),
+    [],
+  );
+});
+
+test('layers / gate / a new way to read a repository is reported (T17)', () => {
+  const count = (file: string, code: string) => findUngatedReads(file, code).length;
+  for (const code of ['forge.file(at)', 'git?.readFiles(at)', 'forge.checkOutput?.(at)', 'createFileReader(parts)'])
+    assert.equal(count('agents/summarise/prompt.ts', code), 1, code);
+  const listed = 'agents/services/request.ts';
+  assert.equal(count(listed, 'toolContext.forge.file(at)'), 0);
+  for (const code of ['step.parts.forge?.file(at)', 'bypassGate(forge)']) assert.equal(count(listed, code), 1, code);
 });
 
 test('layers / folders / none has more than 45 files: split it by topic', () => {
