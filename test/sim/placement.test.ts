@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Permissions } from '../../agents/people/permissions.ts';
 import { createRetryEvent } from '../../agents/review/queries/review-retry.ts';
 import { forgetNode } from '../../operator/forget-node.ts';
 import { Queries } from '../../operator/queries.ts';
@@ -9,9 +10,11 @@ import { buildSlotId, type EventId } from '../../protocols/ids.ts';
 import type { NodeCard } from '../../protocols/presence.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { type Strategy, StrategySchema } from '../../protocols/work/dispatch.ts';
+import { mayVouch } from '../../roles/policy/record-rights.ts';
 import { hasRecordedModel } from '../../roles/replica/queries/nodes/capable-nodes.ts';
 import { cardOf, peerNamed } from '../fakes/cards.ts';
 import { issueEvent, pullRequestEvent } from '../fakes/events.ts';
+import { MemoryForge } from '../fakes/memory-forge.ts';
 import { eventId } from '../fakes/records.ts';
 import { replyEvent } from '../fakes/replies.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
@@ -206,7 +209,15 @@ test('placement / a reviewer without a credential gets no more reviews once anot
 });
 
 test('placement / `/mindmesh why` does not wait for the model', async () => {
-  const mesh = await start({ home: BOTH, reads: FORGE });
+  const mesh = await start({ home: BOTH, reads: { ...FORGE, roles: ['aggregator', 'general'] } });
+  // The command waits until an aggregator or orchestrator has confirmed its author.
+  const { card, runtime, disk: tables, boot } = mesh.node('reads');
+  assert.ok(boot);
+  const parts = { journal: boot.replica, roster: boot.roster, tables, runtime, mayVouch };
+  await new Permissions(
+    { self: card.peer, org: card.org },
+    { ...parts, forge: new MemoryForge(), readOverrideFacts: () => assert.fail('no comment is an override') },
+  ).start();
   await mesh.crash('home');
   await mesh.advance(20_000);
   assert.deepEqual(await listWorkers(mesh, await mesh.emit(replyEvent('/mindmesh why', { id: eventId(1) }))), [
