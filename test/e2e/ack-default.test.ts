@@ -10,6 +10,7 @@ import { settledStory, testMesh } from './mesh.ts';
 
 const SETTLE_MS = 120_000;
 const BURST = 64;
+const PEERS = ['orchestrator', 'general'];
 const [ISSUE] = exampleWebhooks().filter(({ event }) => event === 'issues');
 
 describe('the default ingest.ack, with three real nodes', () => {
@@ -29,7 +30,7 @@ describe('the default ingest.ack, with three real nodes', () => {
     return postWebhook(mesh.url('aggregator'), mesh.secret, webhook, delivery);
   };
   const signalPeers = (signal: NodeJS.Signals) => {
-    for (const name of ['orchestrator', 'general']) mesh.child(name)?.signal(signal);
+    for (const name of PEERS) mesh.child(name)?.signal(signal);
   };
   const areCopiesLate = async () =>
     (await mesh.status('aggregator')).concerns.some(({ problem }) => problem.startsWith('copies are late'));
@@ -57,20 +58,21 @@ describe('the default ingest.ack, with three real nodes', () => {
   });
 
   it('e2e / default ack / every accepted webhook is worked on if the aggregator loses its disk in a burst (I1)', async () => {
-    const aggregator = mesh.child('aggregator');
-    assert.ok(aggregator);
+    // The peers die too, or they would still read from their sockets what was acknowledged too early.
+    const children = [...PEERS, 'aggregator'].map((name) => mesh.child(name) ?? assert.fail(name));
     const accepted: string[] = [];
     const send = async () => {
       while (accepted.length < BURST) {
         const response = await post().catch(() => undefined);
         if (response?.status !== 202) return;
-        if (accepted.push(response.delivery) === BURST) aggregator.signal('SIGKILL');
+        if (accepted.push(response.delivery) === BURST) for (const child of children) child.signal('SIGKILL');
       }
     };
     await Promise.all(Array.from({ length: 16 }, send));
     assert.ok(accepted.length >= BURST);
-    await aggregator.exited;
+    await Promise.all(children.map(({ exited }) => exited));
     await rm(nodeFilePaths(mesh.node('aggregator').dir).data, { recursive: true });
+    for (const name of PEERS) mesh.start(name);
 
     for (const delivery of accepted) {
       const { settled, tasks } = await settledStory(mesh, delivery, SETTLE_MS);
