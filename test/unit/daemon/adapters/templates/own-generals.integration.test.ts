@@ -344,8 +344,7 @@ test('generals / Markdown / an extension and a module of the same general both a
   assert.match(await systemOf('triage-general', own), /From the file\.\n\nFrom the module\./);
 });
 
-test('generals / Markdown / a directory wins over a file that defines the same general', async (t) => {
+test('generals / Markdown / a directory and a file may not define the same general', async (t) => {
   const own = folderWith(t, { 'billing-general.md': BILLING, 'billing-general/manifest.json': MANIFEST });
-  const { definitions, manifests } = await loadGenerals({ own });
-  assert.deepEqual([definitions.generals, manifests.has('billing-general')], [[], true]);
+  await assert.rejects(loadGenerals({ own }), /billing-general\.md:1: .*remove one of them/);
 });
