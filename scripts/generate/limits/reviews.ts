@@ -1,4 +1,5 @@
 import { MAX_MANIFEST_READS } from '../../../agents/context/gate/gate-changes.ts';
+import { MAX_LOCK_FILE_READS } from '../../../agents/context/task/fork-files.ts';
 import { MAX_LOG_KEY_FILES } from '../../../agents/context/task/key-mask.ts';
 import { MAX_HEADER_READS, MIN_HEADER_READ_LINES } from '../../../agents/context/task/marked-files.ts';
 import { MAX_MOVED_FILES } from '../../../agents/context/task/moved-files.ts';
@@ -55,6 +56,11 @@ export const REVIEW_LIMITS: Limits = {
       'In the others, all data of an unknown kind is masked.',
     ],
     ['Key files whose values are masked in a log', count(MAX_LOG_KEY_FILES), 'Those nearest to the root are used.'],
+    [
+      'Lock files of a fork that the fixed rule reads whole',
+      count(MAX_LOCK_FILE_READS),
+      'The rule and the reviewers read the diff of the others, and of a file that is too large to fetch.',
+    ],
     ['Files moved out of excluded paths', count(MAX_MOVED_FILES), 'The review is partial.'],
     [
       'Diff outside the field of a specialist',
