@@ -282,6 +282,7 @@ export const LAYER_RULES: LayerRules = {
     // Event types, id prefixes, URLs and error codes. In a regular expression the dot is escaped.
     pattern: new RegExp([/\bcom\\*\.github|\bgithub(:|\\*\.com)/.source, ...GITHUB_CODES].join('|')),
     under: ['roles/', 'agents/', 'operator/'],
-    except: ['roles/aggregator/github/', 'roles/policy/forges/'],
+    // Lock files name GitHub as a source of packages, whichever forge hosts the repository.
+    except: ['roles/aggregator/github/', 'roles/policy/forges/', 'roles/text/diff/package-addresses.ts'],
   },
 };
