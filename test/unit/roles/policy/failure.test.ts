@@ -75,7 +75,7 @@ for (const { id, error, next } of CASES) {
 }
 
 test('policy / failure / the way to mend a budget names its key', () => {
-  assert.match(toFailure(new MeshError('budget-too-small', MONEY), NOW).fix ?? '', /Raise model\.budgets\.day /);
+  assert.match(toFailure(new MeshError('budget-too-small', MONEY), NOW).fix ?? '', /Raise model\.budgets\.day,/);
 });
 
 const GIT = (problem: string) => new MeshError('git-failed', { what: 'fetch', problem });

@@ -34,8 +34,9 @@ describe('an orchestrator that decides for the organisation, a second one, and a
     });
 
   async function stop(name: string): Promise<void> {
-    mesh.child(name)?.signal('SIGTERM');
-    await mesh.waitForExit(name);
+    const child = mesh.child(name);
+    child?.signal('SIGTERM');
+    await child?.exited;
   }
 
   async function restartHome(budgets: object): Promise<void> {
