@@ -124,7 +124,7 @@ test('host / developer / tests read a tracked .env, and neither the model nor th
     ADD_MEAN,
   );
   assert.ok(!sent.includes(key));
-  assert.ok(results[0]?.includes(`MAILGUN=${KEY_MASK}\nPORT=8080\ngot ${KEY_MASK}\n`), results[0]);
+  assert.ok(results[0]?.includes(`MAILGUN=${KEY_MASK}\nPORT=8080\ngot ${KEY_MASK}\n`), String(results[0]));
   assert.match(results[1] ?? '', /not kept: notes\.txt: .*a value from a key file/);
   assert.match(results[2] ?? '', /masks a secret that you cannot see/);
   assert.equal(changed, 'A\tmean.js');

@@ -10,7 +10,7 @@ import { retainDecisions } from './retain.ts';
 
 /**
  * The lines of the audit that say what a person decided. They are kept as long as outcomes, in a table of their own,
- * so that the work on a pull request does not see old actions again when they are recorded anew (L10).
+ * so that the work on a pull request does not see old actions again when they are copied forward (L10).
  */
 export const PEOPLE_DECISIONS: Projection = {
   name: 'people-decisions',

@@ -7,7 +7,7 @@ import type { ToolContext } from '../../context/task/tool-context.ts';
 import { fetchChange, findSkipReason } from './changed-files.ts';
 
 /** A changed file that holds the check until a maintainer overrides it. */
-export interface UnjudgedFile {
+interface UnjudgedFile {
   readonly path: string;
   readonly cause: UnjudgedCause;
   /** The unexpected address in a lock file. */

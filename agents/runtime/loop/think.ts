@@ -1,6 +1,6 @@
 import { runWithTimeout } from '#lib/timeout.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
-import { DEVELOPER } from '#protocols/generals.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import { buildSlotId } from '#protocols/ids.ts';
 import { orgUsageAccount } from '#protocols/orgs/lent-work.ts';
 import { ALLOWANCE } from '#protocols/work/allowance.ts';
@@ -237,7 +237,7 @@ function createNonsenseError(model: string): MeshError {
 function findTaskOutsider({ task, parts }: StepContext): string | undefined {
   const { general, event, actorPermission } = task;
   // An operator starts every task that is not scheduled, and the developer builds only what was approved.
-  if (!isScheduled(task) || general.name === DEVELOPER) return undefined;
+  if (!isScheduled(task) || hasTrait(general.name, 'develops')) return undefined;
   // The configuration may name approvers who have no write access.
   const { review, comment = review } = event.data;
   const isByApprover = comment !== undefined && canApprove(event, comment, parts.approvers, actorPermission);
