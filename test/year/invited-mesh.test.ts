@@ -1,11 +1,11 @@
 // Meshes that grew by invites, and never set `org.requireCredentials`, through an upgrade and a month without power.
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { after, describe, test } from 'node:test';
 import type { PeerView } from '../../protocols/api/operator.ts';
 import { DAY_MS } from '../../protocols/time.ts';
 import { HOOK_SECRET, OrgNode } from '../e2e/org-node.ts';
 import { postWebhook } from '../support/github.ts';
+import { nextUuid } from '../support/seeded-data.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { CURRENT, RELEASED, start, stop, stopAll, WAIT_MS } from './processes.ts';
 import { shift } from './shifted-date.ts';
@@ -24,7 +24,7 @@ const isRequired = async (node: OrgNode) => (await listPeers(node)).some(({ cred
 
 /** Posts a webhook, and waits until the nodes have copied its event. */
 async function assertConnected(...nodes: readonly OrgNode[]): Promise<void> {
-  const title = randomUUID();
+  const title = nextUuid();
   const issue = { number: 1, title, user: { login: 'ann' } };
   const webhook = { event: 'issues', payload: { action: 'opened', issue, repository: { full_name: 'acme/app' } } };
   const post = () => postWebhook(`http://127.0.0.1:${home.ports.hooks}`, HOOK_SECRET, webhook);

@@ -44,7 +44,7 @@ test('general / answer / a model gets the prompts of the general, and its answer
   ]);
   const repository = event.repository;
   const spender = { eventId: event.id, slot: 'security-general', general: 'security-general', repository };
-  assert.deepEqual(model.requests[0]?.spender, spender);
+  assert.deepEqual(model.requests[0]?.spender, { ...spender, outsider: undefined });
 });
 
 const FAILURES = [

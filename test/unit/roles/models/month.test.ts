@@ -33,7 +33,7 @@ test('models / month / all days of the month count, and none of another', async 
       limit: '3000 tokens',
       period: 'month',
     }),
-    fix: /raise model\.budgets\.month /,
+    fix: /raise model\.budgets\.month,/,
   });
   await reserve(node, '2027-01-01', 2_000);
 });
