@@ -6,6 +6,7 @@ import { findNearest } from '../settings/nearest.ts';
 import { hasEmbeddedExclusion, mapPattern, normalizePattern } from '../settings/pattern.ts';
 import { listOf } from '../settings/type-hints.ts';
 import { RunBranchSchema } from '../work/run.ts';
+import { toBranchGlob } from './branch-pattern.ts';
 import { ImageSchema, ServicesSchema } from './test-environment.ts';
 
 /** Read from the default branch of the repository. */
@@ -246,15 +247,8 @@ function normalizeSlashes(pattern: string): string {
   return pattern.replaceAll(hasEscapes ? /\\+(?![\\[\]()!#? ])/g : /\\+(?![\\!#? ])/g, '/');
 }
 
-/**
- * Other tools take regular expressions, so `.*` is a wildcard where no branch has a dot. After a letter, it may be
- * meant either way, and the reading that reviews more wins.
- */
 function normalizeBranch(pattern: string, excludes: boolean): string {
-  return pattern
-    .replace(/^refs\/heads\//, '')
-    .replace(/^\*$/, '**')
-    .replaceAll(excludes ? /(?<=^|[/_-])\.\*/g : /(?<=^|[/_\p{L}-])\.\*/gu, '**');
+  return toBranchGlob(pattern.replace(/^refs\/heads\//, '').replace(/^\*$/, '**'), excludes);
 }
 
 /** `v1.*`, `c++` and `fix(ui)` are also regular expressions, but are more likely globs. */

@@ -39,7 +39,9 @@ export const MatchSchema = z
       .describe('Matches pull requests and issues that have one of these labels. * is a wildcard.'),
     branch: listOf(glob)
       .optional()
-      .describe('Branch of the event, or base branch of the pull request. * is a wildcard.'),
+      .describe(
+        'Branch of the event, or base branch of the pull request. * is a wildcard, and .* is read as in reviews.branches.',
+      ),
     trust: listOf(TrustSchema)
       .optional()
       .describe('Matches events whose actor has one of these roles in the repository.'),

@@ -1,4 +1,5 @@
 import type { MeshEvent, PullRequest, Trust } from '#protocols/events/event.ts';
+import { toBranchGlob } from '#protocols/repositories/branch-pattern.ts';
 import type { DevelopmentStep, ReviewStep } from '#protocols/work/dispatch.ts';
 import type { Patterns, RouteMatch, RouteRule } from '#protocols/work/route.ts';
 import { matchesGlob, matchesName, matchesRepository } from '../../text/patterns/glob.ts';
@@ -22,13 +23,17 @@ export function matchesRule(
   standing: EventStanding,
 ): boolean {
   if (schedule !== undefined) return false;
-  return matchesEvent(match, event, standing) && !except.some((each) => matchesEvent(each, event, standing));
+  return (
+    matchesEvent(match, event, standing) &&
+    !except.some((each) => matchesEvent(each, event, standing, { excludes: true }))
+  );
 }
 
 export function matchesEvent(
   match: RouteMatch,
   event: MeshEvent,
   { trust, development, review }: EventStanding,
+  { excludes = false } = {},
 ): boolean {
   const { alertLabels } = match;
   if (alertLabels && !listStartedAlerts(event).some((alert) => selectsAlert(alertLabels, alert))) return false;
@@ -37,7 +42,7 @@ export function matchesEvent(
     [match.type, [event.type]],
     [match.repository, listRepositoryNames(event), matchesRepository],
     [match.label, listLabels(event), matchesName],
-    [match.branch, listBranches(event)],
+    [match.branch, listBranches(event), (pattern, name) => matchesGlob(toBranchGlob(pattern, excludes), name)],
     [match.trust, [trust]],
     [match.severity, event.severity === undefined ? [] : [event.severity]],
     [match.development, development === undefined ? [] : [development]],

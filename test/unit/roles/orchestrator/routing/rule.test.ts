@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { RouteMatch } from '../../../../../protocols/work/route.ts';
-import { matchesEvent } from '../../../../../roles/policy/definitions/rule.ts';
+import { matchesEvent, matchesRule } from '../../../../../roles/policy/definitions/rule.ts';
 import { eventOf, issue, pullRequest } from '../samples.ts';
 
 const push = {
@@ -89,3 +89,14 @@ for (const { id, match, event, matches } of CASES) {
     assert.equal(matchesEvent(match, eventOf(event), { trust: 'member' }), matches);
   });
 }
+
+test('rule / .* in a branch is read as in reviews.branches', () => {
+  const listMatched = (rule: Parameters<typeof matchesRule>[0]) =>
+    ['stable-7', 'stable.7', 'v1.2', 'v10'].filter((branch) =>
+      matchesRule(rule, eventOf({ data: { push: { ...push, ref: `refs/heads/${branch}` } } }), { trust: 'member' }),
+    );
+  assert.deepEqual(listMatched({ match: { branch: ['stable-.*', 'v1.*'] } }), ['stable-7', 'v1.2']);
+  assert.deepEqual(listMatched({ match: { branch: 'stable.*' } }), ['stable-7', 'stable.7']);
+  assert.deepEqual(listMatched({ match: {}, except: [{ branch: 'stable-.*' }] }), ['stable.7', 'v1.2', 'v10']);
+  assert.deepEqual(listMatched({ match: {}, except: [{ branch: 'stable.*' }] }), ['stable-7', 'v1.2', 'v10']);
+});
