@@ -10,7 +10,8 @@ const UNJUDGED_CAUSES = {
   'fork-source': 'a lock file from a fork takes a package from an unexpected address',
   'fork-binary': 'a change from a fork has binary files, which no reviewer can read',
   'fork-excluded': 'a change from a fork has files that reviews.paths excludes',
-  'own-exclusion': 'the change adds a pattern to reviews.paths that excludes some of its own files',
+  'own-exclusion':
+    'the change adds a pattern to reviews.paths that excludes some of its own files, or a mistake that may hide one',
 } as const;
 export type UnjudgedCause = keyof typeof UNJUDGED_CAUSES;
 

@@ -1,4 +1,6 @@
+import { ignoreError } from '#lib/ignore-error.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { bypassGate } from '../gate/gate-forge.ts';
@@ -27,13 +29,17 @@ export async function loadAddedExclusions(
   const forge = bypassGate(gated);
   // The adapters cache a diff by its commits, so this costs a review no request.
   const commits = base ? { base, head } : undefined;
-  const changed = number === undefined ? undefined : await forge.changedFiles({ repository, number, commits }, signal);
+  const listing = number === undefined ? undefined : forge.changedFiles({ repository, number, commits }, signal);
+  // Without the list, the file at the head decides.
+  const changed = listing && (await ignoreError(listing, (error) => !signal.aborted && !isUnavailable(error)));
   const files = changed?.cut === false ? changed.items : undefined;
   if (files?.some(mayAddExclusion) === false) return [];
   const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, head);
   const file = await share({ key: `settings ${repository} ${head}`, of: 'branches', run }, signal);
   // A branch that does not touch the settings may only be older than the removal of a pattern.
   if (file === undefined || (files !== undefined && !changesSettings(file, files))) return [];
+  // A mistake may hide any pattern.
+  if (file.read.lacksExclusions) return ['!**'];
   return file.read.settings.reviews.paths.filter((pattern) => pattern.startsWith('!') && !known.includes(pattern));
 }
 

@@ -8,7 +8,6 @@ import {
   requireReviewedPaths,
 } from '../settings/repository-settings.ts';
 import type { ToolContext } from './tool-context.ts';
-import { unlessRefused } from './unless-refused.ts';
 
 type Gate = Pick<ToolContext, 'forge' | 'git'> & Required<Pick<ToolContext, 'reviewedPaths' | 'addedExclusions'>>;
 
@@ -21,11 +20,11 @@ export function openGate(
   source: ReviewSettingsSource & { readonly git?: GitReader },
   findChange?: () => Promise<ChangeAtHead | undefined>,
 ): Gate {
-  const { repository, forge, git, signal } = source;
+  const { repository, forge, git } = source;
   const load = async () => {
     const known = requireReviewedPaths(await loadSettingsWithProblems(source), repository);
-    const change = await unlessRefused(findChange?.(), signal);
-    const added = (await unlessRefused(change && loadAddedExclusions(change, known, source), signal)) ?? [];
+    const change = await findChange?.();
+    const added = change === undefined ? [] : await loadAddedExclusions(change, known, source);
     return { all: [...known, ...added], added };
   };
   let loading: ReturnType<typeof load> | undefined;

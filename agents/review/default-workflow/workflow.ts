@@ -127,7 +127,12 @@ async function withholdIfExclusionsUnknown(
   // A node that may not even see the pull request reports that. Batches that were answered are kept by `think`.
   const isOwn = transcript.reviewing?.isUnconfirmed !== true && transcript.batches === undefined;
   const read = isOwn && shouldReadDiff(step, transcript) ? await loadSettingsWithProblems(step.toolContext) : undefined;
-  if (read?.lacksExclusions !== true) return undefined;
+  if (read === undefined) return undefined;
+  if (!read.lacksExclusions) {
+    // Fails the step, which is then retried, if the forge refuses the settings of the change (T17).
+    await step.toolContext.addedExclusions?.();
+    return undefined;
+  }
   const incomplete = { state: 'not-done', cause: 'settings', problem: read.problems.join('; ') } as const;
   return { ...createNoteAnalysis(`Not reviewed, because ${formatCause(incomplete)}.`), incomplete };
 }

@@ -118,6 +118,42 @@ test('general / settings / a file that the forge refuses may exclude anything', 
   assert.deepEqual([model.requests.length, result.incomplete?.cause], [0, 'settings']);
 });
 
+/** Has settings only at the head of the pull request. */
+class ForgeWithNewSettings extends MemoryForge {
+  readonly #read: () => string;
+
+  constructor(read: () => string) {
+    super({ changed: [changed('.mindmesh.yaml'), changed('keys/a.pem')] });
+    this.#read = read;
+  }
+
+  override async file({ path, ref }: { path: string; ref?: string }) {
+    const isNew = path === '.mindmesh.yaml' && ref === pullRequestEvent().data.pullRequest?.head.sha;
+    return new MemoryForge({ files: isNew ? { [path]: this.#read() } : {} }).file({ path });
+  }
+}
+
+test('general / settings / the task fails and can be retried if the forge refuses the settings of the change (T17)', async () => {
+  const forge = new ForgeWithNewSettings(() => {
+    throw new MeshError('not-allowed', { who: 'this token', action: 'read contents' });
+  });
+  const model = new ScriptedModel(ANSWER);
+  const node = await bootGeneral({ model, forge });
+  await node.general.start();
+  const event = pullRequestEvent();
+  void node.general.offer(OWNER, offerOf({ event, eventId: event.id, subject: event.subject }));
+  await until('it has failed', async () => (await storyOn(node.disk)).includes('failed'));
+  const failed = (await recordsOn(node.disk)).find((record) => record.type === 'failed');
+  assert.ok(failed?.type === 'failed');
+  assert.deepEqual([failed.code, failed.final, model.requests.length], ['not-allowed', undefined, 0]);
+});
+
+test('general / settings / a change with a mistake that may hide an exclusion shows no file to a model (T17)', async () => {
+  const { model, result } = await reviewed({ forge: new ForgeWithNewSettings(() => BROKEN) });
+  assert.doesNotMatch(JSON.stringify(model.requests), /new in/);
+  assert.equal(result.incomplete?.cause, 'own-exclusion');
+});
+
 test('general / settings / while the forge is unavailable, the task waits for the file', async () => {
   class Away extends MemoryForge {
     override file(): Promise<never> {
