@@ -81,7 +81,9 @@ export const REVIEW_ROWS = {
         passed: z.string().optional(),
         /** Digest of the `reviews.paths` that applied. */
         paths: z.string().optional(),
-        otherFiles: z.object({ excluded: count, skipped: count, of: count }).optional(),
+        otherFiles: z
+          .object({ excluded: count, skipped: count, of: count, ofFork: z.array(z.string()).optional() })
+          .optional(),
         narrowed: NarrowedSchema.optional(),
         /** The applied set that defined or extended the general. */
         definitions: SetStampSchema.optional(),

@@ -94,7 +94,13 @@ const ReviewNoteSchema = z.object({
   paths: z.string().optional(),
   /** Changed files that reviews do not read: outside `reviews.paths`, and generated, vendored or binary; `of` all. */
   otherFiles: z
-    .object({ excluded: z.int().nonnegative(), skipped: z.int().nonnegative(), of: z.int().nonnegative() })
+    .object({
+      excluded: z.int().nonnegative(),
+      skipped: z.int().nonnegative(),
+      of: z.int().nonnegative(),
+      /** The first of their paths, in a change from a fork. Its review is complete only if fixed rules passed them all. */
+      ofFork: z.array(z.string()).optional(),
+    })
     .optional(),
   /** Digest of the generated and vendored paths that counted as source, because they are named. */
   named: z.string().optional(),

@@ -1,6 +1,7 @@
 import type { Incomplete, ReviewNote } from '#protocols/work/result.ts';
 import type { ChangedFile, CommitRange, Forge, Listing } from '#roles/ports/forge/forge.ts';
 import { classifyUnnamed } from '#roles/text/diff/rank.ts';
+import { isFromFork } from '../../context/task/fork-files.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -40,10 +41,13 @@ export async function describeOtherFiles(toolContext: ToolContext): Promise<Pick
   const change = forge && (await unlessRefused(fetchChange(toolContext, forge), signal));
   if (change?.cut !== false) return {};
   const { all, reviewed } = change;
+  const read = new Set(reviewed.filter((file) => findSkipReason(file) === undefined).map(({ path }) => path));
   const skipped = reviewed.filter((file) => findSkipReason(file) !== undefined).length;
+  const unread = all.filter(({ path }) => !read.has(path));
+  const ofFork = unread.length > 0 && (await isFromFork(toolContext)) && listFirstPaths(unread);
   const named = reviewed.filter(({ isNamed }) => isNamed).map(({ path }) => path);
   return {
-    otherFiles: { excluded: all.length - reviewed.length, skipped, of: all.length },
+    otherFiles: { excluded: all.length - reviewed.length, skipped, of: all.length, ...(ofFork && { ofFork }) },
     named: digestPaths(named.sort()),
   };
 }
@@ -88,5 +92,9 @@ const MAX_UNREAD_PATHS = 10;
 
 /** @param of the number of files that were to be read */
 export function describeUnread(unread: readonly { readonly path: string }[], of: number): Incomplete['unread'] {
-  return { files: unread.length, of, paths: unread.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300)) };
+  return { files: unread.length, of, paths: listFirstPaths(unread) };
+}
+
+function listFirstPaths(files: readonly { readonly path: string }[]): string[] {
+  return files.slice(0, MAX_UNREAD_PATHS).map(({ path }) => path.slice(0, 300));
 }

@@ -6,7 +6,7 @@ import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-set
 import { formatFindingId } from '#protocols/work/finding-id.ts';
 import { formatReviewReason } from '#protocols/work/review-state.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
-import { renderInline } from '../../context/markdown/outgoing.ts';
+import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
 import { SETTINGS_CHECK } from '../../context/settings/settings-check.ts';
 import { formatOverrideCommand, type Override } from '../overrides/overrides.ts';
@@ -68,7 +68,7 @@ export function describeDismissals(serious: readonly DismissedFinding[], hidden 
  */
 export function describeCoverage(readers: readonly GeneralProgress[], all: readonly GeneralProgress[]) {
   const counts = all.flatMap(({ end }) => end?.otherFiles ?? []).sort((a, b) => a.skipped - b.skipped);
-  const { excluded = 0, skipped = 0, of = 0 } = counts[0] ?? {};
+  const { excluded = 0, skipped = 0, of = 0, ofFork } = counts[0] ?? {};
   const others = [
     ...(excluded > 0 ? [`${plural(excluded, 'file')} excluded by reviews.paths`] : []),
     ...(skipped > 0 ? [plural(skipped, 'generated, vendored or binary file')] : []),
@@ -79,17 +79,30 @@ export function describeCoverage(readers: readonly GeneralProgress[], all: reado
   const who = isOneLocale
     ? 'A model read every line to review, except translations of the same keys into other locales.'
     : describeReaders(readers);
-  const unread = others === '' ? '' : `; ${excluded + skipped} of ${plural(of, 'file')} not read`;
+  const count = excluded + skipped;
+  const unread =
+    count === 0 ? '' : `; ${count} of ${plural(of, 'file')} ${ofFork ? 'passed by fixed rules' : 'not read'}`;
+  const byRules = ofFork && describeForkFiles(ofFork, count);
   return {
     label: isByModel
       ? 'Reviewed'
       : `Checked by fixed rules ${all.some(({ end }) => end?.isByService) ? 'and a service' : 'only'}`,
-    text: others === '' ? who : `${who} Not read: ${others}.`,
+    text: others === '' ? who : `${who} ${byRules ?? `Not read: ${others}.`}`,
     /** For the title, which is all that a commit status shows. */
     unread: isOneLocale ? `${unread}; some translations not read` : unread,
     /** Set if the change has no other files. */
-    only: of > 0 && excluded + skipped === of ? others : undefined,
+    only: of > 0 && count === of ? others : undefined,
+    /** Set for a change from a fork: names the files that no model read. */
+    byRules,
   };
+}
+
+function describeForkFiles(paths: readonly string[], count: number): string {
+  const names = [
+    ...paths.map((path) => renderCode(path, maskSecrets)),
+    ...(count > paths.length ? [`and ${count - paths.length} more`] : []),
+  ];
+  return `Fixed rules passed these files as images, fonts, deleted binary files, or lock files with the usual package sources: ${names.join(', ')}.`;
 }
 
 function describeReaders(readers: readonly GeneralProgress[]): string {

@@ -195,9 +195,11 @@ function findReason({ state, generals, exclusions, missed, earlier }: ReviewEvid
 
 function passAsRead(readers: readonly GeneralProgress[], { remarks }: OpenFindings, all = readers): Ruling {
   const defects = remarks.filter(({ isWish }) => !isWish);
-  const { label, text, unread, only } = describeCoverage(readers, all);
+  const { label, text, unread, only, byRules } = describeCoverage(readers, all);
   if (only !== undefined && defects.length === 0)
-    return exclude(`nothing was read, because the change has only ${only}`);
+    return byRules === undefined
+      ? exclude(`nothing was read, because the change has only ${only}`)
+      : { is: 'passed', because: 'excluded', title: 'Passed by fixed rules: no file needs a model', advice: byRules };
   const count = defects.length === 0 ? 'no open findings' : `${plural(defects.length, 'finding')} open, none serious`;
   const is = defects.some(({ severity }) => severity === 'medium') ? 'medium' : 'passed';
   return { is, because: 'read', title: `${label}: ${count}${unread}`, advice: text };

@@ -16,7 +16,7 @@ export type ReviewEnd = Row<'review_ends'>['ends'][SlotId];
  */
 export const REVIEW_ENDS: Projection = {
   name: 'review-ends',
-  version: 5,
+  version: 6,
   tables: ['review_ends'],
   keeps: () => true,
   ignoresCopies: true,

@@ -73,7 +73,8 @@ const INSIDERS = {
 for (const [name, pullRequest] of Object.entries(INSIDERS)) {
   test(`forks / for ${name}, such files are skipped and hold nothing`, async () => {
     const changed = [...WITH_GENERATED.changed, ...updateTo('https://downloads.example/a').changed, addBinary('a.jar')];
-    const { prompts, incomplete } = await review({ ...WITH_GENERATED, changed, pullRequest });
+    const { prompts, incomplete, review: note } = await review({ ...WITH_GENERATED, changed, pullRequest });
+    assert.equal(note?.otherFiles?.ofFork, undefined);
     assert.doesNotMatch(prompts, /content of (dist|vendor|generated|flake|marked)|downloads\.example/);
     assert.equal(incomplete, undefined);
   });
@@ -86,9 +87,23 @@ test('forks / a member’s pull request from the fork of somebody else is read w
 
 test('forks / an ordinary update and a screenshot pass without a model reading them, and are named', async () => {
   const { changed, files } = updateTo(TARBALL.replace('1.0.0', '1.2.0'));
-  const { prompts, incomplete, skipped } = await review({ files, changed: [...changed, addBinary('docs/page.png')] });
+  const {
+    prompts,
+    incomplete,
+    skipped,
+    review: note,
+  } = await review({ files, changed: [...changed, addBinary('docs/page.png')] });
+  assert.deepEqual(note?.otherFiles?.ofFork, ['yarn.lock', 'docs/page.png']);
   assert.deepEqual([incomplete, skipped], [undefined, ['yarn.lock', 'docs/page.png']]);
   assert.doesNotMatch(prompts, /tiny-1\.2\.0/);
+});
+
+test('forks / the result names 10 images, excluded ones too, and counts all', async () => {
+  const paths = Array.from({ length: 12 }, (_, index) => `${index}.png`);
+  const files = { '.mindmesh.yaml': 'reviews: { paths: ["!0.png"] }\n' };
+  const { incomplete, review: note } = await review({ files, changed: paths.map(addBinary) });
+  assert.equal(incomplete, undefined);
+  assert.deepEqual(note?.otherFiles, { excluded: 1, skipped: 11, of: 12, ofFork: paths.slice(0, 10) });
 });
 
 test('forks / the model reads a lock file that is too large for the rule', async () => {

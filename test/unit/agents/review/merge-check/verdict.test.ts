@@ -256,3 +256,12 @@ test('verdict / a stored review that skipped translations says so', () => {
   const reader = { ...READ, end: { narrowed: { toLocale: true } } } as GeneralProgress;
   assert.equal(describeCoverage([reader], [reader]).unread, '; some translations not read');
 });
+
+test('verdict / names the files of a fork that fixed rules passed (W12)', () => {
+  const ofFork = ['yarn.lock', 'docs/page.png'];
+  const judgeFork = (of: number) =>
+    judge([{ ...READ, end: { otherFiles: { excluded: 1, skipped: 4, of, ofFork } } as GeneralProgress['end'] }]);
+  assert.equal(judgeFork(5).title, 'Passed by fixed rules: no file needs a model');
+  assert.equal(judgeFork(6).title, 'Reviewed: no open findings; 5 of 6 files passed by fixed rules');
+  for (const total of [5, 6]) assert.match(judgeFork(total).advice, /: `yarn\.lock`, `docs\/page\.png`, and 3 more\./);
+});
