@@ -3,9 +3,10 @@ import fs, { appendFile, cp, mkdtemp, readdir, readFile, rm, stat, truncate, wri
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { after, before, describe, mock, test } from 'node:test';
 import { Level } from 'level';
 import { loadIdentity } from '../../../../../daemon/adapters/mesh/identity.ts';
+import { AbsenceFilters } from '../../../../../daemon/adapters/store/absence.ts';
 import { RESTING_BYTES, Scrubber } from '../../../../../daemon/adapters/store/damage/scrubber.ts';
 import { openStore, type Store } from '../../../../../daemon/adapters/store/level.ts';
 import { runCli } from '../../../../../daemon/commands/cli/cli.ts';
@@ -36,11 +37,15 @@ before(async () => {
   root = await mkdtemp(join(tmpdir(), 'mindmesh-damage-'));
   ({ identity } = await loadIdentity(join(root, 'sound', 'node.key')));
   const runtime = manualRuntime();
+  const loading = mock.method(AbsenceFilters.prototype, 'load');
   for (const boot of [0, 1, 2]) {
     const store = await open(join(root, 'sound', 'store'));
+    // Without the filters, the lookups of the writes miss so often that LevelDB merges the two table files.
+    await loading.mock.calls.at(-1)?.result;
     await write(store, boot * EVENTS, runtime);
     await store.close();
   }
+  loading.mock.restore();
 });
 after(() => rm(root, { recursive: true, force: true }));
 
