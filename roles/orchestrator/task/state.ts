@@ -135,8 +135,8 @@ export interface TransitionResult {
   readonly effects: readonly TaskEffect[];
 }
 
-/** @param now monotonic milliseconds at which this node begins to drive the task */
-export function createTaskState(task: Task, deadlines: TaskDeadlines, now: number): TaskState {
+/** @param startedAt monotonic milliseconds at which this node started */
+export function createTaskState(task: Task, deadlines: TaskDeadlines, startedAt: number): TaskState {
   return {
     slot: task.slot,
     general: task.general,
@@ -155,7 +155,7 @@ export function createTaskState(task: Task, deadlines: TaskDeadlines, now: numbe
     tries: 0,
     retryAfterMs: 0,
     ...deadlines,
-    lastChance: { attempts: task.attempts.length, until: now + deadlines.lastChanceMs },
+    lastChance: { attempts: task.attempts.length, until: startedAt + deadlines.lastChanceMs },
   };
 }
 

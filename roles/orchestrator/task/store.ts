@@ -37,9 +37,12 @@ export class TaskStore {
   readonly #queues = new SubjectQueues();
   readonly #waiting: BlockedTasks;
   readonly #due: DelayQueue;
+  /** Monotonic milliseconds. */
+  readonly #startedAt: number;
 
   constructor(parts: TaskStoreParts) {
     this.#parts = parts;
+    this.#startedAt = parts.runtime.monotonic();
     this.#waiting = new BlockedTasks(() => parts.runtime.monotonic());
     this.#due = new DelayQueue(parts.runtime, parts.onDue);
   }
@@ -51,10 +54,9 @@ export class TaskStore {
   open(assignment: Assignment, task: Task, { head, needs, repository = '', deadlines }: TaskTerms): TaskEntry {
     const { slot, cluster, plan } = task;
     const key = taskKey(assignment.eventId, slot);
-    const now = this.#parts.runtime.monotonic();
     // Background work must not overtake other tasks by waiting.
-    const since = now + (needs?.isBackground ? DAY_MS : 0);
-    const state = createTaskState(task, deadlines(), now);
+    const since = this.#parts.runtime.monotonic() + (needs?.isBackground ? DAY_MS : 0);
+    const state = createTaskState(task, deadlines(), this.#startedAt);
     const priority = parsePriority(plan.priority);
     const entry = { key, slot, cluster, head, needs, repository, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
