@@ -101,6 +101,39 @@ describe('the dashboard', () => {
     await late.context.close();
   });
 
+  it('host / dashboard / a 401 of the stream or of a request leaves only the sign-in form', {
+    timeout: LONG_MS,
+  }, async () => {
+    const { token } = await client().createToken({ name: 'ada', role: 'operator' });
+    const link = await fetch(`${url}/v1/session/link`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+      body: '{}',
+    });
+    const ada = await DashboardPage.open(browser, `${url}/ui/${new URL(Object(await link.json()).url).hash}`);
+    const { page } = ada;
+    const checkEnded = async () => {
+      await page.getByRole('alert').getByText('Your sign-in has ended').waitFor();
+      assert.doesNotMatch(await page.locator('body').innerText(), /ada|operator|Overview|unreachable|bearer/);
+    };
+    await page.getByText('ada, operator').waitFor();
+    await page.getByText('No results yet.').waitFor();
+    await client().revokeToken('ada');
+    await checkEnded();
+
+    const socket = page.waitForEvent('websocket');
+    await page.getByLabel('Token').fill(story.mesh.token);
+    await ada.press('Sign in');
+    await socket;
+    await page.getByText('No results yet.').waitFor();
+    assert.equal(await page.getByText('The node is unreachable').count(), 0);
+    // The stream stays open without the cookie, so only a request gets the 401. A key works even if a poll came first.
+    await ada.context.clearCookies();
+    for (const key of 'gc') await page.keyboard.press(key);
+    await checkEnded();
+    await ada.context.close();
+  });
+
   it('host / dashboard / an issue on its way: question, approval of its text, the agent at work, its pull request', {
     timeout: 3 * LONG_MS,
   }, async () => {
@@ -332,7 +365,8 @@ describe('the dashboard', () => {
     const id = event?.eventId ?? assert.fail();
     // A node reports this only once the letter has outlived the retention.
     const fix = `run \`mindmesh dlq retry ${id}\` or \`mindmesh dlq drop ${id}\``;
-    const concerns = [{ level: 'warning', about: 'retention', problem: 'an old dead letter', fix }];
+    const remedy = { action: 'resolve-dead-letter', target: id };
+    const concerns = [{ level: 'warning', about: 'retention', problem: 'an old dead letter', fix, remedy }];
     await view.page.route('**/v1/status', async (route) =>
       route.fulfill({ json: { ...(await client().status()), concerns } }),
     );

@@ -66,6 +66,13 @@ export class ApiError extends Error {
   }
 }
 
+let handleUnauthenticated: (() => void) | undefined;
+
+/** Sets the function that is called for every response with status 401. */
+export function onUnauthenticated(handler: () => void): void {
+  handleUnauthenticated = handler;
+}
+
 /** Calls an endpoint. @throws ApiError */
 export function call<N extends EndpointName>(name: N, request: ApiRequest<N>): Promise<ApiResponse<N>> {
   const [method, path] = ENDPOINTS[name];
@@ -121,5 +128,6 @@ export async function open(path: string, init: RequestInit): Promise<Response> {
     throw new ApiError(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
   });
   if (response.ok) return response;
+  if (response.status === 401) handleUnauthenticated?.();
   throw new ApiError(response.status, await response.json().catch(() => ({})));
 }

@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
 import type { LiveMessage } from '#protocols/api/live.ts';
+import { checkSession } from './me.ts';
 import { ROOT } from './root.ts';
 
 const INITIAL_BACKOFF_MS = 500;
@@ -17,8 +18,10 @@ export function subscribe(listener: Listener): () => void {
   return () => listeners.delete(listener);
 }
 
-/** Follows the live stream of the node for as long as the page is open. */
-export function connect(): void {
+/** Follows the live stream of the node until the returned function is called. */
+export function connect(): () => void {
+  let isStopped = false;
+  let source: WebSocket | EventSource | undefined;
   let lastId: string | undefined;
   let backoffMs = INITIAL_BACKOFF_MS;
   const emit = (message: LiveMessage) => {
@@ -33,25 +36,32 @@ export function connect(): void {
     // Changes between the initial requests and now are not replayed.
     if (lastId === undefined) emit({ id: '', type: 'gap' });
   };
-  const retry = () => {
+  const retry = async () => {
+    // Browsers do not expose the status with which a stream is rejected.
+    if (!isStopped) await checkSession();
+    if (isStopped) return;
     isConnected.value = false;
     setTimeout(openSocket, backoffMs);
     backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS);
   };
   // Fallback for reverse proxies without WebSocket support. Uses one of the browser's six connections per host.
   const openStream = () => {
+    if (isStopped) return;
     const stream = new EventSource(buildUrl());
+    source = stream;
     stream.onopen = onOpen;
     stream.onmessage = ({ data }) => emit(JSON.parse(data));
     stream.onerror = () => {
       stream.close();
-      retry();
+      void retry();
     };
   };
   const openSocket = () => {
+    if (isStopped) return;
     const url = buildUrl();
     url.protocol = url.protocol.replace('http', 'ws');
     const socket = new WebSocket(url);
+    source = socket;
     socket.onopen = () => {
       hasSocketOpened = true;
       onOpen();
@@ -60,4 +70,9 @@ export function connect(): void {
     socket.onclose = () => (hasSocketOpened ? retry() : openStream());
   };
   openSocket();
+  return () => {
+    isStopped = true;
+    source?.close();
+    isConnected.value = undefined;
+  };
 }

@@ -1,5 +1,6 @@
-import { signal } from '@preact/signals';
 import { type ComponentType, render } from 'preact';
+import { useLayoutEffect } from 'preact/hooks';
+import { dismiss } from './actions.ts';
 import { listenToKeys } from './keys.ts';
 import { connect } from './live.ts';
 import { me, restoreSession } from './me.ts';
@@ -53,16 +54,18 @@ const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string 
   partners: PartnerPage,
 };
 
-const signInError = signal<string | undefined>(undefined);
-let isFollowing = false;
-
 function Page() {
   if (me.value === undefined) return null;
-  if (me.value === null) return <SignIn problem={signInError.value} />;
-  if (!isFollowing) {
-    isFollowing = true;
-    connect();
-  }
+  return me.value === null ? <SignIn /> : <Dashboard />;
+}
+
+/** Holds the stream and all loaded data, so that they end with the sign-in. */
+function Dashboard() {
+  useLayoutEffect(() => {
+    // The notice is from an earlier sign-in.
+    dismiss();
+    return connect();
+  }, []);
   const { view, id } = route.value;
   const Detail = id === '' ? undefined : DETAIL_VIEWS[view];
   const List = LIST_VIEWS[view];
@@ -75,6 +78,6 @@ function Page() {
 
 interceptLinks();
 listenToKeys();
-signInError.value = await restoreSession();
+await restoreSession();
 const page = document.getElementById('page');
 if (page !== null) render(<Page />, page);

@@ -1,9 +1,8 @@
-import { useState } from 'preact/hooks';
-import { signIn } from '../me.ts';
+import { signIn, signInProblem } from '../me.ts';
 
 /** Shown to users who are not signed in. */
-export function SignIn({ problem: initialProblem }: { readonly problem: string | undefined }) {
-  const [problem, setProblem] = useState(initialProblem);
+export function SignIn() {
+  const problem = signInProblem.value;
   return (
     <main class="sign-in">
       <h1>mindmesh</h1>
@@ -11,9 +10,9 @@ export function SignIn({ problem: initialProblem }: { readonly problem: string |
         Run <code>mindmesh ui</code> on an orchestrator and follow its link, or enter a token.
       </p>
       <form
-        onSubmit={async (event) => {
+        onSubmit={(event) => {
           event.preventDefault();
-          setProblem(await signIn({ token: String(new FormData(event.currentTarget).get('token')).trim() }));
+          void signIn({ token: String(new FormData(event.currentTarget).get('token')).trim() });
         }}
       >
         <label>
