@@ -35,6 +35,20 @@ test('e2e / invites / a revoked machine that returns with only the secret gets n
   assert.deepEqual(await guest.json('events'), []);
 });
 
+test('e2e / invites / an invite names the address of the running node, and otherwise the configured one', async (t) => {
+  const home = await OrgNode.create(t, 'home');
+  await home.json('org', 'init', 'acme');
+  await home.start();
+  // As after `mindmesh run` with flags, the file has other values than the node.
+  await home.configure({ http: { host: '127.0.0.2', orchestrator: { port: 1 } } });
+  const createInvite = async (): Promise<string> => (await home.json('org', 'invite', '--roles', 'general')).invite;
+  const invite = await createInvite();
+  assert.equal(invite.split('#')[0], `http://127.0.0.1:${home.ports.api}/enrol`);
+  await (await OrgNode.create(t, 'guest')).json('join', invite);
+  await home.stop();
+  assert.equal((await createInvite()).split('#')[0], 'http://127.0.0.2:1/enrol');
+});
+
 test('e2e / invites / the issuer may take on another role at once', async (t) => {
   const { home } = await inviteGeneral(t);
   await home.stop();

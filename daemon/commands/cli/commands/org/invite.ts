@@ -1,8 +1,9 @@
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
+import * as z from 'zod';
 import { DEFAULT_ASKED_GENERAL } from '#protocols/api/ask.ts';
 import { NODE_REVOKED, type PeerView } from '#protocols/api/operator.ts';
-import { MeshError } from '#protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import { computeKeyId } from '#protocols/orgs/credential.ts';
 import { ENROLMENT_PATH, toEnrolmentPort } from '#protocols/orgs/enrolment.ts';
 import { parseDuration } from '#protocols/settings/units.ts';
@@ -24,6 +25,8 @@ import { inviteRendering } from './org-view.ts';
 const REQUIREMENT_TIMEOUT_MS = 60_000;
 const POLL_MS = 1_000;
 
+const AddressSchema = z.object({ host: z.string(), port: z.int() });
+
 const UNLISTED_WARNING = `
 warning: this mesh has no secret, so its nodes refuse the new node until they list it.
   fix: Add the peer id that \`mindmesh join\` prints to mesh.peers on every node, and restart them. Or set the same mesh.secret on all nodes, and restart them before you use the invite.
@@ -39,7 +42,7 @@ export const run: CommandHandler = async (args, terminal) => {
   if (ms === undefined) throw usageError(`--ttl takes a duration like 30m or 1h, not ${ttl}`);
   const { dir, issuerFile, settings, now } = await loadOrgContext(args, terminal);
   const { org, keys } = await loadValidIssuer(dir, issuerFile, now);
-  const url = parseIssuerUrl(getString(args, 'url') ?? resolveIssuerUrl(settings));
+  const url = parseIssuerUrl(getString(args, 'url') ?? (await resolveIssuerUrl(settings)));
   const nodes = settings.mesh.expose && (await awaitCredentialsRequired(settings, terminal));
   // Without mesh.expose, the default cluster is `local`.
   const cluster = getString(args, 'cluster') ?? (nodes ? settings.node.cluster : given.cluster);
@@ -96,17 +99,34 @@ function parseIssuerUrl(text: string): string {
 }
 
 /** Returns the URL at which other machines reach this issuer. */
-function resolveIssuerUrl({ node, mesh, http, overlay }: Settings): string {
+async function resolveIssuerUrl(settings: Settings): Promise<string> {
+  const { mesh, overlay } = settings;
   if (mesh.expose !== undefined) return `http://${mesh.expose.host}:${toEnrolmentPort(mesh.expose.port)}`;
-  const { port } = http.orchestrator;
-  if (port === 0 || !node.roles.includes('orchestrator')) {
+  const { host: bound, port } = await findOrchestratorAddress(settings);
+  if (port === 0) {
     throw usageError(
       'cannot determine the issuer URL, because this node is not an orchestrator with a fixed port: pass --url',
     );
   }
-  const isWildcard = http.host === '0.0.0.0' || http.host === '::';
-  const host = isWildcard ? (findOwnAddress(overlay) ?? '127.0.0.1') : http.host;
+  const isWildcard = bound === '0.0.0.0' || bound === '::';
+  const host = isWildcard ? (findOwnAddress(overlay) ?? '127.0.0.1') : bound;
   return `http://${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/**
+ * Prefers the settings of the running node, whose flags and variables this command does not see. The port is 0 if there
+ * is no fixed one: the new node renews its credential at this address, also after the issuer has restarted.
+ */
+async function findOrchestratorAddress({ node, http }: Settings): Promise<z.infer<typeof AddressSchema>> {
+  try {
+    const rows = await new OperatorClient(node.socket).config();
+    const read = (key: string) => rows.find((row) => row.key === key)?.value;
+    const isOrchestrator = z.array(z.string()).parse(read('node.roles')).includes('orchestrator');
+    return AddressSchema.parse({ host: read('http.host'), port: isOrchestrator ? read('http.orchestrator.port') : 0 });
+  } catch (error) {
+    if (!hasCode(error, 'daemon-down')) throw error;
+    return { host: http.host, port: node.roles.includes('orchestrator') ? http.orchestrator.port : 0 };
+  }
 }
 
 /** Nodes that meet on a tailnet may share no other network, so its address is preferred. */
