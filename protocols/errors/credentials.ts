@@ -53,7 +53,7 @@ export const CREDENTIAL_ERRORS = {
     retryable: false,
     http: 404,
     text: 'there is no {what} in {dir}',
-    fix: 'Pass the org’s key directory with --dir. If the root key is lost, follow docs/credentials.md#replace-a-lost-root-key. Run `mindmesh org init` only for an org that never had keys.',
+    fix: 'If the org has no keys yet, run `mindmesh org init ORG`, where ORG is the value of node.org. If its keys are elsewhere, pass their directory with --dir. If the root key is lost, follow docs/credentials.md#replace-a-lost-root-key.',
   },
   'org-exists': {
     retryable: false,

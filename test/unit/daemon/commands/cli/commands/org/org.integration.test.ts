@@ -72,6 +72,7 @@ test('cli / org / mistakes name their fix, and no key is replaced', async (t) =>
   assert.equal((await call('issue', PEER, '--roles', 'general')).view.code, 'org-key-missing');
   assert.equal((await call('revoke', PEER)).view.code, 'org-key-missing');
   assert.equal((await call('issuer')).view.code, 'org-key-missing');
+  assert.match((await call('invite', '--roles', 'general')).view.fix, /^[^.]*`mindmesh org init .*--dir.*lost/);
   assert.equal((await call('init', 'Acme!')).view.code, 'usage');
   assert.equal((await call('init', 'acme')).code, 0);
   assert.equal((await call('init', 'acme')).view.code, 'file-exists');
