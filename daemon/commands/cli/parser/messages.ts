@@ -9,6 +9,9 @@ const COMMAND_HINTS: ReadonlyMap<string, string> = new Map([
   ['resume', 'to end a pause, remove it from `paused` in DIR/routes.yaml, then run `mindmesh apply DIR`'],
 ]);
 
+/** Lowercase words, which a random part of an invite hardly ever is. `-7Zq` is parsed as single letters. */
+const ORDINARY_OPTION = /^[a-z][a-z-]{1,23}$/;
+
 /** Rewrites a message of yargs, which drops the dashes of options and suggests nothing, as one line. */
 export function describeFailure(message: string, node: CommandNode, options: readonly Option[]): string {
   const [, word] = /^Unknown commands?: (.*?)(?:, |$)/s.exec(message) ?? [];
@@ -46,7 +49,7 @@ function describeUnknownOption(name: string, node: CommandNode, options: readonl
   const meant = findNearestOption(name, options);
   if (meant !== undefined) return `unknown option ${written}; did you mean --${meant}?`;
   // A wrapped invite may continue with dashes, and is a secret.
-  if (node.path === 'join')
+  if (node.path === 'join' && !ORDINARY_OPTION.test(name))
     return 'join got an unknown option. If it is a part of the invite, put the whole invite in quotes. Otherwise, see `mindmesh join --help`';
   return describeUnexpected(written, node.path);
 }
