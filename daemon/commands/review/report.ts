@@ -91,6 +91,14 @@ export function toGeneralReview(
   return { ...general, state, summary: answer.summary, problem, fix, unread };
 }
 
+/** Returns what a general did, for its last line of progress. */
+export function describeWork({ state, engine }: LocalGeneralReview): string {
+  if (state === 'passed') return 'skipped';
+  if (state === 'not-done') return 'not done';
+  const work = getAnswerer({ engine }).judges ? 'reviewed' : 'checked with fixed rules, without a model';
+  return state === 'partial' ? `partly ${work}` : work;
+}
+
 function findFix(error: MeshError): string | undefined {
   if (isPolicyRefusal(error)) return `${error.fix} For one review, choose another model with --model.`;
   return getContextOverflow(error) === undefined && !isWorkspaceRefused(error) ? FIX_BY_CODE[error.code] : error.fix;

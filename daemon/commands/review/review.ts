@@ -35,6 +35,7 @@ import { MemoryLog } from './memory-log.ts';
 import {
   combineStates,
   describeInterruption,
+  describeWork,
   findCheckFailure,
   formatAssumedNote,
   formatReusedNote,
@@ -203,9 +204,9 @@ async function reviewIn(
   if (!reused) onProgress(`Reviewing ${target.change.name} (${files}): ${formatTeam({ manifests, team })}`);
   const toReview = (outcome: GeneralOutcome) => toGeneralReview(outcome, model?.getFailure(outcome.manifest.name));
   const onDone = (outcome: GeneralOutcome) => {
-    const { state } = toReview(outcome);
-    if (state === 'reviewed' || state === 'partial') interruption.noteResult();
-    onStep(outcome.manifest.name, state === 'passed' ? 'skipped' : state.replace('-', ' '));
+    const review = toReview(outcome);
+    if (review.state === 'reviewed' || review.state === 'partial') interruption.noteResult();
+    onStep(outcome.manifest.name, describeWork(review));
   };
   const onRequested = ({ name }: Manifest) => onStep(name, 'requested by the code reviewer');
   const run = { event, manifests, team, signal, onRequested, onDone };

@@ -27,6 +27,14 @@ test('e2e / review command / --require-model fails before any work if the key is
   }
 });
 
+test('e2e / review command / without a model, no reviewer claims a review', async (t) => {
+  const rig = await startRig(t);
+  rig.write({ 'src/a.ts': 'export const a = 1;\n' });
+  const { err } = await rig.review([], { env: rig.bare });
+  assert.match(err, /^Security: checked with fixed rules, without a model$/m);
+  assert.doesNotMatch(err, /: reviewed/);
+});
+
 test('e2e / review command / a gate passes without a model only if the fixed rules were asked for', async (t) => {
   const rig = await startRig(t);
   rig.write({ 'src/a.test.ts': "it.only('works', () => {});\n" });
