@@ -1,6 +1,8 @@
+import { formatOverrideCommand, getHeadOverride } from '#agents/review/overrides/overrides.ts';
 import { listReviewStates, loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import type { ReviewView } from '#protocols/api/review-view.ts';
 import {
+  awaitsInspection,
   awaitsRepair,
   formatReviewReason,
   type GeneralReview,
@@ -28,8 +30,10 @@ const RESUMES = 'If an outage was the cause, the review normally resumes within 
 const EQUIP_NODE =
   'Give one node that runs the reviewers both a model and a credential for the forge. The review then starts automatically. If you removed the model on purpose, run `mindmesh peers forget` for each node that had one.';
 
-/** Whether a review has failed permanently, or is pending for any reason other than a queue. */
-export function isStalled({ state, reason }: ReviewProgress): boolean {
+/** Whether a review has failed permanently, or is pending for any reason other than a queue or files for a maintainer. */
+export function isStalled(review: ReviewProgress): boolean {
+  const { state, reason } = review;
+  if (awaitsInspection(review)) return false;
   return state === 'given-up' || (state === 'pending' && WAITING_REASONS.includes(reason));
 }
 
@@ -40,17 +44,24 @@ export function isUnfinished({ state }: ReviewProgress): boolean {
 /** Returns undefined unless the subject is a pull request that gets reviews. */
 export async function loadReviewView(subject: string, parts: ReviewStateParts): Promise<ReviewView | undefined> {
   const state = await loadReviewState(subject, parts);
-  return state && toReviewView(state);
+  return state && toReviewView(state, isOverridden(state, parts));
 }
 
-/** Returns the open pull requests with a stalled reviewer, even if another one is still running. */
+/** Returns the open pull requests with a stalled reviewer, even if another one is still running, until an override. */
 export async function listStalledReviews(parts: ReviewStateParts): Promise<StalledReviews> {
   const { items, cut } = await listReviewStates(parts);
-  return { items: items.filter(({ generals }) => generals.some(isStalled)).map(toReviewView), cut };
+  const stalled = items.filter((state) => state.generals.some(isStalled) && !isOverridden(state, parts));
+  return { items: stalled.map((state) => toReviewView(state, false)), cut };
 }
 
-function toReviewView(state: ReviewState): ReviewView {
+function isOverridden(state: ReviewState, { tables }: ReviewStateParts): boolean {
+  return getHeadOverride(state.subject, state, tables) !== undefined;
+}
+
+function toReviewView(state: ReviewState, hasOverride: boolean): ReviewView {
   const fixes = new Set(state.generals.filter(isStalled).map((general) => suggestFix(general, state.subject)));
+  if (awaitsInspection(state) && !hasOverride)
+    fixes.add(`Check the files that the review names, then comment \`${formatOverrideCommand(state.head)}\`.`);
   return {
     ...state,
     why: formatReviewReason(state),

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
-import { formatCause } from './incomplete.ts';
+import { formatCause, isUnjudgedCause } from './incomplete.ts';
 import { REPOSITORY_PAUSED } from './pause.ts';
 
 /** Name of the check that summarises the whole review of a commit. */
@@ -42,7 +42,7 @@ const REASONS = [
   'no-node',
   /** Pending, and failed after an hour: the tasks that should have reviewed this head ended without doing so. */
   'lost',
-  /** Failed permanently: the review stayed incomplete because of `cause`. Pending if that is `allowance`. */
+  /** Failed permanently: the review stayed incomplete because of `cause`. Pending if only a maintainer has to act. */
   'incomplete',
   /** Failed permanently: the task is a dead letter. */
   'dead',
@@ -95,6 +95,11 @@ export type ReviewState = z.infer<typeof ReviewStateSchema>;
 export function awaitsRepair({ reason, cause, by }: Pick<ReviewProgress, 'reason' | 'cause' | 'by'>): boolean {
   const isOutage = reason === 'no-node' || (reason === 'incomplete' && (cause === 'model' || cause === 'budget'));
   return isOutage && by === undefined;
+}
+
+/** Whether the reviewer has done all that it can, and only a maintainer can judge the remaining files. */
+export function awaitsInspection({ reason, cause }: Pick<ReviewProgress, 'reason' | 'cause'>): boolean {
+  return reason === 'incomplete' && isUnjudgedCause(cause);
 }
 
 /** Returns why a review is in its state, in lower case. Safe to publish: no model text and no service errors. */

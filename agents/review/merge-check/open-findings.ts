@@ -1,6 +1,9 @@
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { Dismissal } from '#protocols/work/dismissal.ts';
+import { formatUnreadFiles, isUnjudgedCause } from '#protocols/work/incomplete.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { renderCode } from '../../context/markdown/outgoing.ts';
 import { loadSettingsWithProblems } from '../../context/settings/repository-settings.ts';
 import { MIN_CHECK_TIMEOUT_MS } from '../check/check-findings.ts';
 import { computeCheckDeadline } from '../check/recorded-check.ts';
@@ -94,7 +97,8 @@ export async function loadOpenFindings(
       : [],
   );
   const mayGrow = computeWaitDeadline(histories, { now: runtime.wall(), isOffered: () => true }) > 0;
-  const caveats = formatCaveats(selectReviewsForHead(head, recorded.reviews), redact);
+  const ofHead = selectReviewsForHead(head, recorded.reviews);
+  const caveats = [...listUnjudgedFiles(ofHead, redact), ...formatCaveats(ofHead, redact)];
   const isShownElsewhere = service === undefined || service.serves('comment') || service.serves('review');
   const trusted = recorded.reviews.filter(({ note }) => note.onLines);
   const advice = isShownElsewhere ? [] : selectAdvice(trusted, found.filter(isOpenRemark));
@@ -143,6 +147,16 @@ export async function loadOpenFindings(
   const override = getHeadOverride(subject, { base: pull.base.ref, head }, parts.tables);
   const facts = { ...buildSummaryFacts(pull, plan(located), recorded, redact), override };
   return { ...findings, summary: formatReviewSummary({ ...facts, isUnreviewed: facts.reviews?.length === 0 }) };
+}
+
+/** The check names the files that hold it, because comments may be disabled. */
+function listUnjudgedFiles(reviews: PullRecords['reviews'], redact: Redact): string[] {
+  const lists = reviews.flatMap(({ incomplete }) =>
+    incomplete?.unread && isUnjudgedCause(incomplete.cause)
+      ? `A maintainer must check ${formatUnreadFiles(incomplete, (path) => renderCode(path, redact))}.`
+      : [],
+  );
+  return [...new Set(lists)];
 }
 
 const ONLY_CHECKS = { comment: false, review: false, check: true, verdicts: false } as const;

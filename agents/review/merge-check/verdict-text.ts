@@ -4,7 +4,7 @@ import { formatSetStamp } from '#protocols/definitions/set-stamp.ts';
 import { describeDismissal, formatDismissed } from '#protocols/display/dismissal-text.ts';
 import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
 import { formatFindingId } from '#protocols/work/finding-id.ts';
-import { formatReviewReason } from '#protocols/work/review-state.ts';
+import { awaitsInspection, formatReviewReason } from '#protocols/work/review-state.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
@@ -17,7 +17,7 @@ import type { DismissedFinding } from './open-findings.ts';
 export const ADVICE = {
   fix: 'Push a fix. If a finding is wrong, a maintainer can dismiss it with `/mindmesh override ID REASON`. The summary shows the ids.',
   request: 'A maintainer can comment `/mindmesh review` to request a review.',
-  inspect: 'A maintainer must check the files that the summary names. Another review would not judge them either.',
+  inspect: 'Only a person can judge the files that this review names, so another review would have the same result.',
   starts: 'The review starts within minutes. If it does not, a maintainer can comment `/mindmesh review`.',
   resume: 'A maintainer can comment `/mindmesh resume` to continue.',
   settings: `Fix \`${REPOSITORY_SETTINGS_FILE}\` on the default branch, or let mindmesh read it. A pull request that repairs it needs an override.`,
@@ -144,8 +144,11 @@ export function listReviewers(
 function describeProgress(progress: GeneralProgress): string {
   const { state, reason, read, passed } = progress;
   if (reason === 'retry') return `${formatReviewReason(progress)}; the review will be retried`;
+  if (awaitsInspection(progress)) return `partly reviewed, because ${formatReviewReason(progress)}`;
   if (state !== 'reviewed') return formatReviewReason(progress);
   if (passed !== undefined) return `skipped: ${passed}`;
+  const { excluded = 0, skipped = 0, of = 0 } = progress.end?.otherFiles ?? {};
+  if (of > 0 && excluded + skipped === of) return 'had no file to read';
   if (progress.end?.narrowed?.toField) return 'reviewed the files of its field';
   if (read === 'nothing') return 'answered without the diff';
   return read === 'rules' ? 'checked this commit with fixed rules, without a model' : 'reviewed this commit';

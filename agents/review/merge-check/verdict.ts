@@ -2,9 +2,14 @@ import { plural } from '#lib/plural.ts';
 import { formatSetStamp, type SetStamp } from '#protocols/definitions/set-stamp.ts';
 import type { CheckBody } from '#protocols/effects/effect-bodies.ts';
 import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
-import { isUnjudgedCause } from '#protocols/work/incomplete.ts';
 import { REPOSITORY_PAUSED } from '#protocols/work/pause.ts';
-import { formatReviewReason, REVIEW_CAUSES, REVIEW_CHECK, UNTRUSTED } from '#protocols/work/review-state.ts';
+import {
+  awaitsInspection,
+  formatReviewReason,
+  REVIEW_CAUSES,
+  REVIEW_CHECK,
+  UNTRUSTED,
+} from '#protocols/work/review-state.ts';
 import { titleOf } from '../../context/prompts/prompt.ts';
 import { isExcludingSetting } from '../../repository/diff/review-scope.ts';
 import type { Override } from '../overrides/overrides.ts';
@@ -70,6 +75,12 @@ const FIELDS: Readonly<Record<Verdict['is'], Pick<CheckBody, 'conclusion' | 'unf
 const IN_PROGRESS: Ruling = { is: 'pending', title: 'Review in progress', advice: '' };
 /** The reviews have ended, but their result may change within minutes. */
 const PROVISIONAL: Ruling = { ...IN_PROGRESS, is: 'provisional' };
+/** A check in progress would suggest that waiting helps. */
+const NEEDS_INSPECTION: Ruling = {
+  is: 'given-up',
+  title: 'Partly reviewed: a maintainer must check the named files, and then override this check',
+  advice: ADVICE.inspect,
+};
 export const MERGED_EARLY: Verdict = {
   is: 'medium',
   title: 'Merged before the review was finished',
@@ -137,6 +148,7 @@ function findObstacle(evidence: ReviewEvidence, findings: OpenFindings): Ruling 
   const unoffered = evidence.generals.flatMap(({ general, defined, isAbsent }) => (defined && isAbsent ? general : []));
   if (state.reason === 'no-node' && unoffered.length > 0)
     return pend(`the reviewer ${unoffered.join(', ')} is not available`, ADVICE.unoffered(unoffered));
+  if (awaitsInspection(state)) return NEEDS_INSPECTION;
   if (state.state === 'pending') return pend(formatReviewReason(state), advisePending(state));
   if (state.state === 'given-up') return fail(formatReviewReason(state), adviseGivenUp(state));
   if (findings.isUnreadable) return fail('earlier findings could not be read', ADVICE.access);
@@ -158,7 +170,6 @@ function advisePending({ by, cause }: ReviewEvidence['state']): string {
 }
 
 function adviseGivenUp({ cause }: ReviewEvidence['state']): string {
-  if (isUnjudgedCause(cause)) return ADVICE.inspect;
   return cause === REVIEW_CAUSES.rules ? ADVICE.model : ADVICE.request;
 }
 

@@ -3,7 +3,7 @@ import type { SetStamp } from '#protocols/definitions/set-stamp.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
-import { MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
+import { isUnjudgedCause, MAX_REVIEW_RETRIES } from '#protocols/work/incomplete.ts';
 import { type GeneralReview, REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import { serviceName } from '#roles/policy/failure.ts';
@@ -274,6 +274,8 @@ function describeEnd(
     return { ...retriable, state: 'given-up', reason: 'dead', cause: REVIEW_CAUSES.cancelled, by: end.by };
   if (end.outcome === 'dead') return { ...retriable, state: 'given-up', reason: 'dead' };
   const { cause, retryAt: nextAttemptAt } = end;
+  // Nothing has failed, and a retry would have the same result.
+  if (isUnjudgedCause(cause)) return { ...ended, state: 'pending', reason: 'incomplete', cause };
   if (nextAttemptAt !== undefined && canRetry)
     return { ...retriable, state: 'pending', reason: 'retry', cause, nextAttemptAt };
   // Nothing has failed if the review only needs a maintainer's request.

@@ -1,4 +1,5 @@
 import { EventIdSchema } from '#protocols/ids.ts';
+import { awaitsInspection } from '#protocols/work/review-state.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isEnded } from '#roles/replica/tables/event-history.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
@@ -25,6 +26,7 @@ async function awaitsSpecialist(subject: string, head: string, parts: ReviewStat
   if (pull === undefined) return false;
   const { requests, generals } = await loadHeadReview(subject, { ...pull, head }, parts);
   return generals.some(
-    ({ general, state }) => state === 'pending' && requests.some((each) => each.general === general),
+    (each) =>
+      each.state === 'pending' && !awaitsInspection(each) && requests.some(({ general }) => general === each.general),
   );
 }

@@ -1,6 +1,7 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { compareText, type PeerId } from '#protocols/ids.ts';
 import {
+  awaitsInspection,
   GeneralReviewSchema,
   REVIEW_CAUSES,
   type ReviewProgress,
@@ -120,9 +121,10 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
     cause === REVIEW_CAUSES.offline
       ? REASON_ORDER.indexOf('running') - 0.5
       : (REASON_ORDER.indexOf(reason) + 1 || REASON_ORDER.length + 1) - 1;
-  const [last] = generals.toSorted(
-    (a, b) => STATE_ORDER.indexOf(a.state) - STATE_ORDER.indexOf(b.state) || rank(a) - rank(b) || b.since - a.since,
-  );
+  // A maintainer is asked to override only when no other reviewer is at work or has failed.
+  const stage = (each: GeneralProgress) =>
+    awaitsInspection(each) ? STATE_ORDER.indexOf('given-up') + 0.5 : STATE_ORDER.indexOf(each.state);
+  const [last] = generals.toSorted((a, b) => stage(a) - stage(b) || rank(a) - rank(b) || b.since - a.since);
   const undecided = known.events.find(({ history }) => history?.event !== undefined && !history.distribution);
   // A request for a head that all reviewers have finished is answered from their results.
   const isNew = last === undefined || last.state === 'skipped' || last.reason === 'lost';

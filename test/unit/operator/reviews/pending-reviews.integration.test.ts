@@ -9,6 +9,7 @@ import type { DeadLetter, TaskLine } from '../../../../protocols/api/work.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import type { Incomplete } from '../../../../protocols/work/result.ts';
 import { NOBODY_OFFERS } from '../../../../roles/policy/review.ts';
+import { overrideRecord } from '../../../fakes/agent-records.ts';
 import { cardOf, peerNamed } from '../../../fakes/cards.ts';
 import { pullRequestEvent } from '../../../fakes/events.ts';
 import {
@@ -120,6 +121,31 @@ for (const [what, records, count] of CONCERNS) {
     const closed = { subject: subjectOf(1), kind: 'pr_closed', type: 'com.github.pull_request.closed' };
     await append([eventRecord(2, {}, { ...closed, data: { ...data, action: 'closed' } })]);
     assert.deepEqual(await concerns(), []);
+  });
+}
+
+const override = (head: string) => overrideRecord({ subject: subjectOf(1), target: { base: 'main', head } });
+
+for (const [what, records] of CONCERNS.filter(([, , count]) => count > 0)) {
+  test(`pending reviews / one that is ${what} is a concern until its head is overridden`, async (t) => {
+    const { node, concerns, append } = await serve(t, [...records], [override('c'.repeat(40))]);
+    assert.equal((await concerns()).length, 1);
+    await append([override(HEAD)]);
+    assert.deepEqual([await concerns(), (await listsOf(node).stalledReviews({ limit: 9 })).items], [[], []]);
+  });
+}
+
+for (const cause of ['fork-source', 'fork-binary', 'fork-excluded', 'own-exclusion']) {
+  test(`pending reviews / ${cause} needs a maintainer, and is neither a concern nor retried`, async (t) => {
+    const { node, cli, json, concerns, review, append } = await serve(t, reviewed(1, { state: 'partial', cause }));
+    assert.deepEqual([await concerns(), (await listsOf(node).stalledReviews({ limit: 9 })).items], [[], []]);
+    assert.deepEqual([await json('tasks'), await json('tasks', '--state', 'given-up')], [[], []]);
+    const { out } = await cli('explain', subjectOf(1));
+    assert.match(out, /\/mindmesh override b{12} REASON/);
+    assert.doesNotMatch(out, /failed|dlq retry/);
+    assert.match((await cli('dlq', 'retry', subjectOf(1))).err, /Nothing to retry.*Check the files/s);
+    await append([override(HEAD)]);
+    assert.equal((await review(1))?.fix, undefined);
   });
 }
 

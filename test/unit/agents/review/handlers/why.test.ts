@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeshEvent } from '../../../../../protocols/events/event.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
+import type { Incomplete } from '../../../../../protocols/work/result.ts';
 import type { ForgePullRequest } from '../../../../../roles/ports/forge/forge.ts';
 import { sessionOrderRecord } from '../../../../fakes/agent-records.ts';
 import { OutsideWorld } from '../../../../fakes/effect-world.ts';
@@ -95,6 +96,26 @@ const CASES: readonly { id: string; records: (self: typeof OWNER) => readonly Me
       doneRecord(1, { result: { ...result, review: noteOn(EARLIER) } }),
     ],
     says: /- Security: this commit was never reviewed/,
+  },
+  {
+    id: 'a fork has a binary file',
+    records: (self) => {
+      const incomplete: Incomplete = {
+        state: 'partial',
+        cause: 'fork-binary',
+        unread: { files: 1, of: 2, paths: ['a.jar'] },
+      };
+      return [opened, asked(self), doneRecord(1, { result: { ...result, review: noteOn(HEAD), incomplete } })];
+    },
+    says: /^\*\*`bbbbbbb`: Partly reviewed: a maintainer must.*override bbbbbbbbbbbb REASON.*check 1 of 2 files: `a\.jar`/s,
+  },
+  {
+    id: 'a fork has only a screenshot',
+    records: (self) => {
+      const note = { ...noteOn(HEAD), otherFiles: { excluded: 0, skipped: 1, of: 1, ofFork: ['page.png'] } };
+      return [opened, asked(self), doneRecord(1, { result: { ...result, review: note } })];
+    },
+    says: /Passed by fixed rules.*`page\.png`.*- Security: had no file to read$/s,
   },
   {
     id: 'it passed',

@@ -35,6 +35,7 @@ function unrouted(reason: 'no-route' | 'not-requested'): Pick<ReviewEvidence, 's
 const FIELD = { ...READ, end: { narrowed: { toField: true } } as GeneralProgress['end'] };
 const OVERRIDE = { override: { by: 'ada', reason: 'hotfix' } };
 const FAILED = { state: 'given-up', reason: 'dead' } as const;
+const UNJUDGED = { state: 'pending', reason: 'incomplete', cause: 'fork-binary' } as const;
 const ENDED = { exclusions: { is: 'ended', partial: [] } } as const;
 
 const CASES: readonly (readonly [string, Verdict, `${Verdict['is']}${'' | ` ${Verdict['because']}`}`])[] = [
@@ -71,7 +72,7 @@ const CASES: readonly (readonly [string, Verdict, `${Verdict['is']}${'' | ` ${Ve
   ['the findings were not read', judge([READ], { findings: undefined }), 'pending'],
   ['a review is running', judge([{ state: 'pending', reason: 'running' }, READ], open('high')), 'pending'],
   ['a reviewer waits for the model', judge([{ state: 'pending', reason: 'unavailable' }, READ]), 'pending'],
-  ['a fork has a binary file', judge([{ ...FAILED, reason: 'incomplete', cause: 'fork-binary' }]), 'given-up'],
+  ['a fork has a binary file', judge([UNJUDGED]), 'given-up'],
   ['a reviewer failed', judge([FAILED, READ]), 'given-up'],
   ['a reviewer found it closed', judge([skippedBy('closed'), READ]), 'pending'],
   ['no review was requested', judge([], unrouted('not-requested')), 'pending'],
@@ -264,4 +265,17 @@ test('verdict / names the files of a fork that fixed rules passed (W12)', () => 
   assert.equal(judgeFork(5).title, 'Passed by fixed rules: no file needs a model');
   assert.equal(judgeFork(6).title, 'Reviewed: no open findings; 5 of 6 files passed by fixed rules');
   for (const total of [5, 6]) assert.match(judgeFork(total).advice, /: `yarn\.lock`, `docs\/page\.png`, and 3 more\./);
+});
+
+test('verdict / files for a maintainer are not called a failed review', () => {
+  const { title, summary } = toCheckBody(judge([UNJUDGED]));
+  assert.match(title, /^Partly reviewed: a maintainer must check the named files, and then override/);
+  assert.match(summary, /override 0123456789ab REASON.*partly reviewed, because a change from a fork has binary/s);
+});
+
+test('verdict / a reviewer that had no file to read has not reviewed the commit', () => {
+  const list = (otherFiles: object) => judge([{ ...READ, end: { otherFiles } as GeneralProgress['end'] }]).details;
+  assert.match(list({ excluded: 0, skipped: 1, of: 1, ofFork: ['page.png'] }), /: had no file to read$/);
+  assert.match(list({ excluded: 1, skipped: 1, of: 2 }), /: had no file to read$/);
+  assert.match(list({ excluded: 1, skipped: 1, of: 3 }), /: reviewed this commit$/);
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { digestLabels, digestPaths, type ReviewedPull } from '../../../../../agents/repository/diff/review-scope.ts';
 import { checkExclusions, reliesOnExclusions } from '../../../../../agents/review/queries/exclusions.ts';
 import { type HeadReview, isPartlyKnown, loadHeadReview } from '../../../../../agents/review/queries/review-state.ts';
+import { SlotIdSchema } from '../../../../../protocols/ids.ts';
 import type { NodeCard } from '../../../../../protocols/presence.ts';
 import type { MeshRecord } from '../../../../../protocols/records/record.ts';
 import { readRepositorySettings } from '../../../../../protocols/repositories/read-repository-settings.ts';
@@ -133,6 +134,24 @@ test('review state / only an open task waits for an offline node, also before a 
   assert.deepEqual(
     reviews.map(({ state }) => [state.state, state.reason, state.cause].filter(Boolean).join(' ')),
     ['pending queued offline', 'pending running offline', 'reviewed'],
+  );
+});
+
+test('review state / files for a maintainer hide neither a reviewer at work nor one that failed', async () => {
+  const general = 'code-review-general';
+  const slot = SlotIdSchema.parse(general);
+  const slots = distributionRecord(2, [SELF]).slots.map((each) => ({ ...each, general, slot }));
+  const other = distributionRecord(2, [SELF], {
+    kind: 'pr_commented',
+    slots,
+    review: { ...REVIEW, generals: [general] },
+  });
+  const unjudged = { ...done({ incomplete: { state: 'partial', cause: 'fork-binary' } }), at: OPENED.at + 9_000 };
+  const stories = [[], [other], [other, deadRecord(2, { slot })]];
+  const reviews = await Promise.all(stories.map((records) => load([...ROUTED, ...records, unjudged])));
+  assert.deepEqual(
+    reviews.map(({ state }) => `${state.state} ${state.reason}`),
+    ['pending incomplete', 'pending queued', 'given-up dead'],
   );
 });
 
