@@ -57,11 +57,12 @@ export function answerByRules(profile: RuleProfile, event: MeshEvent, why = 'No 
 function maskAnswer({ summary, findings, recommendations, ...rest }: Answer): Answer {
   return {
     summary: maskSecrets(summary),
-    findings: findings.map(({ severity, title, detail, where }) => ({
+    findings: findings.map(({ severity, title, detail, where, kind }) => ({
       severity,
       title: maskSecrets(title),
       detail: maskSecrets(detail),
       ...(where !== undefined && { where: maskSecrets(where) }),
+      ...(kind && { kind }),
     })),
     recommendations: recommendations.map(maskSecrets),
     ...rest,

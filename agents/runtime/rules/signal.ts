@@ -91,7 +91,7 @@ export interface Signal extends Finding {
 }
 
 export function signal(id: SignalId, severity: Severity, title: string, detail: string, where?: string): Signal {
-  return { id, severity, title, detail, ...(where && { where }) };
+  return { id, severity, title, detail, ...(where && { where }), ...(id === 'code-without-tests' && { kind: 'test' }) };
 }
 
 /** Moves a severity some steps up or down, within the scale. */

@@ -31,6 +31,18 @@ test('e2e / review command / shows the verdict, defects by severity with their f
   assert.match(out, /\nCost: \$0\.\d+ · \d+ calls to .*\n$/);
 });
 
+test('e2e / review command / a migration without a test is no defect, but a dropped column is', async (t) => {
+  const rig = await startRig(t, finding());
+  rig.commit({ 'test/a.test.js': 'run();\n' });
+  const review = async (change: string) => {
+    rig.write({ 'db/migrations/002_note.sql': `ALTER TABLE orders ${change};\n` });
+    const { code, findings } = await rig.json(['--fail-on', 'low']);
+    return [code, findings.map(({ kind }) => kind)];
+  };
+  assert.deepEqual(await review('ADD COLUMN note TEXT'), [0, ['test']]);
+  assert.deepEqual(await review('DROP COLUMN note'), [1, ['defect', 'test']]);
+});
+
 test('e2e / review command / the check of all findings drops what the code does not bear out', async (t) => {
   const rig = await startRig(t, (asked) => {
     if (!isCheck(asked)) return finding(DEFECT)(asked);

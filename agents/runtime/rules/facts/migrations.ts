@@ -26,7 +26,8 @@ export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   if (line === undefined) return losses;
   const detail =
     'The repository has tests, but this change adds or changes none. Add a test that runs the migration on sample rows.';
-  return [...losses, { severity: 'low', title: 'Migration without a test', detail, where: first.path, line }];
+  const title = 'Migration without a test';
+  return [...losses, { kind: 'test', severity: 'low', title, detail, where: first.path, line }];
 };
 
 function isMigration({ path, status }: ChangedFile): boolean {

@@ -28,7 +28,7 @@ interface Case {
   /** Of the repository beside the change. */
   readonly others?: Readonly<Record<string, string>>;
   readonly title?: string;
-  /** `line title` of each. */
+  /** `line title` of each, and its kind unless it is a defect. */
   readonly facts: readonly string[];
 }
 
@@ -252,7 +252,7 @@ const CASES: readonly Case[] = [
     id: 'a migration without a test',
     files: [added('db/migrations/0007_sessions.sql', '-- New.\nCREATE TABLE sessions (id INT);')],
     others: { 'test/db.test.ts': '' },
-    facts: ['2 Migration without a test'],
+    facts: ['2 Migration without a test (test)'],
   },
   {
     id: 'a migration with a test',
@@ -325,7 +325,7 @@ for (const { id, facts, ...change } of CASES) {
   test(`general / facts / ${id}${facts.length === 0 ? ': nothing' : ''}`, () => {
     const found = findFacts(changeOf(change));
     assert.deepEqual(
-      found.map(({ line, title }) => `${line} ${title}`),
+      found.map(({ line, title, kind }) => `${line} ${title}${kind ? ` (${kind})` : ''}`),
       facts,
     );
     for (const { where } of found) assert.ok(change.files.some(({ path }) => path === where));
