@@ -16,6 +16,20 @@ import { classifyPath } from '../../runtime/rules/paths.ts';
 
 const MAX_PATH_CHARS = 200;
 
+/** Code that is too common to be a signal, but that a specialist reads when it has joined. */
+const FIELD_CODE: Readonly<Record<string, readonly RegExp[]>> = {
+  'security-general': [
+    // Request headers
+    /headers\b|header(?:value|line|param)?[.(\]]|(?:request|from|typed)header|\breq(?:uest)?\.get\(/i,
+    /\bHTTP_[A-Z]|[Cc]ookie|[Aa]uthorization/,
+    // Secrets, and the environment that holds them
+    /secret|passw|credential|token\b|(?:api|access|private|signing)[_-]?key/i,
+    /\benv(?:[.[(]|::var)|\benviron\b|(?:get|lookup)env/i,
+    // Decryption
+    /decrypt|cipher|unseal|\b(?:aead|gcm)\.open\(/i,
+  ],
+};
+
 /** Describes the first of a manifest's signals that the change shows, with its file. */
 export async function findSignal(scope: ReviewScope, step: StepContext): Promise<string | undefined> {
   for await (const { signal, about, found } of matchSignals(scope, step)) {
@@ -26,13 +40,20 @@ export async function findSignal(scope: ReviewScope, step: StepContext): Promise
   return undefined;
 }
 
-/** Returns the files that show a signal, whoever wrote them, and those whose paths the manifest names. */
+/** Returns the files that show a signal, whoever wrote them, or code of the field, and those that the manifest names. */
 export async function listFieldFiles(scope: ReviewScope, step: StepContext): Promise<ChangedFile[]> {
-  const { signals = [], appliesTo } = step.manifest;
+  const { name, signals = [], appliesTo } = step.manifest;
   const named = scope.files.filter(
     (file) => (appliesTo && touchesPaths(appliesTo.paths, file)) || signals.some(({ paths }) => namesPath(paths, file)),
   );
-  return [...named, ...(await Array.fromAsync(matchSignals(scope, step))).flatMap(({ found }) => found)];
+  const related = scope.files.filter((file) => showsCode(file, FIELD_CODE[name] ?? []));
+  return [...named, ...related, ...(await Array.fromAsync(matchSignals(scope, step))).flatMap(({ found }) => found)];
+}
+
+/** Unchanged lines of the patch count, because an edit beside a check can disable it. */
+function showsCode({ path, isNamed, patch = '' }: ChangedFile, patterns: readonly RegExp[]): boolean {
+  const isMatch = (line: string) => patterns.some((each) => each.test(line)) && !isCommentLine(line.slice(1));
+  return classifyPath(path, isNamed).has('code') && patch.split('\n').some(isMatch);
 }
 
 async function* matchSignals(scope: ReviewScope, step: StepContext) {

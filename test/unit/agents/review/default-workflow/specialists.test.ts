@@ -302,6 +302,35 @@ test('general / specialists / one that a signal calls reads all files of its fie
   }
 });
 
+test('general / specialists / security reads code with headers, secrets or decryption, but does not join for it', async () => {
+  const lines = {
+    'api/a.js': "if (request.headers['x-partner'] !== expected) return;",
+    'api/b.js': "const partner = req.get('X-Partner');",
+    'api/c.go': 'partner := r.Header.Get("X-Partner")',
+    'api/D.java': 'void load(@RequestHeader String partner) {',
+    'api/e.php': "$partner = $_SERVER['HTTP_X_PARTNER'];",
+    'api/f.py': "expected = os.environ['PARTNER']",
+    'api/g.rb': "expected = ENV.fetch('PARTNER')",
+    'api/H.cs': 'if (given != options.ApiKey) return;',
+    'api/i.ts': 'const reader = createDecipheriv(mode, key, iv);',
+    'api/j.rs': 'let plain = vault.decrypt(data)?;',
+  };
+  const field = Object.entries(lines).flatMap(([path, line]) => [
+    edit(path, line),
+    edit(`removed/${path}`, '', line),
+    { ...edit(`beside/${path}`), patch: `@@ -1,2 +1 @@\n ${line}\n-stop();` },
+  ]);
+  for (const file of field) assert.deepEqual(await listReaders(file), [], file.path);
+  const others = [
+    edit('test/a.js', lines['api/a.js']),
+    edit('web/page.tsx', '<Header title={title} />'),
+    edit('src/orders.ts', '// No secret.'),
+  ];
+  const signal = edit('src/oauth/scope.js');
+  const changed = [signal, ...field, PAGE, ...others];
+  assert.deepEqual(await listShown(changed, createStep('security', { changed })), [signal, ...field]);
+});
+
 test('general / specialists / one reads other fields if it was chosen or changed, has a remark, or they are small', async () => {
   const files = [edit('Dockerfile'), PAGE];
   const step = createStep('deployment', {});
