@@ -18,6 +18,7 @@ import { isWorse } from '../dismissals/dismissed.ts';
 import { bySeverityDesc } from '../publishing/plan.ts';
 import { isFact, isSeriousRemark, listIds, type Remark, type Review } from '../remarks/remarks.ts';
 import { EVIDENCE_SIZES, type EvidenceInput, formatEvidence, isJudgedByCode } from './evidence.ts';
+import { rankSearches } from './searches.ts';
 import type { EvidenceSource } from './source.ts';
 import { rankSupport } from './supporting-code.ts';
 
@@ -114,8 +115,10 @@ async function judgeFindings(input: CheckInput, parts: CheckParts, signal: Abort
   const maxBytes = tokens * BYTES_PER_TOKEN - Buffer.byteLength(system) - FORM_BYTES;
   const known = (input.earlier ?? []).filter((each) => !isFact(each) && isReadable(each));
   const findings = remarks.filter(isReadable).slice(0, MAX_FINDINGS);
-  const support = await rankSupport(findings.filter(isJudgedByCode), reviews, source);
-  const shown = await fitEvidence({ findings, earlier: known, support }, maxBytes, source);
+  const judged = findings.filter(isJudgedByCode);
+  const support = await rankSupport(judged, reviews, source);
+  const searches = await rankSearches(judged, source);
+  const shown = await fitEvidence({ findings, earlier: known, support, searches }, maxBytes, source);
   if (shown === undefined) return { verdicts: [], ...skip(remarks.length, NOT_SHOWN) };
   const messages = [
     { role: 'system', text: system },

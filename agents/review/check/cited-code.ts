@@ -8,7 +8,7 @@ import { type EvidenceSource, type Place, readVersion } from './source.ts';
 export const MAX_FINDING_CHARS = 1_500;
 const CITED_CONTEXT_LINES = 5;
 const MAX_CITED_LINES = 40;
-/** Files that are searched for the definitions that one finding names, besides its own. */
+/** Files that are searched for the names in one finding, besides its own. */
 const MAX_NAMED_FILES = 3;
 
 export function getFindingText({ title, detail }: Remark): string {
@@ -42,16 +42,19 @@ async function locateCitations(remark: Remark, source: EvidenceSource): Promise<
   return places;
 }
 
-/** Searches the finding's file, and the files that it names. */
+/** Returns the finding's file, and the first files that it names. */
+export async function listFindingPaths(remark: Remark, source: EvidenceSource): Promise<ReadonlySet<string>> {
+  const own = await resolvePaths(remark.path === undefined ? [] : [remark.path], source);
+  const named = await resolvePaths(listFileNames(getFindingText(remark)), source);
+  return new Set([...own, ...named.slice(0, MAX_NAMED_FILES)]);
+}
+
 async function locateNamedDefinitions(remark: Remark, source: EvidenceSource): Promise<Place[]> {
   const { head } = remark;
-  const text = getFindingText(remark);
-  const names = listCodeNames(text);
+  const names = listCodeNames(getFindingText(remark));
   if (names.size === 0) return [];
-  const own = await resolvePaths(remark.path === undefined ? [] : [remark.path], source);
   const places: Place[] = [];
-  const named = await resolvePaths(listFileNames(text), source);
-  for (const path of new Set([...own, ...named.slice(0, MAX_NAMED_FILES)])) {
+  for (const path of await listFindingPaths(remark, source)) {
     const lines = splitLines((await readVersion({ path, head }, source)) ?? '');
     places.push(...locateDefinitions(path, lines, names).map((range) => ({ path, head, ...range })));
   }

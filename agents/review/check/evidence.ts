@@ -5,7 +5,8 @@ import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import type { Remark } from '../remarks/remarks.ts';
 import { locateCitedCode, MAX_FINDING_CHARS } from './cited-code.ts';
-import { type EvidenceSource, findChange, type Place, readVersion, toVersionKey } from './source.ts';
+import { type Search, selectSearches } from './searches.ts';
+import { type EvidenceSource, findChange, type Place, readShownLines, toVersionKey } from './source.ts';
 import { type Support, selectSupport } from './supporting-code.ts';
 
 export interface EvidenceInput {
@@ -13,16 +14,18 @@ export interface EvidenceInput {
   readonly earlier: readonly Remark[];
   /** The result of `rankSupport`, which may cover more findings. */
   readonly support: readonly Support[];
+  /** Likewise of `rankSearches`. */
+  readonly searches: readonly Search[];
 }
 
 /**
- * Tried in this order until the prompt fits: the lines above and below each finding, and the characters of other code
- * that its reviewer read.
+ * Tried in this order until the prompt fits: the lines above and below each finding, the characters of other code that
+ * its reviewer read, and those of searches for its names.
  */
 export const EVIDENCE_SIZES = [
-  { contextLines: 30, supportChars: 9_000 },
-  { contextLines: 15, supportChars: 4_000 },
-  { contextLines: 8, supportChars: 0 },
+  { contextLines: 30, supportChars: 9_000, searchChars: 6_000 },
+  { contextLines: 15, supportChars: 4_000, searchChars: 3_000 },
+  { contextLines: 8, supportChars: 0, searchChars: 1_000 },
 ] as const;
 export const MAX_CITATIONS = 20;
 /** Minified code has lines of any length. */
@@ -35,24 +38,27 @@ export function isJudgedByCode({ isWish, fix }: Remark): boolean {
 }
 
 /**
- * Returns the findings with their code, the code that they cite, and other code that their reviewers read, masked and
- * fenced. No finding may be about an excluded file.
+ * Returns the findings with their code, the code that they cite, the lines with their names, and other code that their
+ * reviewers read, masked and fenced. No finding may be about an excluded file.
  */
 export async function formatEvidence(
-  { findings, earlier, support }: EvidenceInput,
-  { contextLines, supportChars }: (typeof EVIDENCE_SIZES)[number],
+  { findings, earlier, support, searches }: EvidenceInput,
+  { contextLines, supportChars, searchChars }: (typeof EVIDENCE_SIZES)[number],
   source: EvidenceSource,
 ): Promise<string> {
-  const fenceJson = (label: string, list: readonly object[]) =>
+  const fenceJson = (label: string, list: readonly (object | string)[]) =>
     fenceUntrusted(label, JSON.stringify(redactTexts(cleanJson(list).value, source.redact), null, 1));
   const judged = findings.filter(isJudgedByCode);
   const cited = await locateCitedCode(judged, source);
+  const isForJudged = ({ remark }: Search | Support) => judged.some(({ id }) => id === remark);
+  const searched = selectSearches(searches.filter(isForJudged), searchChars);
+  const summaries = searched.map(({ summary }) => summary);
   const places = [
     ...judged.flatMap((each) => locateRemark(each, contextLines, source)),
     ...cited.slice(0, MAX_CITATIONS),
+    ...searched.flatMap((each) => each.places),
   ];
-  const ranked = support.filter(({ remark }) => judged.some(({ id }) => id === remark));
-  const supporting = selectSupport(ranked, places, supportChars);
+  const supporting = selectSupport(support.filter(isForJudged), places, supportChars);
   const code: string[] = [];
   for (const inFile of Map.groupBy([...places, ...supporting], toVersionKey).values()) {
     code.push(await formatFile(inFile, source));
@@ -65,6 +71,7 @@ export async function formatEvidence(
   return [
     fenceJson('FINDINGS', findings.map(describeFinding)),
     ...(earlier.length === 0 ? [] : [fenceJson('EARLIER', earlier.map(describeEarlier))]),
+    ...(searched.length === 0 ? [] : [fenceJson('SEARCHES', summaries)]),
     'In CODE, + marks an added line, - a removed one, and three dots omitted lines.',
     fenceUntrusted('CODE', code.join('\n\n')),
   ].join('\n\n');
@@ -95,8 +102,7 @@ async function formatFile(places: readonly Place[], source: EvidenceSource): Pro
   const [{ path, head, isBase } = { path: '', head: '', isBase: undefined }] = places;
   const clean = (text: string) => source.redact(cleanPlain(text).value);
   const file = isBase ? undefined : findChange({ path, head }, source);
-  const text = await readVersion({ path, head, isBase }, source);
-  const lines = !text ? [] : clean(text).replace(/\n$/, '').split('\n');
+  const lines = await readShownLines({ path, head, isBase }, source);
   const rows = markChanges(lines, clean(file?.patch ?? ''));
   const shown = Array.from(rows, (each, at) =>
     places.some(({ from, to }) => at >= from && at <= to) ? each : undefined,

@@ -69,3 +69,8 @@ export function listCodeNames(text: string): ReadonlySet<string> {
 export function listWords(text: string): ReadonlySet<string> {
   return new Set(text.match(IDENTIFIER));
 }
+
+/** Includes short names such as `os`. Omits `$`, because a shell defines `$HOME` as `HOME`. */
+export function listPossibleNames(text: string): ReadonlySet<string> {
+  return new Set(text.match(/[A-Za-z_]\w*/g)).difference(COMMON_NAMES);
+}

@@ -1,6 +1,7 @@
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { ReadFile } from '../../repository/file-reader.ts';
 import { revertChange } from '../../runtime/tools/files/base-file.ts';
@@ -38,6 +39,12 @@ export async function readVersion(version: FileVersion, source: EvidenceSource):
   const text = (file && deriveText(file)) ?? (await source.read({ path: version.path, ref: version.head }));
   if (version.isBase !== true || text === undefined) return text;
   return file && revertChange(file, text);
+}
+
+/** Returns the lines of a file as a model may see them; none if it cannot be read. */
+export async function readShownLines(version: FileVersion, source: EvidenceSource): Promise<string[]> {
+  const text = await readVersion(version, source);
+  return text ? source.redact(cleanPlain(text).value).replace(/\n$/, '').split('\n') : [];
 }
 
 /** A new or a removed file needs no request to the forge. */

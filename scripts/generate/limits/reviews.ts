@@ -18,6 +18,8 @@ import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../../agents/repository/briefing
 import { MAX_REVIEW_RULES } from '../../../agents/repository/briefing/review-rules.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../../agents/repository/briefing/rule-files.ts';
 import { MAX_FINDINGS } from '../../../agents/review/check/check-findings.ts';
+import { EVIDENCE_SIZES } from '../../../agents/review/check/evidence.ts';
+import { MAX_MATCHES } from '../../../agents/review/check/searches.ts';
 import { MAX_BATCHES, MAX_REVIEW_BYTES } from '../../../agents/review/default-workflow/batches.ts';
 import { MAX_PAGE_TOKENS } from '../../../agents/review/default-workflow/change-text.ts';
 import { MIN_OTHER_FIELD_CHARS } from '../../../agents/review/default-workflow/narrowing.ts';
@@ -70,6 +72,11 @@ export const REVIEW_LIMITS: Limits = {
     ['Retries of a failed review', `after ${RETRY_DELAYS_MS.map(duration).join(', ')}`, 'The review stays incomplete.'],
     ['Line comments in one review', count(MAX_LINE_COMMENTS), 'The other remarks appear in the summary.'],
     ['Findings that are checked before posting', count(MAX_FINDINGS), 'The least severe are posted unchecked.'],
+    [
+      'Imports, and lines with the names in findings, in one check of findings',
+      `${characters(EVIDENCE_SIZES[0].searchChars)}, and ${count(MAX_MATCHES)} matches of one search`,
+      'The check omits the largest searches, and may reject a finding that a name is missing.',
+    ],
     ['`.mindmesh.yaml`', characters(MAX_SETTINGS_CHARS), 'The file is unreadable, so no code is reviewed.'],
     ['One text in `reviews.instructions`', characters(MAX_INSTRUCTION_CHARS), 'The setting is invalid.'],
     ['Untracked file in `mindmesh review`', size(MAX_UNTRACKED_BYTES), 'The file is excluded.'],

@@ -41,3 +41,17 @@ test('e2e / review command / a minor finding is checked only if it fails the com
   assert.deepEqual([(await rig.review(['--fail-on', 'medium'])).code, countChecks()], [1, 1]);
   assert.deepEqual([(await rig.review(['--reviewers', 'all'])).code, countChecks()], [0, 1]);
 });
+
+test('e2e / review command / the check sees that nothing in a long file defines a name', async (t) => {
+  const missing = { ...DEFECT, title: '`ledger` is never imported', where: 'src/orders.js', line: 123 };
+  const rig = await startRig(t, finding(missing));
+  const functions = Array.from({ length: 40 }, (_, i) => `export function get${i}(id) {\n  return db.get(id);\n}\n`);
+  const orders = `import { db } from './db.js';\n${functions.join('')}`;
+  rig.commit({ 'src/orders.js': orders });
+  rig.write({ 'src/orders.js': `${orders}export function save(order) {\n  return ledger.add(order);\n}\n` });
+  await rig.review([]);
+  assert.deepEqual(rig.asked.map(isCheck), [false, true]);
+  const text = rig.asked[1]?.text ?? '';
+  assert.match(text, /"src\/orders\.js at \w+, lines with `ledger`: 123"/);
+  assert.match(text, /^1\t import \{ db \} from/m);
+});

@@ -25,8 +25,7 @@ interface Scene {
   readonly shown?: Partial<ShownCode>;
 }
 
-/** Returns the code that the check is shown. */
-async function showCode(findings: readonly Finding[], { files, changed = [], shown }: Scene = {}): Promise<string> {
+async function showPrompt(findings: readonly Finding[], { files, changed = [], shown }: Scene = {}): Promise<string> {
   let prompt = '';
   const model: Model = {
     turn: async (request) => {
@@ -49,7 +48,12 @@ async function showCode(findings: readonly Finding[], { files, changed = [], sho
   const parts = { forge, model, templates: TEMPLATES, redact: maskSecrets, runtime: manualRuntime() };
   const reviews = [reviewOf('security', findings, { note: { shown: { given: [], fetched: [], ...shown } } })];
   await checkFindings({ ...input, reviews, remarks: collectRemarks(reviews) }, parts, new AbortController().signal);
-  return /^<<<CODE \w+\n(.*)\nCODE \w+>>>$/ms.exec(prompt)?.[1] ?? '';
+  return prompt;
+}
+
+/** Returns the code that the check is shown. */
+async function showCode(findings: readonly Finding[], scene?: Scene): Promise<string> {
+  return /^<<<CODE \w+\n(.*)\nCODE \w+>>>$/ms.exec(await showPrompt(findings, scene))?.[1] ?? '';
 }
 
 test('review / evidence / a defect has one listing, with added and removed lines in their places', async () => {
@@ -217,4 +221,61 @@ test('review / evidence / much reading makes neither the result nor the prompt l
   const growth = (await showCode([finding], { files, shown })).length - (await showCode([FAULT])).length;
   const [{ supportChars }] = EVIDENCE_SIZES;
   assert.ok(growth > 0 && growth < supportChars / 2, `${growth}`);
+});
+
+/** Returns the check's prompt for a finding on the last line of a changed file, 200 lines below `start`. */
+function showLastLine(path: string, start: string, last: string, text: Partial<Finding>, files?: Scene['files']) {
+  const content = `${start}\n${LINES}\n${last}`;
+  const line = content.split('\n').length;
+  const patch = `@@ -${line - 1},0 +${line} @@\n+${last}`;
+  const changed = [{ path, status: 'modified', additions: 1, deletions: 0, patch } as const];
+  return showPrompt([{ ...FAULT, ...text, where: path, line }], { files: { ...files, [path]: content }, changed });
+}
+
+function listSearches(prompt: string): string[] {
+  const searches: string[] = JSON.parse(/^<<<SEARCHES \w+\n(.*)\nSEARCHES \w+>>>$/ms.exec(prompt)?.[1] ?? '[]');
+  return searches.map((each) => each.replace(/ at \w+, lines with/, ''));
+}
+
+const MISSING_NAMES = [
+  ['a.js', "import {\n  db,\n} from './db.js';", 'ledger.add(order);', 'ledger'],
+  ['a.cjs', "const db = require('./db');", 'fs.rmSync(path);', 'fs'],
+  ['a.py', 'from db import *', 'os.remove(path)', 'os'],
+  ['a.rb', "require 'json'", 'YAML.load(text)', 'YAML'],
+  ['a.go', 'import (\n\t. "fmt"\n)', 'strings.Fields(text)', 'strings'],
+] as const;
+for (const [path, imports, use, name] of MISSING_NAMES) {
+  test(`review / evidence / a missing name comes with the imports and all its lines / ${path}`, async () => {
+    const prompt = await showLastLine(path, imports, use, {
+      title: 'Missing import',
+      detail: `Nothing binds ${name}.`,
+    });
+    const rows = imports.split('\n').map((text, i) => `${i + 1}\t ${text}`);
+    assert.deepEqual(listSearches(prompt), [`${path} imports: 1`, `${path} \`${name}\`: ${rows.length + 201}`]);
+    assert.ok(prompt.includes(`${rows.join('\n')}\n...`), prompt);
+  });
+}
+
+test('review / evidence / a distant line that defines a supposedly missing name is shown', async () => {
+  const prompt = await showLastLine('a.sh', 'TARGET=/srv', 'cd $TARGET', { title: '`$TARGET` is never set' });
+  assert.ok(listSearches(prompt).includes('a.sh `TARGET`: 1, 202'));
+  assert.match(prompt, /^1\t TARGET=\/srv$/m);
+});
+
+test('review / evidence / a file that a finding names is searched, unless it is excluded or missing (T17)', async () => {
+  const text = { title: 'Unknown `ledger`', detail: 'Neither store.js, key.ts nor gone.js exports it.' };
+  const files = { 'store.js': "export * from './db.js';", 'private/key.ts': 'export const ledger = hidden;' };
+  const prompt = await showLastLine('a.js', '', 'store.ledger.add();', text, files);
+  const others = listSearches(prompt).filter((each) => !each.startsWith('a.js'));
+  assert.deepEqual(others, ['store.js `ledger`: none', 'store.js imports: 1', 'store.js `store`: none']);
+  assert.match(prompt, /^1\t export \* from/m);
+  assert.doesNotMatch(prompt, /hidden|private/);
+});
+
+test('review / evidence / the lines of a search are masked, and one that is too large is omitted whole', async () => {
+  const start = `login(ledger, 'ghp_${'b'.repeat(36)}');\n${`total += ${'1'.repeat(100)};\n`.repeat(EVIDENCE_SIZES[0].searchChars / 100)}`;
+  const prompt = await showLastLine('a.js', start, 'ledger.add(total);', { title: 'Undefined ledger and total' });
+  assert.match(listSearches(prompt).join('\n'), /^a\.js `ledger`: 1, \d+\na\.js imports: none$/);
+  assert.match(prompt, /^1\t login\(ledger, /m);
+  assert.doesNotMatch(prompt, /ghp_|total \+=/);
 });
