@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { createFolder, readFolderInfo } from '../../daemon/commands/cli/commands/org/folder.ts';
 import { coreObject } from '../../scripts/bootstrap/manifest.ts';
 import { applySharedSettings } from '../../scripts/bootstrap/shared-settings.ts';
@@ -165,4 +165,82 @@ test('contract / init / a clone checks the file, adds a repository, and replaces
   assert.match(await init(2, FILE), new RegExp(`values\\.yaml:${at}\\b`));
   write(`${valid}generals: { typo.md: "---\\nwehn: {}\\n---\\nText." }\n`, 'acme/values.yaml');
   assert.match(await init(2, FILE), /typo\.md:2/);
+});
+
+test('contract / init / a clone never stores a key that another clone has replaced', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  const stored = () => listSecrets(values('keys/kustomization.yaml')).map((each) => each.split(' ')[1]);
+  write('xoxb-first', 'first');
+  write('xoxb-second', 'second');
+  const chat = (file: string) => `--chat slack:#ops --chat-token-file ${file}`;
+  await init(0, `${line} ${FILE} ${chat('first')}`, TOKEN);
+
+  mkdirSync(join(dir, 'other/keys'), { recursive: true });
+  write(read('acme/values.yaml'), 'other/values.yaml');
+  write('the next token of the admin', 'other/keys/admin-token');
+  assert.match(await init(1, '--helm other/values.yaml'), /other\/keys\/admin-token.*--new-keys admin-token/s);
+  assert.equal(read('other/values.yaml'), read('acme/values.yaml'));
+  await init(0, '--helm other/values.yaml --new-keys admin-token,mesh-secret');
+  assert.equal(read('other/keys/.gitignore'), '*\n');
+  const replaced = await init(0, `--helm other/values.yaml ${chat('second')}`);
+  assert.match(replaced, /Commit and push other\/values\.yaml/);
+  assert.doesNotMatch(replaced, /Changed/);
+
+  write(read('other/values.yaml'), 'acme/values.yaml');
+  assert.match(await init(0, FILE), /admin-token has been replaced.*slack-token has been replaced.*No changes to/s);
+  assert.deepEqual(new Set(stored()), new Set(['github-token', 'issuer.json', 'mesh-secret']));
+  assert.equal(read('acme/keys/slack-token.replaced'), 'xoxb-first\n');
+
+  assert.match(await init(1, `${FILE} ${chat('first')}`), /slack-token is an older key/);
+  assert.ok(!stored().includes('slack-token'));
+  await init(0, `${FILE} ${chat('first')} --new-keys slack-token`);
+  assert.ok(stored().includes('slack-token'));
+  write(read('acme/values.yaml'), 'other/values.yaml');
+  assert.match(await init(0, '--helm other/values.yaml'), /slack-token has been replaced/);
+});
+
+test('contract / init / values without fingerprints get them, and a clone with another key cannot be applied', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  const { keyFingerprints: _, ...released } = values();
+  write(stringify(released, { version: '1.1' }), 'acme/values.yaml');
+  cpSync(join(dir, 'acme'), join(dir, 'other'), { recursive: true });
+  write('the next token of the admin', 'other/keys/admin-token');
+  await init(0, '--helm other/values.yaml');
+
+  write(read('other/values.yaml'), 'acme/values.yaml');
+  assert.match(await init(1, FILE), /another key than acme\/keys\/admin-token/);
+  assert.ok(!existsSync(join(dir, 'acme/keys/kustomization.yaml')));
+  rmSync(join(dir, 'acme/keys/admin-token'));
+  await init(0, FILE);
+  assert.doesNotMatch(read('acme/keys/kustomization.yaml'), /admin-token/);
+});
+
+test('contract / init / the check covers the names of the values, and the configuration of each part', async (t) => {
+  const { init, read, write, line } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  const valid = read('acme/values.yaml');
+  const check = (code: number, after: string, added: string) => {
+    const text = valid.replace(after, `$&${added}\n`);
+    write(text, 'acme/values.yaml');
+    return init(code, FILE).then((output) => ({ output, at: text.split('\n').indexOf(added) + 1 }));
+  };
+  const mistakes = [
+    ['\nsettings:\n', '  agents: { tools: { kubernetes: { showValues: ["*_HOST"] } } }', 'tools.kubernetes.showValues'],
+    ['\nsettings:\n', '  agents: { ingets: {} }', 'ingets'],
+    ['\nsettings:\n', '  agents: none', 'settings.agents: must be a mapping'],
+    ['\nsettings:\n', '  agent: {}', 'settings.agent: .*did you mean agents'],
+    ['\n  ops:\n', '    ingest: { ack: pear }', 'ingest.ack'],
+    // Valid alone, but the shared settings have no credential for it.
+    ['\n  ops:\n', '    ingest: { poll: { repositories: [git.example.org/acme/app] } }', 'ingest.poll.repositories'],
+    ['\nprofile: small\n', 'general: {}', 'general: .*did you mean generals'],
+  ] as const;
+  for (const [after, added, problem] of mistakes) {
+    const { output, at } = await check(2, after, added);
+    assert.match(output, new RegExp(`acme/values\\.yaml:${at}: ${problem}`));
+  }
+  // These rely on the shared settings, or on what the chart adds.
+  await check(0, '\nsettings:\n', '  agents: { effects: { labels: on } }');
+  await check(0, '\n  ops:\n', '    ingest: { ack: peer }');
+  await check(0, '\nprofile: small\n', 'x-anchors: { team: &team platform }');
 });

@@ -131,6 +131,12 @@ export async function loadSettings(options: LoadOptions): Promise<LoadedSettings
   return { settings, sources, file: main?.path, text: main?.text, blanks };
 }
 
+/** Checks the configuration of a node on another machine, without reading any file. @throws MeshError `config-invalid` */
+export function checkDocument(document: SettingsDocument, context: ProcessContext): void {
+  const { problems } = prepareResolver([document], context, undefined)(true);
+  if (problems.length > 0) throw invalidConfigError(problems);
+}
+
 /** Merges the layers, and returns a function that resolves them to settings. */
 function prepareResolver(documents: readonly SettingsDocument[], options: LoadOptions, file: string | undefined) {
   const merge = (variables?: Variable[]) => {

@@ -1,5 +1,6 @@
 // The one source of the chart's values.yaml, values.schema.json and README, and of the table in the manual.
 import * as z from 'zod';
+import type { VALUE_NAMES } from '../../../daemon/commands/cli/commands/init/cluster/value-names.ts';
 import { ExposeSchema, LayoutSchema } from '../../../daemon/commands/cli/commands/org/layout.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { KeyIdSchema, OrgNameSchema } from '../../../protocols/orgs/credential.ts';
@@ -122,6 +123,11 @@ export const ChartValuesSchema = z
       .describe(
         'Secrets that you create, each as `{ name: SECRET, key: KEY }`, in every namespace that reads it (docs/reference/kubernetes.md#existing-secrets).',
       ),
+    keyFingerprints: z
+      .record(keyName, z.array(text))
+      .describe(
+        'Written by `mindmesh init`: the fingerprints of each key, of which the last is current. No Pod reads them.',
+      ),
     org: z
       .strictObject({
         issuer: text.describe('Contents of `issuer.json`, which `mindmesh org init NAME` creates.'),
@@ -230,6 +236,7 @@ export const DEFAULT_VALUES = {
   secret: '',
   keys: {},
   existingSecrets: {},
+  keyFingerprints: {},
   org: {},
   expose: {},
   tailnet: {},
@@ -267,4 +274,4 @@ export const DEFAULT_VALUES = {
     },
     agents: { node: { org: 'local', cluster: 'local' } },
   },
-} satisfies Required<z.input<typeof ChartValuesSchema>>;
+} satisfies Required<z.input<typeof ChartValuesSchema>> satisfies Record<(typeof VALUE_NAMES)[number], unknown>;

@@ -114,7 +114,7 @@ describe('cluster / journeys / first install', () => {
     const pods = await nodePods();
     writeFileSync(join(dir, 'new-key'), 'the-next-key\n');
     await guide.replaceKey('the-next-key');
-    await guide.type(blocksOf(readSection(PAGE, '### Change a key'), 'sh').join(''));
+    await guide.type(blocksOf(readSection(PAGE, '### Change a key'), 'sh')[0] ?? '');
     await guide.assertReviewed('till', 'bob');
     await waitFor('the general to read the change', () => guide.wasAsked('Amounts are whole cents'), WAIT_MS);
     assert.deepEqual(await nodePods(), pods);

@@ -80,6 +80,12 @@ export const INIT_COMMANDS: CommandTable = [
         help: 'set up Kubernetes: edit this file of Helm values, and write keys/ beside it',
       },
       {
+        name: 'new-keys',
+        type: 'list',
+        value: 'NAMES',
+        help: 'with --helm: the files in keys/ that you have changed, and that replace the keys of the install',
+      },
+      {
         name: 'bootstrap',
         type: 'text',
         value: 'DIR',

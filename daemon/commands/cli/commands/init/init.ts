@@ -12,7 +12,12 @@ import { useNetwork } from '../../network.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { setUpChat } from './chat.ts';
 import { Checklist } from './checklist.ts';
-import { listInstallSteps, writeInstallFiles } from './cluster/install-files.ts';
+import {
+  checkInstallFiles,
+  listInstallSteps,
+  prepareInstallFiles,
+  writeInstallFiles,
+} from './cluster/install-files.ts';
 import { setUpTailnet } from './cluster/tailnet.ts';
 import { findClusterTarget } from './cluster/target.ts';
 import type { InitContext } from './context.ts';
@@ -61,6 +66,7 @@ async function setUp(context: InitContext): Promise<void> {
   const { args, terminal, files, checklist } = context;
   const { cluster } = files;
   const startedAt = terminal.now();
+  if (cluster) await prepareInstallFiles(context, cluster);
   const loaded = await files.load();
   const connected = listConnectedForges(loaded, files.service !== undefined);
   const wanted = await planForges(context, loaded.settings, connected);
@@ -83,6 +89,7 @@ async function setUp(context: InitContext): Promise<void> {
     if (cluster) await writeInstallFiles(context, cluster, wanted);
     else if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
   }
+  if (cluster) await checkInstallFiles(context, cluster);
 
   for (const { name, key } of files.listOverrides().filter(({ key }) => !adopted.includes(key)))
     checklist.warn(

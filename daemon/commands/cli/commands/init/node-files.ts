@@ -27,15 +27,15 @@ import {
   runAsServiceUser,
 } from '../../client/service.ts';
 import type { Service, Terminal } from '../../terminal.ts';
+import { POD_VARIABLES } from './cluster/check-values.ts';
 import { SHARED, selectShared } from './cluster/helm-values.ts';
+import { rejectReplacedKey } from './cluster/key-fingerprints.ts';
 import { type ClusterTarget, formatNewSettings } from './cluster/target.ts';
 import { type Changes, editYaml } from './edit-yaml.ts';
 
 const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
 /** Sections that are affected by shell variables meant for other programs. */
 const SHARED_KEY = /^(github|model)\./;
-/** Stands in for the variables of a Pod, which has a mesh secret, and nothing of this shell or of a node on this machine. */
-const POD_VARIABLES = { MINDMESH_DATA_DIR: '/nonexistent', MINDMESH_SECRET: 'of the installer' };
 
 /** The configuration file of a node or a cluster, and the secrets beside it. */
 export class NodeFiles {
@@ -144,6 +144,7 @@ export class NodeFiles {
   }
 
   async saveSecret(name: string, value: string): Promise<{ readonly file: string }> {
+    if (this.cluster) rejectReplacedKey(this.cluster, name, value);
     const { folder, owner } = await this.prepareSecrets();
     const [path, content] = [join(folder, name), Buffer.from(`${value.trim()}\n`)];
     const old = await REAL_FILE_SYSTEM.read(path);

@@ -8,6 +8,7 @@ import { KNOWN_KEYS, type Part, SECRET_TYPES } from '../../org/known-keys.ts';
 import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { NodeFiles } from '../node-files.ts';
 import { readValues } from './helm-values.ts';
+import { addFingerprint, FINGERPRINTS, KUSTOMIZATION } from './key-fingerprints.ts';
 import { splitSettings } from './split-settings.ts';
 
 /** Keys that are not entries of `existingSecrets.keys`. */
@@ -19,8 +20,8 @@ const OWN_VALUES: Readonly<Record<string, { readonly path: readonly string[]; re
 const LABELS = { 'app.kubernetes.io/part-of': 'mindmesh' };
 
 /**
- * Names a Secret in the values for each file of `keys/`, and writes the kustomization that creates them from those
- * files. Each key has its own Secret, so that somebody who has only one key does not delete the others.
+ * Names a Secret and a fingerprint in the values for each file of `keys/`, and writes the kustomization that creates the
+ * Secrets from those files. Each key has its own, so that somebody who has only one key does not delete the others.
  */
 export async function writeSecrets(keysDir: string, files: NodeFiles): Promise<void> {
   const issuer = await readIssuer(join(keysDir, ORG_FILES.issuer));
@@ -38,6 +39,7 @@ export async function writeSecrets(keysDir: string, files: NodeFiles): Promise<v
   if (enabled) namespaces.sandboxes = isNamed ? namespace : `${namespaces.agents?.replace(/-agents$/, '')}-sandboxes`;
 
   const secrets = new Map<string, { name: string; namespace: string; type: string | undefined; files: string[] }>();
+  const fingerprints: Record<string, string[]> = { ...Object(values?.at(FINGERPRINTS)) };
   for (const file of names.sort()) {
     const refersToIt = (part: 'ops' | 'agents') =>
       JSON.stringify([shared[part], values?.at('settings', part)]).includes(`keys/${file}"`);
@@ -57,11 +59,14 @@ export async function writeSecrets(keysDir: string, files: NodeFiles): Promise<v
     // A Secret that the user has named comes from elsewhere.
     if ((getAtPath(values?.at('existingSecrets', ...path), ['name']) ?? name) !== name) continue;
     await files.saveValues({ name, key }, ['existingSecrets', ...path]);
+    fingerprints[file] = await addFingerprint(values, keysDir, file);
     for (const namespace of new Set(parts.flatMap((part) => namespaces[part] ?? []))) {
       const id = `${namespace}/${name}`;
       secrets.set(id, { name, namespace, type, files: [...(secrets.get(id)?.files ?? []), `${key}=${file}`] });
     }
   }
+
+  if (secrets.size > 0) await files.saveValues({ [FINGERPRINTS]: fingerprints });
 
   const secretGenerator = [...secrets.values()];
   const items = [...new Set(secretGenerator.map((secret) => secret.namespace))].map((name) => {
@@ -78,5 +83,5 @@ export async function writeSecrets(keysDir: string, files: NodeFiles): Promise<v
     );
   await write('namespaces.yaml', { apiVersion: 'v1', kind: 'List', items });
   const generatorOptions = { disableNameSuffixHash: true, labels: LABELS };
-  await write('kustomization.yaml', { resources: ['namespaces.yaml'], generatorOptions, secretGenerator });
+  await write(KUSTOMIZATION, { resources: ['namespaces.yaml'], generatorOptions, secretGenerator });
 }

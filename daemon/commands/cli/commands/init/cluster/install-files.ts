@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
 import { openOrg } from '../../../../../adapters/credentials/org-folder.ts';
@@ -11,9 +12,27 @@ import { createFolder, readFolderInfo, setLayout } from '../../org/folder.ts';
 import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { InitContext } from '../context.ts';
 import { type ForgePlan, listConnectedForges } from '../forge-plan.ts';
+import { checkParts, checkValueNames } from './check-values.ts';
 import { writeSecrets } from './helm-secrets.ts';
 import { listChanges, readValues } from './helm-values.ts';
+import { FINGERPRINTS, setAsideReplacedKeys } from './key-fingerprints.ts';
 import type { ClusterTarget } from './target.ts';
+
+/** Runs before the setup reads a key. @throws MeshError `config-invalid`, `setup-failed` */
+export async function prepareInstallFiles({ checklist }: InitContext, target: ClusterTarget): Promise<void> {
+  if (target.values) checkValueNames(target.values, target.path);
+  for (const name of await setAsideReplacedKeys(target))
+    checklist.warn(
+      `The key ${name} has been replaced, so your copy is now ${join(target.given, 'keys', name)}.replaced, and will not be stored`,
+      'The cluster keeps the current key. To restore a lost cluster, you need a copy of that one.',
+    );
+}
+
+/** @throws MeshError `config-invalid` if the nodes of a Helm install would not start */
+export async function checkInstallFiles({ files }: InitContext, { installer, path }: ClusterTarget): Promise<void> {
+  const values = installer === 'helm' ? await readValues(files.file) : undefined;
+  if (values) checkParts(values, path);
+}
 
 /** Writes what the installer reads besides the settings. Writes nothing until a forge is connected. */
 export async function writeInstallFiles(
@@ -52,10 +71,21 @@ async function writeHelmFiles(
   for (const name of hasOrg ? [] : ['mesh-secret', ...(needsToken ? ['admin-token'] : [])])
     await createFileAtomic(join(keysDir, name), `${randomBytes(32).toString('hex')}\n`);
   if (webhookHost !== undefined) await files.saveValues({ 'ingress.hosts.webhooks': webhookHost });
-  if (await exists(keysDir)) await writeSecrets(keysDir, files);
+  if (await exists(keysDir)) {
+    // Git must also ignore a directory that the user has created in a clone.
+    await files.prepareSecrets();
+    await writeSecrets(keysDir, files);
+  }
 
-  const changes = values ? listChanges(values.at(), (await readValues(files.file))?.at()) : [];
+  if (values === undefined) return;
+  const saved = await readValues(files.file);
+  // A new fingerprint needs a commit, but no run of Helm.
+  const changes = listChanges(values.at(), { ...Object(saved?.at()), [FINGERPRINTS]: values.at(FINGERPRINTS) });
   if (changes.length > 0) checklist.tickChange(`Changed ${path}:`, ...changes);
+  if (!isDeepStrictEqual(values.at(FINGERPRINTS), saved?.at(FINGERPRINTS)))
+    checklist.tick(
+      `Recorded the fingerprints of the keys. Commit and push ${path}, so that no clone stores an older key`,
+    );
 }
 
 /** An IP address or a port cannot be the host of an Ingress, and leads to the Service in another way. */

@@ -18,10 +18,10 @@ export const UNREAD_SETTINGS = {
 export function splitSettings(text: string, file: string): { readonly ops: Values; readonly agents: Values } {
   const { value, problems } = parseConfig(text, file);
   if (problems.length > 0) throw invalidConfigError(problems);
-  return { ops: omit(value, UNREAD_SETTINGS.ops), agents: omit(value, UNREAD_SETTINGS.agents) };
+  return { ops: omitSettings(value, UNREAD_SETTINGS.ops), agents: omitSettings(value, UNREAD_SETTINGS.agents) };
 }
 
-function omit(values: Values, keys: readonly string[]): Values {
+export function omitSettings(values: Values, keys: readonly string[]): Values {
   const copy = structuredClone(values);
   for (const path of keys.map((key) => key.split('.'))) {
     const section = getAtPath(copy, path.slice(0, -1));

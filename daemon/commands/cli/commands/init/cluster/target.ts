@@ -4,7 +4,7 @@ import { OrgNameSchema } from '#protocols/orgs/credential.ts';
 import { ORG_FILES, readIssuer } from '../../../../../adapters/credentials/org-files.ts';
 import { exists } from '../../../../../node/config/exists.ts';
 import { resolveArgPath } from '../../../../../node/config/paths.ts';
-import { type Args, getString, usageError } from '../../../args.ts';
+import { type Args, getList, getString, usageError } from '../../../args.ts';
 import type { Terminal } from '../../../terminal.ts';
 import { isOrgFolder, readFolderInfo } from '../../org/folder.ts';
 import { formatNewValues, type HelmValues, SHARED } from './helm-values.ts';
@@ -24,6 +24,8 @@ export interface ClusterTarget {
   readonly values: HelmValues | undefined;
   /** The organisation has keys, although a clone does not have them. New ones would make another organisation. */
   readonly hasOrg: boolean;
+  /** The files of `keys/` that `--new-keys` declares to be current. */
+  readonly declaredKeys: readonly string[];
 }
 
 /**
@@ -33,6 +35,8 @@ export interface ClusterTarget {
 export async function findClusterTarget(args: Args, terminal: Terminal): Promise<ClusterTarget | undefined> {
   const installer = args.helm === undefined ? 'bootstrap' : 'helm';
   const path = getString(args, installer);
+  const declaredKeys = getList(args, 'new-keys').flatMap((names) => names.split(','));
+  if (declaredKeys.length > 0 && installer !== 'helm') throw usageError('--new-keys requires --helm');
   if (path === undefined) {
     if (args['tailnet-key'] === undefined && args.headscale === undefined) return undefined;
     throw usageError('--tailnet-key and --headscale require --helm or --bootstrap');
@@ -55,7 +59,7 @@ export async function findClusterTarget(args: Args, terminal: Terminal): Promise
   // The script installs the keys with the settings, so it cannot run in a clone.
   if (installer === 'bootstrap' && issuer === undefined && (await isOrgFolder(dir)))
     throw new MeshError('org-exists', { org, sign: `the folder ${dir}` });
-  return { installer, dir, given, org, path, values, hasOrg };
+  return { installer, dir, given, org, path, values, hasOrg, declaredKeys };
 }
 
 async function isByHand(dir: string): Promise<boolean> {
