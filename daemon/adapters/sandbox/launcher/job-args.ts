@@ -5,6 +5,7 @@ import {
   type BubblewrapLimits,
   buildBubblewrapArgs,
   buildCommandArgs,
+  listRootOnlyPaths,
   SANDBOX_HOME,
   type SandboxPaths,
 } from '../shared/bubblewrap-args.ts';
@@ -74,9 +75,10 @@ export function buildJobArgs({ order, fromSecrets, folders, places, programs }: 
 }
 
 /** @param user see `buildCommandArgs` */
-export function buildJobCommand(limits: BubblewrapLimits, user: number | undefined): string[] {
+export function buildJobCommand(limits: BubblewrapLimits, user: number | undefined, places: SandboxPaths): string[] {
   // Low priority, so that the node stays responsive to webhooks while agents compile.
-  return buildCommandArgs({ limits, user, argv: ['nice', '-n', '10', 'bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`] });
+  const argv = ['nice', '-n', '10', 'bash', `${JOB_PATHS.CONFIG_DIR}/container.sh`];
+  return buildCommandArgs({ limits, user, rootOnlyPaths: listRootOnlyPaths(places), argv });
 }
 
 /**

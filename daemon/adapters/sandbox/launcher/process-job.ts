@@ -107,5 +107,5 @@ function startProcess(
     );
   }
   const args = buildJobArgs({ ...options, places });
-  return new Bubblewrap({ args, command: buildJobCommand(limits, user), limits, mark }, { onOutput });
+  return new Bubblewrap({ args, command: buildJobCommand(limits, user, places), limits, mark }, { onOutput });
 }

@@ -15,17 +15,16 @@ export interface Toolchain {
   readonly bin: string;
   /** Directory to mount for them; absent if it is mounted anyway. */
   readonly mountPath?: string;
-  /** Only root can enter the directory (`SandboxCommand.rootOnlyDirs`). */
+  /** Only root can enter the directory (`SandboxCommand.rootOnlyPaths`). */
   readonly isRootOnly?: boolean;
 }
 
 /** Paths of this machine that a sandbox mounts or hides. */
 export interface SandboxPaths {
-  /**
-   * Node executable, mounted without its directory. If other users cannot reach its path, the command gets the system's
-   * Node instead.
-   */
+  /** Node executable, mounted without its directory. */
   readonly node: string;
+  /** Only root can enter the directory of `node` (`SandboxCommand.rootOnlyPaths`). */
+  readonly isNodeRootOnly?: boolean;
   /** `/bin` and similar: links into /usr, with their target, or separate directories. */
   readonly roots: readonly { readonly path: string; readonly linksTo?: string }[];
   /** Directories that must stay invisible even below a mounted one: the node's data. */
@@ -145,9 +144,9 @@ export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir
     '/dev',
     ...mounts,
     '--ro-bind-try',
-    places.node,
+    toMountSource(places.node, places),
     `${NODE_FOLDER}/node`,
-    ...toolchainMountArgs(toolchains),
+    ...toolchains.flatMap(({ mountPath: path }) => (path ? ['--ro-bind', toMountSource(path, places), path] : [])),
     ...places.hidden
       .filter((path) => path.startsWith('/usr/'))
       .flatMap((path) => ['--tmpfs', path, '--remount-ro', path]),
@@ -169,28 +168,20 @@ function rootArgs({ path, linksTo }: SandboxPaths['roots'][number]): string[] {
   return linksTo === undefined ? ['--ro-bind', path, path] : ['--symlink', linksTo, path];
 }
 
-function toolchainMountArgs(toolchains: readonly Toolchain[]): string[] {
-  const rootOnlyDirs = listRootOnlyDirs(toolchains);
-  return toolchains.flatMap(({ mountPath, isRootOnly }) => {
-    if (mountPath === undefined) return [];
-    return [
-      '--ro-bind',
-      isRootOnly === true ? `${MOUNT_POINT}/${rootOnlyDirs.indexOf(mountPath)}` : mountPath,
-      mountPath,
-    ];
-  });
+function toMountSource(path: string, places: SandboxPaths): string {
+  const index = listRootOnlyPaths(places).indexOf(path);
+  return index < 0 ? path : `${MOUNT_POINT}/${index}`;
 }
 
-/** Returns the directories that root must mount where other users can read them. */
-export function listRootOnlyDirs(toolchains: readonly Toolchain[] = []): string[] {
-  return toolchains.flatMap(({ mountPath, isRootOnly }) =>
-    mountPath !== undefined && isRootOnly === true ? [mountPath] : [],
-  );
+/** Returns the paths that root must mount where other users can read them. */
+export function listRootOnlyPaths({ node, isNodeRootOnly, toolchains = [] }: SandboxPaths): string[] {
+  const dirs = toolchains.flatMap(({ mountPath, isRootOnly }) => (isRootOnly === true ? (mountPath ?? []) : []));
+  return isNodeRootOnly === true ? [...dirs, node] : dirs;
 }
 
 /** Mount point that only the command and its child processes see. */
-const MOUNT_POINT = '/mnt';
-const MOUNT_FOLDERS = `mount -t tmpfs -o mode=755 none ${MOUNT_POINT} || exit 1; n=0; while [ "$1" != -- ]; do mkdir ${MOUNT_POINT}/$n && mount --bind "$1" ${MOUNT_POINT}/$n || exit 1; n=$((n+1)); shift; done; shift; exec "$@"`;
+export const MOUNT_POINT = '/mnt';
+const MOUNT_PATHS = `mount -t tmpfs -o mode=755 none ${MOUNT_POINT} || exit 1; n=0; while [ "$1" != -- ]; do if [ -d "$1" ]; then mkdir ${MOUNT_POINT}/$n; else : > ${MOUNT_POINT}/$n; fi && mount --bind "$1" ${MOUNT_POINT}/$n || exit 1; n=$((n+1)); shift; done; shift; exec "$@"`;
 export const PRIVATE_MOUNTS = ['unshare', '--mount', '--propagation', 'private', '--'] as const;
 
 export interface SandboxCommand {
@@ -199,8 +190,8 @@ export interface SandboxCommand {
   readonly bounds?: readonly string[];
   /** User to switch to before bubblewrap starts. Required for root, which would own /proc/sys inside. */
   readonly user: number | undefined;
-  /** Directories that the command needs but this user cannot enter: only root can mount them. */
-  readonly rootOnlyDirs?: readonly string[];
+  /** Paths that the command needs but this user cannot reach: only root can mount them. */
+  readonly rootOnlyPaths?: readonly string[];
   /** `sh` command that runs before `argv` and may read `INPUT_FD`. */
   readonly before?: string;
   /** `sh` command that runs after `argv`. Its output goes to `BubblewrapHandlers.onReport`. */
@@ -230,7 +221,7 @@ export function buildCommandArgs({
   limits,
   bounds = [],
   user,
-  rootOnlyDirs = [],
+  rootOnlyPaths = [],
   before = ':',
   after = ':',
   argv,
@@ -247,7 +238,7 @@ export function buildCommandArgs({
     '--msgqueue=0',
     '--memlock=65536',
     ...bounds,
-    ...(rootOnlyDirs.length === 0 ? [] : ['--', ...PRIVATE_MOUNTS, 'sh', '-c', MOUNT_FOLDERS, 'sh', ...rootOnlyDirs]),
+    ...(rootOnlyPaths.length === 0 ? [] : ['--', ...PRIVATE_MOUNTS, 'sh', '-c', MOUNT_PATHS, 'sh', ...rootOnlyPaths]),
     ...(user === undefined ? [] : ['--', ...dropPrivilegesArgs(user)]),
     '--',
     'bwrap',

@@ -102,15 +102,20 @@ async function isToolchain(root: string, markerPath: string, hidden: readonly st
 
 /** Returns whether a sandbox can mount the absolute path. A node that runs as root starts commands as another user. */
 export async function isReachable(path: string): Promise<boolean> {
-  if (process.getuid?.() !== 0) return true;
-  for (let folder = path; folder !== '/'; folder = dirname(folder)) {
-    if (((await stat(folder)).mode & 0o001) === 0) return false;
+  return (await findRootOnlyPart(path)) === undefined;
+}
+
+/** Returns the path itself, or else the nearest directory above it, if it keeps out the user of a sandbox. */
+export async function findRootOnlyPart(path: string): Promise<string | undefined> {
+  if (process.getuid?.() !== 0) return undefined;
+  for (let part = path; part !== '/'; part = dirname(part)) {
+    if (((await stat(part)).mode & 0o001) === 0) return part;
   }
-  return true;
+  return undefined;
 }
 
 /** Returns whether this process may mount. Root in a container often may not. */
-async function canMount(): Promise<boolean> {
+export async function canMount(): Promise<boolean> {
   const [program, ...args] = PRIVATE_MOUNTS;
   return promisify(execFile)(program, [...args, 'mount', '-t', 'tmpfs', 'none', '/mnt'], {
     timeout: PROGRAM_TIMEOUT_MS,

@@ -111,7 +111,7 @@ export function buildSandboxCommand(
   limits: SandboxLimits,
   { argv, folder, timeoutMs }: Pick<SandboxCommand, 'argv' | 'folder'> & { readonly timeoutMs: number },
   user: number | undefined,
-  rootOnlyDirs: readonly string[] = [],
+  rootOnlyPaths: readonly string[] = [],
   after = COLLECT_REPORTS,
 ): string[] {
   const seconds = Math.ceil(timeoutMs / 1_000) + 1;
@@ -121,7 +121,7 @@ export function buildSandboxCommand(
     limits,
     bounds,
     user,
-    rootOnlyDirs,
+    rootOnlyPaths,
     before: UNPACK,
     after,
     argv: argvInFolder,

@@ -7,7 +7,7 @@ import { MeshError } from '#protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
 import { splitSafePath } from '../../../git/safe-path.ts';
 import { Bubblewrap } from '../../shared/bubblewrap.ts';
-import { listRootOnlyDirs, type SandboxPaths } from '../../shared/bubblewrap-args.ts';
+import { listRootOnlyPaths, type SandboxPaths } from '../../shared/bubblewrap-args.ts';
 import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../../shared/runtimes.ts';
 import { resolveSandboxPaths } from '../../shared/sandbox-paths.ts';
 import { explainSetupFailure } from '../../shared/setup-failure.ts';
@@ -153,7 +153,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
             timeoutMs,
           },
           user,
-          listRootOnlyDirs(places.toolchains),
+          listRootOnlyPaths(places),
           command.returnsChanges ? CHANGES.collect : installation && `${PACK} || exit 1`,
         ),
         limits,
