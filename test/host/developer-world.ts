@@ -165,7 +165,7 @@ export async function withRepository(
 /** @param more additional files of the repository */
 export async function withWorld(
   body: (world: DeveloperWorld) => Promise<void>,
-  more: Readonly<Record<string, string>> = {},
+  more: Readonly<Record<string, string | Buffer>> = {},
 ): Promise<void> {
   needTool('git');
   needTool('bwrap');
@@ -177,7 +177,7 @@ export async function withWorld(
   }
 }
 
-async function makeWorld(files: Readonly<Record<string, string>>, packages: PackageKinds = 'none') {
+async function makeWorld(files: Readonly<Record<string, string | Buffer>>, packages: PackageKinds = 'none') {
   const dir = await mkdtemp(join(tmpdir(), 'mindmesh-developer-'));
   const bare = makeBareRepository(dir, 'acme/app', files);
   const server = await startGitServer(dir);

@@ -74,7 +74,7 @@ function serve(root: string, request: IncomingMessage, response: ServerResponse)
 export function makeBareRepository(
   root: string,
   name: string,
-  files: Readonly<Record<string, string>>,
+  files: Readonly<Record<string, string | Buffer>>,
   links: Readonly<Record<string, string>> = {},
 ): string {
   const dir = join(root, `${name}.git`);
@@ -84,7 +84,7 @@ export function makeBareRepository(
     GIT_COMMITTER_NAME: 'a',
     GIT_COMMITTER_EMAIL: 'a@example.org',
   };
-  const git = (args: readonly string[], input = '') =>
+  const git = (args: readonly string[], input: string | Buffer = '') =>
     execFileSync('git', ['-C', dir, ...args], { input, encoding: 'utf8', env: { ...process.env, ...identity } }).trim();
   execFileSync('git', ['init', '--quiet', '--bare', '--initial-branch=main', dir]);
   const entries = [

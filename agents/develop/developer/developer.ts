@@ -48,7 +48,7 @@ import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdi
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';
 import type { WorkbenchParts } from './workbench.ts';
-import { applyToWorkspaceBase, tryChanges } from './workbench.ts';
+import { applyToWorkspaceBase, isUnwritable, tryChanges } from './workbench.ts';
 import { checkWholeFiles, refuseUnseen } from './writing/blind-replacements.ts';
 import { installDependencies } from './writing/dependencies.ts';
 
@@ -167,8 +167,10 @@ async function plan(before: DeveloperState, work: AssignedTask, parts: Developer
   const { decline, ...planned } = reply.answer;
   if (decline !== null) return toDeclineStep(state, decline, actions);
   const action = { type: 'planned', name: 'plan', payload: planned };
-  const paths = [...planned.files, ...planned.tests].map(({ path }) => path);
-  return { to: 'write', state: { ...withRefused(state, paths), plan: planned }, actions: [...actions, action] };
+  const remove = planned.files.flatMap(({ path, action }) => (action === 'remove' ? path : []));
+  const written = [...planned.files, ...planned.tests].flatMap(({ path }) => (remove.includes(path) ? [] : path));
+  const refused = await selectRefused(written, remove, step.parts);
+  return { to: 'write', state: { ...withRefused(state, refused), plan: planned }, actions: [...actions, action] };
 }
 
 async function writeChanges(
@@ -192,9 +194,10 @@ async function writeChanges(
   const { seen, unseen } = await checkWholeFiles(change, earlier, state.dialogue.seen, step.parts);
   const dialogue = { ...state.dialogue, draft: EMPTY_DRAFT, seen };
   const { files, tests, remove } = action.payload;
+  const refused = await selectRefused([...files, ...tests], remove, step.parts);
   return {
     to: 'try',
-    state: { ...withRefused(state, [...files, ...tests, ...remove]), changes: [...earlier, change], unseen, dialogue },
+    state: { ...withRefused(state, refused), changes: [...earlier, change], unseen, dialogue },
     actions: [...actions, action],
   };
 }
@@ -213,8 +216,17 @@ async function callTools(
   return { to, state: { ...withRefused(state, acted.refused), dialogue: acted.conversation }, actions: acted.actions };
 }
 
-function withRefused(state: DeveloperState, paths: readonly string[]): DeveloperState {
-  const refused = paths.filter((path) => isProtectedFile(path, state.ruleFiles));
+async function selectRefused(
+  written: readonly string[],
+  removed: readonly string[],
+  parts: WorkbenchParts,
+): Promise<string[]> {
+  const refused: string[] = [];
+  for (const path of written) if (await isUnwritable(path, parts)) refused.push(path);
+  return [...refused, ...removed.filter((path) => isProtectedFile(path, parts.ruleFiles))];
+}
+
+function withRefused(state: DeveloperState, refused: readonly string[]): DeveloperState {
   return refused.length === 0 ? state : { ...state, refused: [...new Set([...(state.refused ?? []), ...refused])] };
 }
 
@@ -302,7 +314,7 @@ async function testChanges(
   const changes = outcome === 'refused' ? state.changes.slice(0, -1) : state.changes;
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
-  return { ...(await retryOrGiveUp(next, describeObstacle(attempt, bench), context, parts)), actions };
+  return { ...(await retryOrGiveUp(next, describeObstacle(attempt, state, parts), context, parts)), actions };
 }
 
 /** Counts a failed test run, whose result is `state.feedback`. */
@@ -320,10 +332,10 @@ async function retryOrGiveUp(
 
 function describeObstacle(
   { problems, worse }: Pick<TestVerdict, 'problems' | 'worse'>,
-  { ruleFiles, redact }: WorkbenchParts,
+  { refused }: DeveloperState,
+  { redact }: DeveloperParts,
 ): Omit<Obstacle, 'why'> {
-  if (problems.some(({ path }) => isProtectedFile(path, ruleFiles)))
-    return { what: 'the change touches a protected file.' };
+  if (problems.some(({ path }) => refused?.includes(path))) return { what: 'the change touches a protected file.' };
   const way = {
     issue: 'Add the missing details to the issue and approve it again with `/mindmesh ok`',
     review: 'Add more detail in another review',

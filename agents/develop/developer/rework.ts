@@ -1,4 +1,4 @@
-import { errorMessage, hasCode } from '#protocols/errors.ts';
+import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
@@ -25,6 +25,8 @@ export interface ApplyChangesParts {
   base(path: string): Promise<string | undefined>;
   /** Whether the sandbox hides a file of the base. */
   isHidden?(path: string): boolean;
+  /** As in `Workspace`. */
+  findWriteObstacle?(path: string): Promise<string | undefined>;
   readonly syntax: Syntax;
   readonly redact: Redact;
   /** As in the developer's state. */
@@ -57,11 +59,16 @@ class FileOverlay {
   }
 
   async edit(edit: FileEdit): Promise<void> {
-    await this.#change(edit.path, (current) => applyEdit(current, edit));
+    await this.#change(edit.path, async (current) => {
+      const { path } = edit;
+      const obstacle = await this.#parts.findWriteObstacle?.(path);
+      if (obstacle === undefined) return applyEdit(current, edit);
+      throw new MeshError('edit-refused', { path, problem: `it ${obstacle}, so a person must change it` });
+    });
   }
 
   async remove(path: string): Promise<void> {
-    await this.#change(path, () => null);
+    await this.#change(path, async () => null);
   }
 
   /** Forgets files whose changes were reverted. */
@@ -98,7 +105,7 @@ class FileOverlay {
     }
   }
 
-  async #change(path: string, transform: (current: string | undefined) => string | null): Promise<void> {
+  async #change(path: string, transform: (current: string | undefined) => Promise<string | null>): Promise<void> {
     const why = findProtectionReason(path, this.#parts.ruleFiles);
     if (why !== undefined) {
       this.problems.push({ path, what: `agents may not change this file: ${why}` });
@@ -113,7 +120,7 @@ class FileOverlay {
     try {
       const known = this.files.get(path);
       const current = known === undefined ? await this.#parts.base(path) : (known ?? undefined);
-      this.files.set(path, transform(current));
+      this.files.set(path, await transform(current));
     } catch (error) {
       if (!hasCode(error, 'edit-refused') && !hasCode(error, 'path-outside')) throw error;
       this.problems.push({ path, what: errorMessage(error) });

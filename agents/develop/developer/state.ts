@@ -53,7 +53,7 @@ export const StateSchema = z.object({
   earlier: z.int().optional(),
   /** Set if a general proposed the issue: the files that are protected because rule files import them. */
   ruleFiles: z.array(z.string()).optional(),
-  /** Protected files that the model planned or tried to change. */
+  /** Files that the model planned or tried to change, and that only a person may. */
   refused: z.array(z.string()).optional(),
   /** Name of the node whose waiver covers the work, while no person has approved it. */
   waivedBy: z.string().optional(),

@@ -9,6 +9,7 @@ import { classifyPath } from '../../runtime/rules/paths.ts';
 import { extractFailures, findNewFailures } from './failures.ts';
 import type { Change } from './form.ts';
 import { explainHiddenFiles } from './hidden-files.ts';
+import { isProtectedFile } from './protected-paths.ts';
 import { type AppliedChanges, applyChanges, type ChangeProblem } from './rework.ts';
 import type { Baseline } from './state.ts';
 
@@ -206,7 +207,16 @@ export async function applyToWorkspaceBase(
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
   const read = async (path: string) => base.get(path)?.read();
   const isHidden = (path: string) => base.get(path)?.isHidden === true;
-  return { base, ...(await applyChanges(changes, { ...guards, base: read, isHidden })) };
+  const findWriteObstacle = (path: string) => workspace.findWriteObstacle(path);
+  return { base, ...(await applyChanges(changes, { ...guards, base: read, isHidden, findWriteObstacle })) };
+}
+
+/** Whether only a person may write a file: it is protected, or writing text would damage it. */
+export async function isUnwritable(
+  path: string,
+  { workspace, ruleFiles }: Pick<WorkbenchParts, 'workspace' | 'ruleFiles'>,
+): Promise<boolean> {
+  return isProtectedFile(path, ruleFiles) || (await workspace.findWriteObstacle(path)) !== undefined;
 }
 
 /** Writes the files to a clean workspace, so that nothing remains of an earlier test run. */

@@ -93,12 +93,16 @@ function isExact(suggestion: Suggestion, text: string, redact: Redact): boolean 
   const { lines } = suggestion;
   const [old, code] = [sliceLines(text, suggestion), lines.join('\n')];
   const isSeen = sliceLines(redact(text), suggestion) === old && findMasks(old).length === 0;
-  const isVisible = [old, code].every((each) => cleanPlain(each).value === each && !each.includes('\ufffd'));
+  const isVisible = [old, code].every((each) => cleanPlain(each).value === each);
   // Markdown has no carriage returns, and GitHub does not say which line endings it commits.
   const keepsEndings = !text.includes('\r');
+  // A forge saves the whole file as UTF-8, and would edit the pointer of a file in Git LFS.
+  const isPlainText = !(text + code).includes('\ufffd') && !text.startsWith('version https://git-lfs.');
   // An empty suggestion deletes, and Markdown barely distinguishes it from one with only blank lines.
   const isBlank = lines.length > 0 && code.trim() === '';
-  return isSeen && isVisible && keepsEndings && !isBlank && renderSuggestion(lines, redact) !== undefined;
+  return (
+    isSeen && isVisible && keepsEndings && isPlainText && !isBlank && renderSuggestion(lines, redact) !== undefined
+  );
 }
 
 async function findSyntaxProblem(

@@ -59,6 +59,11 @@ export interface Workspace {
   files(): Promise<readonly string[]>;
   /** Returns the files of the base commit, for an index. Does not include later changes. */
   baseFiles(): Promise<readonly BaseFile[]>;
+  /**
+   * Returns why text cannot be committed at a path without damage, in words that follow the path, such as `is not UTF-8
+   * text`. Depends only on the base commit.
+   */
+  findWriteObstacle(path: string): Promise<string | undefined>;
   /** @throws MeshError `path-outside` for `..`, absolute paths, `.git` and links, `workspace-full` */
   write(path: string, text: string): Promise<void>;
   /** Does nothing if the file does not exist. @throws MeshError `path-outside` */

@@ -34,7 +34,7 @@ export async function showFiles(state: DeveloperState, query: FileQuery, step: D
   const { isReadable, show } = await loadFileRules(step.toolContext);
   const requested = [...(state.wanted ?? []), ...(state.plan?.wants ?? [])];
   const generated = changes
-    .slice(state.review?.proofSeeds)
+    .slice(state.review?.merge?.seeds ?? state.review?.proofSeeds)
     .flatMap((change) => [...change.files, ...change.tests])
     .flatMap(({ path, madeBy }) => (madeBy === undefined ? [] : [path]));
   const opened = state.dialogue === undefined ? [] : listOpenedFiles(state.dialogue);

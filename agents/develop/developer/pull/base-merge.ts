@@ -94,6 +94,10 @@ async function mergeWithBase(
     const trees = { old: await old.baseFiles(), ours: await ours.baseFiles(), theirs: await theirs.baseFiles() };
     const merged = await mergeFiles([...paths], trees);
     if ('why' in merged) return `${renderCode(merged.path, parts.redact)} ${merged.why}`;
+    for (const [path, text] of merged.files) {
+      const obstacle = text === null ? undefined : await theirs.findWriteObstacle(path);
+      if (obstacle !== undefined) return `${renderCode(path, parts.redact)} ${obstacle}`;
+    }
     if (merged.files.size === 0) return 'the base branch already contains all changes of this pull request';
     if (merged.conflicts.length > MAX_CONFLICTS) return `more than ${MAX_CONFLICTS} files conflict`;
     const chars = sumBy([...merged.files.values()], (text) => text?.length ?? 0);
@@ -118,7 +122,9 @@ function openAt(
 function toChanges(files: MergedFiles['files'], commitMessage: string): Change[] {
   const groups = Map.groupBy(files, (_, i) => Math.floor(i / FILES_PER_CHANGE));
   return [...groups.values()].map((group) => ({
-    files: group.flatMap(([path, code]) => (code === null ? [] : [{ path, code, edits: [] }])),
+    files: group.flatMap(([path, code]) =>
+      code === null ? [] : [{ path, code, edits: [], madeBy: 'command' as const }],
+    ),
     tests: [],
     remove: group.flatMap(([path, code]) => (code === null ? [path] : [])),
     rest: [],

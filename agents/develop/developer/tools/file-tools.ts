@@ -18,7 +18,7 @@ export const WRITE_FILE = defineTool({
   description: 'Creates a file, or replaces one that you have read in full. At most 50 000 characters.',
   arguments: z.strictObject({ path: EditPathSchema, code: z.string() }),
   run: async ({ path, code }, context: WorkContext) => {
-    if (context.copy.has(path) && !context.hasSeen(path) && !context.copy.isProtected(path))
+    if (context.copy.has(path) && !context.hasSeen(path) && !(await context.copy.isUnwritable(path)))
       return { refusal: `${path} exists, and you have not seen all of it. Read it first, or use edit_file.` };
     const problem = await context.copy.edit({ path, code, edits: [] });
     if (problem === undefined) context.noteWritten(path, 'model');

@@ -4,7 +4,7 @@ import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
 import type { Change, FileEdit } from '../form.ts';
 import { isProtectedFile } from '../protected-paths.ts';
 import { applyChanges } from '../rework.ts';
-import { applyToWorkspaceBase, type WorkbenchParts, writeFiles } from '../workbench.ts';
+import { applyToWorkspaceBase, isUnwritable, type WorkbenchParts, writeFiles } from '../workbench.ts';
 import { type Draft, toChanges } from './conversation.ts';
 
 /** Every checkpoint holds the whole change. */
@@ -18,7 +18,7 @@ export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
  * for every step, so that another node can continue without the workspace directory.
  */
 export class WorkingCopy {
-  /** Protected files whose edit or removal was rejected. */
+  /** Files whose edit or removal was rejected, and is left to a person. */
   readonly refused = new Set<string>();
   readonly #base: ReadonlyMap<string, BaseFile>;
   readonly #files: Map<string, string | null>;
@@ -55,8 +55,8 @@ export class WorkingCopy {
     return this.#files.has(path);
   }
 
-  isProtected(path: string): boolean {
-    return isProtectedFile(path, this.#parts.ruleFiles);
+  isUnwritable(path: string): Promise<boolean> {
+    return isUnwritable(path, this.#parts);
   }
 
   /** Reads a file without the changes and the draft. */
@@ -96,11 +96,15 @@ export class WorkingCopy {
   }
 
   async #apply(path: string, step: Draft, draft: Draft): Promise<string | undefined> {
-    if (this.isProtected(path)) this.refused.add(path);
+    const isRemoval = step.edits.length === 0;
+    if (isRemoval ? isProtectedFile(path, this.#parts.ruleFiles) : await this.isUnwritable(path))
+      this.refused.add(path);
     if (this.isTooLarge(path)) return TOO_LARGE;
     const base = (each: string) => this.read(each);
     const isHidden = (each: string) => this.#base.get(each)?.isHidden === true;
-    const { files, problems } = await applyChanges(toChanges(step, ''), { ...this.#parts, base, isHidden });
+    const findWriteObstacle = (each: string) => this.#parts.workspace.findWriteObstacle(each);
+    const parts = { ...this.#parts, base, isHidden, findWriteObstacle };
+    const { files, problems } = await applyChanges(toChanges(step, ''), parts);
     if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
     const text = files.get(path);
     if (text === undefined) return undefined;

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
@@ -10,8 +11,9 @@ import { computeChanges } from '../../git/diffs/changes.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../git/diffs/git-diffs.ts';
 import { selectLfsPaths } from '../../git/origin/lfs.ts';
 import { grepCommit } from '../../git/reader/grep.ts';
-import { listCommitFiles } from '../../git/shallow-clone.ts';
+import { listCommitFiles, type TreeFile } from '../../git/shallow-clone.ts';
 import { Snapshots } from '../../git/snapshots.ts';
+import { findWriteObstacle, restoreLineEnds } from '../../git/stored-form.ts';
 import type { WorkspaceBounds } from '../../git/workspace-bounds.ts';
 import { maskResult } from './mask-result.ts';
 import type { Installer, WorkspaceState } from './packages/installer.ts';
@@ -44,6 +46,8 @@ export class GitWorkspace implements Workspace {
   readonly #snapshots: Snapshots;
   readonly #states: WorkspaceStates;
   readonly #mutex = new KeyedMutex();
+  readonly #obstacles = new Map<string, Promise<string | undefined>>();
+  #baseTree: Promise<readonly TreeFile[]> | undefined;
 
   constructor(options: GitWorkspaceOptions, parts: GitWorkspaceParts) {
     this.baseSha = options.baseSha;
@@ -62,13 +66,20 @@ export class GitWorkspace implements Workspace {
 
   async baseFiles(): Promise<readonly BaseFile[]> {
     const { git } = this.#parts;
-    const files = await listCommitFiles(this.baseSha, git);
+    const files = await this.#listBase();
     const hidden = await this.#states.listHidden();
     return files.map((file) => ({
       ...file,
       isHidden: hidden.has(file.path),
       read: () => git.run(['cat-file', 'blob', file.hash]),
     }));
+  }
+
+  findWriteObstacle(path: string): Promise<string | undefined> {
+    return getOrCreate(this.#obstacles, path, async () => {
+      const file = (await this.#listBase()).find((each) => each.path === path);
+      return findWriteObstacle(this.#parts.git, { path, file }, this.#options.bounds.fileBytes);
+    });
   }
 
   write(path: string, text: string): Promise<void> {
@@ -106,7 +117,10 @@ export class GitWorkspace implements Workspace {
     const own = result.changes.files.filter(({ path }) => !folders.some((folder) => path.startsWith(`${folder}/`)));
     const written = own.flatMap(({ path, text }) => (text === null ? [] : [path]));
     const inLfs = await selectLfsPaths(this.#parts.git, written);
-    const files = own.filter(({ path }) => !inLfs.has(path));
+    const files = await restoreLineEnds(
+      this.#parts.git,
+      own.filter(({ path }) => !inLfs.has(path)),
+    );
     return { ...result, changes: { files, unreadable: [...result.changes.unreadable, ...inLfs] } };
   }
 
@@ -143,7 +157,8 @@ export class GitWorkspace implements Workspace {
       if (problem !== undefined) return { ...result, lockFiles: [], problem };
       for (const { path, text } of result.lockFiles) await this.write(path, text);
       const mask = await this.#states.loadKeyMask(state);
-      return result.problem === undefined ? result : { ...result, problem: mask(result.problem) };
+      const lockFiles = await restoreLineEnds(this.#parts.git, result.lockFiles);
+      return { ...result, lockFiles, ...(result.problem !== undefined && { problem: mask(result.problem) }) };
     });
     return 'unavailable' in outcome ? { lockFiles: [], added: [], problem: outcome.unavailable } : outcome;
   }
@@ -182,6 +197,11 @@ export class GitWorkspace implements Workspace {
   async close(): Promise<void> {
     await this.#parts.sandbox.close();
     await rm(this.#options.dir, { recursive: true, force: true });
+  }
+
+  #listBase(): Promise<readonly TreeFile[]> {
+    this.#baseTree ??= listCommitFiles(this.baseSha, this.#parts.git);
+    return this.#baseTree;
   }
 
   async #listNames(...args: readonly [string, ...string[]]): Promise<string[]> {

@@ -70,6 +70,7 @@ async function proveWith(runner: Runner, scene: Partial<ProofScene> = {}, more: 
     baseSha: 'b'.repeat(40),
     baseFiles: async () =>
       [...committed].map(([path, text]) => ({ path, hash: path, executable: false, read: async () => text })),
+    findWriteObstacle: async () => undefined,
     reset: async () => {
       files = new Map(committed);
     },

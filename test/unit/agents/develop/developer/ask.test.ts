@@ -49,7 +49,10 @@ async function asked(spent: number, { own = {} as Customisation, templates = loa
     executable: false,
     read: async () => text,
   }));
-  const workspace: Pick<Workspace, 'baseFiles'> = { baseFiles: async () => files };
+  const workspace: Pick<Workspace, 'baseFiles' | 'findWriteObstacle'> = {
+    baseFiles: async () => files,
+    findWriteObstacle: async () => undefined,
+  };
   const parts = {
     model,
     workspace: workspace as Workspace,

@@ -44,6 +44,12 @@ const CASES: Readonly<Record<string, Case>> = {
   'a character that reorders text': { is: 'unverified', replacement: "const b = '\u202e';" },
   'a blank line': { is: 'unverified', replacement: '\n' },
   'a file with CRLF': { is: 'unverified', text: CODE.replaceAll('\n', '\r\n') },
+  'a file in Latin-1': { is: 'unverified', text: `${CODE}// Gr\ufffd\ufffde\n` },
+  'a file in Git LFS': {
+    is: 'unverified',
+    path: 'a.txt',
+    text: 'version https://git-lfs.github.com/spec/v1\noid\nsize 1\n',
+  },
   'a language without a grammar': { is: 'unverified', path: 'a.kt' },
   prose: { is: '2-2', path: 'a.md' },
   JSON: { is: '2-2', path: 'a.json', text: '{\n"a": 1\n}\n', replacement: '"a": 2' },

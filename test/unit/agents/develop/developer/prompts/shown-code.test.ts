@@ -71,6 +71,7 @@ async function startReview(turns: readonly Said[], wanted: string[] = []) {
   }));
   const workspace = {
     baseFiles: async () => files,
+    findWriteObstacle: async () => undefined,
     reset: async () => {},
     write: async () => {},
     listChanges: async () => ({ items: [], cut: false }),
