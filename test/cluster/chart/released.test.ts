@@ -28,6 +28,8 @@ import {
 
 const RELEASED = await releasedChart(NEWEST_RELEASE);
 const [home, eu] = blocksOf(read('docs/tutorials/two-clusters.md'), 'yaml').map((block) => parse(block));
+// The released chart requires this setting, which the tutorial omits because it is the default.
+home.settings.ops.org = { ...home.settings.ops.org, requireCredentials: true };
 const EXISTING = readAdvice().forExistingInstall;
 const keys = { 'alert-secret': 'signs', 'model-key': 'pays' };
 
