@@ -68,3 +68,17 @@ test('chart / released / a directory of its init keeps its volumes, keys and set
   assert.deepEqual(await describeInstall([...objects, ...kustomize(join(dir, 'acme/keys'))]), before);
   assert.deepEqual(parse(read('acme/values.yaml')).org.publicKeys, JSON.parse(read('acme/keys/issuer.json')).keys);
 });
+
+test(`chart / one file of ${NEWEST_RELEASE} gets fingerprints, which change no Secret and no object`, async (t) => {
+  const { init, read, write, dir } = createInitFolder(t);
+  const { target } = await startEnterprise(t);
+  write(ACCOUNTS.alice.token, 'token');
+  const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
+  const line = `init ${target} --helm acme/values.yaml --provider none --token-file token`;
+  await promisify(execFile)(command, [...args, ...line.split(' ')], { cwd: dir, env: {} });
+  const install = () => [render(parse(read('acme/values.yaml'))), kustomize(join(dir, 'acme/keys'))];
+  const before = install();
+
+  assert.match(await init(0, '--helm acme/values.yaml'), /Recorded the fingerprints/);
+  assert.deepEqual(install(), before);
+});
