@@ -27,6 +27,7 @@ const STORIES: Record<string, Story> = {
   'of several generals, one with a model answers a comment': {
     home: { generals: ['security'] },
     added: { model: false, generals: ['code-review'] },
+    gate: { credential: 'read' },
     work: [{ is: 'pull', change: 'flaw', command: 'ask' }],
   },
   'a reviewer that only a node without a credential offers does not hold the check': {
@@ -42,6 +43,7 @@ const STORIES: Record<string, Story> = {
   'a developer that cannot reply gets no command while another can': {
     home: { generals: PROVERS, model: false },
     added: { ...READER, generals: PROVERS },
+    gate: { credential: 'read' },
     work: [{ is: 'pull', change: 'flaw', command: 'prove' }],
   },
   'an alert about a new cluster without a model is still answered by a model': {

@@ -44,7 +44,12 @@ const PLANTED: Record<GrowthPlant, readonly [story: Story, symptom: RegExp]> = {
     /was complete, and is not done/,
   ],
   'placement ignores the sandbox': [
-    { home: { generals: PROVERS }, added: { generals: PROVERS, sandbox: false }, work: PROOFS },
+    {
+      gate: { credential: 'read' },
+      home: { generals: PROVERS },
+      added: { generals: PROVERS, sandbox: false },
+      work: PROOFS,
+    },
     /no longer: command worked in a sandbox/,
   ],
   'placement ignores cluster tools': [

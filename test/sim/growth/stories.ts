@@ -4,6 +4,8 @@ export interface Story extends Pick<Plan, 'work' | 'down'> {
   /** What these nodes have or lack, unlike a node in `eu` with everything. */
   readonly home?: Partial<GrowthNode>;
   readonly added: Partial<GrowthNode>;
+  /** What the aggregator and orchestrator has. It needs a credential to confirm the author of a command. */
+  readonly gate?: Partial<GrowthNode>;
 }
 
 export const BARE = { credential: 'none', model: false, sandbox: false, tools: false } as const;
@@ -16,12 +18,12 @@ export function twice(work: Work): readonly Work[] {
 }
 
 /** Returns the plan of a mesh with one node for generals, to which another is added. */
-export function toPlan({ home, added, ...story }: Story): Plan {
+export function toPlan({ home, added, gate, ...story }: Story): Plan {
   const node = (name: string, fields: Partial<GrowthNode> = {}): GrowthNode => ({
     ...{ name, cluster: 'eu', roles: ['general'], release: 'current', generals: ALL_GENERALS },
     ...{ credential: 'write', model: true, sandbox: true, tools: true },
     ...fields,
   });
-  const gate = node('gate', { ...BARE, cluster: 'us', roles: ['aggregator', 'orchestrator'], generals: [] });
-  return { seed: 1, nodes: [gate, node('home', home)], added: node(ADDED, added), ...story };
+  const first = node('gate', { ...BARE, ...gate, cluster: 'us', roles: ['aggregator', 'orchestrator'], generals: [] });
+  return { seed: 1, nodes: [first, node('home', home)], added: node(ADDED, added), ...story };
 }
