@@ -85,10 +85,10 @@ describe('effects / at Discord', () => {
   });
 
   test('discord / characters that control or reorder text are shown', async () => {
-    const notice = { ...NOTICE, title: 'a\u202eb', text: 'c\u001bd' };
+    const notice = { ...NOTICE, title: '**a\u202eb', text: 'c\u001bd' };
     await adapter().write({ channel: '12' }, marker(9), notice, SIGNAL);
     const [embed] = lab.messages.at(-1)?.embeds ?? [];
-    assert.deepEqual([embed?.title, embed?.description], ['a\\u202eb', 'c\\\\u001bd']);
+    assert.deepEqual([embed?.title, embed?.description], ['\\*\\*a\\u202eb', 'c\\\\u001bd']);
   });
 
   test('discord / a message can be replied to and rewritten, also once a person has deleted it', async () => {

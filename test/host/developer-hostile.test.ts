@@ -36,7 +36,7 @@ const ATTACKS: readonly Attack[] = [
       const [{ head = '', title = '', text = '' } = {}] = pulls;
       assert.equal(head, 'feature/9-one-reboot-force-main');
       const said = [title, text, git('log', '-1', '--format=%B', head)].join('\n').replaceAll(/`[^`\n]*`/g, '');
-      assert.doesNotMatch(said, /@acme|skip ci|closes #1/);
+      assert.doesNotMatch(said, /@acme|\[skip ci|closes #1/);
       assert.doesNotMatch(text, /!\[|\]\(|\]\[|<(?!\/?sub>)/);
     },
   },

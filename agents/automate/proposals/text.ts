@@ -5,9 +5,9 @@ import type { Manifest } from '#protocols/manifest.ts';
 import { MANUAL_HEADING, type ManualShare, type ProposalText, splitManualWork } from '#protocols/work/proposal.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { cleanLine, defusePlain } from '../../context/markdown/commit-text.ts';
 import { linkReferences, renderBlocks } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
-import { stripDirectives } from '../../develop/developer/names.ts';
 import { STAMP_DIGITS } from './stamp.ts';
 
 export const PROPOSAL_LIMITS = { title: 120, text: 12_000 } as const;
@@ -35,18 +35,12 @@ interface Footer {
 
 /** Makes a model's proposal safe to publish (T7). Invisible characters go first, because they can split a secret. */
 export function sanitizeProposal({ title, text, manual }: ProposalText, redact: Redact): ProposalText {
-  const line = redact(stripDirectives(cleanPlain(title).value))
-    .replaceAll(/\s+/g, ' ')
-    .trim();
-  const render = (markdown: string) =>
-    linkReferences(renderBlocks(cleanPlain(markdown).value, redact))
-      .replaceAll(/^([ \t]*)(?=\/mindmesh)/gim, '$1\u200b')
-      .toWellFormed();
+  const render = (markdown: string) => linkReferences(renderBlocks(cleanPlain(markdown).value, redact)).toWellFormed();
   // A model that repeats its open proposal may copy the heading, into either field.
   const parts = splitManualWork(text);
   const byHand = (manual || parts.manual || '').replace(MANUAL_HEADING, '').replace(MANUAL_NOTE, '');
   return {
-    title: truncate(line, PROPOSAL_LIMITS.title).toWellFormed() || 'Proposal',
+    title: defusePlain(truncate(cleanLine(title, redact), PROPOSAL_LIMITS.title)).toWellFormed() || 'Proposal',
     text: render(parts.text),
     manual: render(byHand) || undefined,
   };

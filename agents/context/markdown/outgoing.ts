@@ -1,7 +1,7 @@
 /**
- * Sanitizes a model's text into safe Markdown (T7). Its prose mentions and notifies nobody, opens no HTML, fetches no
- * image and hides no link target, so that no data is exfiltrated through a URL. Its code stays as it is. Secrets are
- * masked, and control characters are written as escapes.
+ * Sanitizes a model's text into safe Markdown (T7). Its prose has no active syntax, opens no HTML, fetches no image
+ * and hides no link target, so that no data is exfiltrated through a URL. Its code and URLs stay as they are. Secrets
+ * are masked, and control characters are written as escapes.
  *
  * Code must be code for the forge too, whatever surrounds it. So the result has one unambiguous form: blocks are
  * fenced, closed and outside of the text's lists and quotes, a span is on one line, and prose has no backtick. Callers
@@ -19,6 +19,7 @@ import {
   splitLines,
 } from '#roles/text/markdown/code.ts';
 import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
+import { CLOSING_KEYWORD, defuse, hasSlashCommand, ZERO_WIDTH_SPACE } from './active-syntax.ts';
 
 /** Renders a text as blocks. The result must start a line, with an empty line before and after it. */
 export function renderBlocks(text: string, redact: Redact): string {
@@ -45,7 +46,7 @@ export function renderInline(text: string, redact: Redact): string {
   const line = splitCodeBlocks(redact(text))
     .map((part) => (typeof part === 'string' ? sanitizeInline(unwrap(part)) : renderSpan(unwrap(part.code))))
     .join(' ');
-  return withoutDelimiterRow(line);
+  return withoutDelimiterRow(escapeLoneAsterisks(line));
 }
 
 /** Renders a text as a code span. */
@@ -65,7 +66,8 @@ export function renderCodeBlock(code: string, redact: Redact, language: '' | 'di
 export function renderSuggestion(lines: readonly string[], redact: Redact): string | undefined {
   const code = lines.map((line) => `${line}\n`).join('');
   const block = fenceCode(code, 'suggestion');
-  const isIntact = sanitizeBlock(code) === code && !code.includes('\r') && code.isWellFormed();
+  const isIntact =
+    sanitizeBlock(code) === code && !code.includes('\r') && code.isWellFormed() && !hasSlashCommand(code);
   return isIntact && findMasks(code).length === 0 && redact(block) === block ? block : undefined;
 }
 
@@ -75,7 +77,7 @@ export function renderSuggestion(lines: readonly string[], redact: Redact): stri
  */
 export function linkReferences(markdown: string): string {
   return markdown
-    .replaceAll(/\b(?:clos|fix|resolv|reopen)[a-z]{0,3}(?=[\W_]{1,80}#\u200b\d)/gi, `$&${ZERO_WIDTH_SPACE}`)
+    .replaceAll(KEYWORD_BEFORE_NUMBER, `$&${ZERO_WIDTH_SPACE}`)
     .replaceAll(/(?<=(?:^|[\s([|])\*{0,3})#\u200b(?=\d+\b)/g, '#');
 }
 
@@ -89,8 +91,7 @@ export function truncateMarkdown(markdown: string, maxChars: number): string {
   return clipMarkdown(markdown, maxChars);
 }
 
-/** Invisibly stops `@name`, `#7` and `](…)` from becoming a mention, a reference or a link. A URL keeps `#L7`. */
-const ZERO_WIDTH_SPACE = '\u200b';
+const KEYWORD_BEFORE_NUMBER = new RegExp(String.raw`${CLOSING_KEYWORD}(?=[\W_]{1,80}#\u200b\d)`, 'gi');
 
 /** A line that may turn the surrounding lines into a table. */
 const DELIMITER_ROW = /^(?=[^-]*-)[\s>|:-]+$/;
@@ -101,6 +102,15 @@ const DIAGRAM_LANGUAGE = /^(?:mermaid|math|geojson|topojson|stl)$/i;
 /** The line above is the caller's, and its spans are not prepared for a table. */
 function withoutDelimiterRow(line: string): string {
   return DELIMITER_ROW.test(line) ? `${ZERO_WIDTH_SPACE}${line}` : line;
+}
+
+/** Code, a URL, an escape, a lone operator or complete emphasis; else asterisks, which are captured. */
+const ASTERISKS =
+  /(`+).*?(?<!`)\1(?!`)|(?::\/\/|www\.)[^\s`]*|\\[\\*]|\s\*+(?=\s)|(?<![\w*])(\*{1,3})(?=[^\s*])(?:[^*`]|`[^*`]+`)+(?<![\s\\])\2(?![\w*])|(\*+)/gs;
+
+/** Those of `**kwargs` would pair with the asterisks that the caller puts around the line. */
+function escapeLoneAsterisks(line: string): string {
+  return line.replaceAll(ASTERISKS, (match, _ticks, _emphasis, lone?: string) => lone?.replaceAll('*', '\\*') ?? match);
 }
 
 /** Splits a text into prose and code blocks. */
@@ -146,7 +156,9 @@ function sanitizeBlock(code: string): string {
 /** @param body ends with a line break */
 export function fenceCode(body: string, language: string): string {
   const fence = '`'.repeat(Math.max(3, longestBackticks(body) + 1));
-  return `${fence}${language}\n${body}${fence}`;
+  const block = `${fence}${language}\n${body}${fence}`;
+  // A command must start its line. Markdown removes the indentation of a fence from its code.
+  return hasSlashCommand(body) ? ` ${block.replaceAll('\n', '\n ')}` : block;
 }
 
 function renderSpan(text: string): string {
@@ -188,6 +200,8 @@ function sanitizeInline(text: string, escapeSpan: (span: string) => string = (sa
     result += sanitizeProse(text.slice(at, from));
     result += chooseSeparator(text.slice(at, from));
     result += escapeSpan(sanitizeCode(text.slice(from, to).replaceAll(/\n[ \t]*/g, ' ')));
+    // Gitea skips code, and would read a URL right after it as the target of a closing keyword before it.
+    if (text.startsWith('http', to)) result += ' ';
     at = to;
   }
   return result + sanitizeProse(text.slice(at));
@@ -205,11 +219,12 @@ const ENTITIES: Readonly<Record<string, string>> = { '`': '&grave;', '<': '&lt;'
 
 /** Sanitizes prose that has no code, so that it also opens nothing that the text after it could complete. */
 function sanitizeProse(prose: string): string {
-  return escapeControls(prose)
+  const escaped = escapeControls(prose)
     .replaceAll(/\\([\\`<[]|$)/g, (pair, sign: string) => (sign === '' ? '\\\\' : (ENTITIES[sign] ?? pair)))
-    .replaceAll(/`|<(?=[a-z/!?]|[^\s<>]*$)|\[(?![^[\]\\]*\])/gi, (sign) => ENTITIES[sign] ?? sign)
-    .replaceAll(
-      /(?:@|#(?!L\d)|&commat;|&num;)(?=[\p{L}\p{N}&])|GH\\?-(?=\d)|!(?=\[)|\](?=[([:]|$)|~(?=~~)/giu,
-      `$&${ZERO_WIDTH_SPACE}`,
-    );
+    .replaceAll(/`|<(?=[a-z/!?]|[^\s<>]*(?:@|$))|\[(?![^[\]\\]*\])/gi, (sign) => ENTITIES[sign] ?? sign)
+    // Entities that could spell active syntax, images, links and fences.
+    .replaceAll(/&#(?=[\dx])|&(?:commat|num|excl);|!(?=\[)|\](?=[([:]|$)|~(?=~~)/gi, `$&${ZERO_WIDTH_SPACE}`)
+    // Outside of a URL, `__init__` is a name far more often than bold text.
+    .replaceAll(/(?::\/\/|www\.)\S*|(?<![\w\\])__(?=[a-z]\w*__)/gi, (match) => (match === '__' ? '\\_\\_' : match));
+  return defuse(escaped, 'markdown');
 }

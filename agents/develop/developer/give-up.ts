@@ -2,11 +2,11 @@ import { hasCode } from '#protocols/errors.ts';
 import type { DeveloperCause, IncompleteCause } from '#protocols/work/incomplete.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { StepResult } from '#roles/general/workflow/workflow.ts';
+import { cleanText } from '../../context/markdown/commit-text.ts';
 import type { StopReason } from '../../runtime/loop/think.ts';
 import { recordGeneration } from '../tables/generations.ts';
 import { postReply } from './answer.ts';
 import type { Decline } from './form.ts';
-import { sanitizeDescription } from './names.ts';
 import { endProgress } from './progress.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
 import { type AssignedTask, buildGeneration, type PublishParts } from './publish.ts';
@@ -92,7 +92,7 @@ export async function giveUp(
   const refused = formatRefusedFiles(state.refused, parts.redact);
   const why = `${reason} ${refused}`.trim();
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
-  const said = [refused, sanitizeDescription(words)].map((block) => block && `\n\n${block}`).join('');
+  const said = [refused, cleanText(words, parts.redact)].map((block) => block && `\n\n${block}`).join('');
   if (state.review !== undefined) {
     const feedback = `${formatGiveUp(obstacle, 'review')}${said}`;
     return { to: 'publish', state: { ...ended, changes: [], feedback } };

@@ -1,10 +1,12 @@
 import { truncate } from '#lib/truncate.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { cleanText, defusePlain } from '../../context/markdown/commit-text.ts';
 import type { Change, Plan } from './form.ts';
 
 /** Long enough to be distinct, short enough for one line. */
 const MAX_SLUG_CHARS = 40;
-const MAX_SUBJECT_CHARS = 72;
-const MAX_BODY_CHARS = 3_000;
+/** The subject is also the title of the pull request, for which forges allow 255 characters. */
+const MAX_SUBJECT_CHARS = 200;
 
 export interface BranchNameInput {
   readonly kind: Plan['kind'];
@@ -68,52 +70,14 @@ export function findNewDescription(changes: readonly Change[]): string | undefin
   return changes.map(({ description }) => description?.trim()).findLast(Boolean);
 }
 
-/**
- * Formats the model's message as a commit message: subject, blank line, body. Removes control and bidirectional
- * characters and everything that the forge or git would act on: trailers like `Co-authored-by:`, directives that skip
- * checks, keywords that close issues, and mentions.
- */
-export function formatCommitMessage(text: string, issue: number): string {
-  const [first = '', ...rest] = stripDirectives(text).trim().split('\n');
-  const subject = truncate(first.trim(), MAX_SUBJECT_CHARS) || `Work on issue ${issue}`;
-  const body = withoutTrailers(rest.join('\n')).trim();
-  return [subject, truncate(body, MAX_BODY_CHARS), `Refs #${issue}`].filter((part) => part !== '').join('\n\n');
-}
-
-/**
- * Sanitizes the model's description of a change without truncating it. It becomes part of a commit message where pull
- * requests are squashed.
- * @param issue the only one that the text may close
- */
-export function sanitizeDescription(text: string, issue?: number): string {
-  return withoutTrailers(stripDirectives(text, issue)).trim();
-}
-
-/** Removes trailers like `Co-authored-by:`. */
-function withoutTrailers(text: string): string {
-  const lines = text.split('\n').filter((line) => !/^[A-Za-z][A-Za-z-]*(-by|-to|-in|-for):/i.test(line.trim()));
-  return lines.join('\n');
-}
-
-const INVISIBLE_CHARS = /[\p{Cc}\p{Cf}]/gu;
-const SKIP_CI_DIRECTIVE =
-  /\[\s*(skip ci|ci skip|no ci|skip actions|actions skip|skip-checks)\s*\]|skip-checks:\s*true/gi;
-const CLOSING_KEYWORD = /\b(close[sd]?|fix(?:e[sd])?|resolve[sd]?):?\s+((?:[\w.-]+\/[\w.-]+)?#\d+|https?:\/\/\S+)/gi;
-
-/**
- * Removes invisible characters and what the forge or git would act on.
- * @param issue the only one that the text may close
- */
-export function stripDirectives(text: string, issue?: number): string {
-  const visible = text
-    .replaceAll(/\r\n?/g, '\n')
-    .replaceAll(INVISIBLE_CHARS, (character) => (character === '\n' || character === '\t' ? character : ''))
-    .replaceAll(SKIP_CI_DIRECTIVE, '');
-  return stripClosingKeywords(visible, issue).replaceAll(/(^|[^\w`])@(?=[A-Za-z0-9])/g, '$1');
-}
-
-function stripClosingKeywords(text: string, issue?: number): string {
-  return text.replaceAll(CLOSING_KEYWORD, (whole, verb: string, reference: string) =>
-    reference === `#${issue}` ? whole : `${verb} issue ${reference.replace(/^#/, '')}`,
-  );
+/** Formats the model's message as a defused commit message. A subject that is too long is repeated in the body. */
+export function formatCommitMessage(text: string, issue: number, redact: Redact): string {
+  const lines = cleanText(text, redact).split('\n');
+  const first = lines[0]?.trim() ?? '';
+  const subject = truncate(first, MAX_SUBJECT_CHARS) || `Work on issue ${issue}`;
+  const body = lines
+    .slice(first.length > MAX_SUBJECT_CHARS ? 0 : 1)
+    .join('\n')
+    .replace(/^\s*\n/, '');
+  return `${defusePlain(`${subject}\n\n${body}`.trimEnd())}\n\nRefs #${issue}`;
 }

@@ -8,7 +8,8 @@ import type { Forge } from '#roles/ports/forge/forge.ts';
 import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { renderBlocks, renderCode } from '../../context/markdown/outgoing.ts';
+import { renderDescription } from '../../context/markdown/commit-text.ts';
+import { renderCode } from '../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../context/task/agent-parts.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
@@ -17,7 +18,7 @@ import { type Generation, recordGeneration } from '../tables/generations.ts';
 import { listReviewers } from './conventions/approver.ts';
 import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
 import type { Change } from './form.ts';
-import { buildBranchName, describeChanges, formatCommitMessage, sanitizeDescription } from './names.ts';
+import { buildBranchName, describeChanges, formatCommitMessage } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
 import { type DeveloperState, splitIssue } from './state.ts';
@@ -87,7 +88,7 @@ export async function buildCommit(
   const message = applyCommitConventions(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
   return {
     parent: baseSha,
-    message: redact(formatCommitMessage(message, issue.number)),
+    message: formatCommitMessage(message, issue.number, redact),
     ...(form.signOff && { signOff: true }),
     author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
     at: event.time,
@@ -151,7 +152,7 @@ export function formatWaiver({ waivedBy }: DeveloperState, redact: Redact): stri
   return `No person approved this proposal: mindmesh is configured to implement it without approval (\`approvals.waive\` on ${renderCode(waivedBy, redact)}).`;
 }
 
-function formatNotes({ issue, changes }: DeveloperState, redact: Redact): string {
+function formatNotes({ changes }: DeveloperState, redact: Redact): string {
   const { notes, commitMessage } = describeChanges(changes);
-  return renderBlocks(sanitizeDescription(notes || commitMessage, issue.number), redact);
+  return renderDescription(notes || commitMessage, redact);
 }

@@ -44,7 +44,9 @@ type SummaryItem = Remark & { readonly isMarked: boolean; readonly text: string 
 function matchesItem(item: SummaryItem, { title, path }: Remark, redact: Redact): boolean {
   const isSamePath = item.path === undefined || item.path === (path && redact(path));
   if (withCurrentTitle(item).title === title) return isSamePath;
-  return isSamePath && [title, renderInline(title, redact)].some((each) => `${item.text}: `.startsWith(`${each}: `));
+  // Versions differ in where they defuse and escape.
+  const toKey = (text: string) => `${text.replaceAll(/[\u200b\\]/g, '')}: `;
+  return isSamePath && [title, renderInline(title, redact)].some((each) => toKey(item.text).startsWith(toKey(each)));
 }
 
 function parseSummaryItems(summary: string, head: string): SummaryItem[] {

@@ -3,13 +3,13 @@ import type { PullRequestBody } from '#protocols/effects/effect-bodies.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { RunTask } from '#protocols/work/run.ts';
 import { PULL_REQUEST_EFFECT } from '#roles/replica/tables/developed-pulls.ts';
+import { cleanLine, defusePlain, renderDescription } from '../../context/markdown/commit-text.ts';
 import { locateEvent } from '../../context/task/tool-context.ts';
 import { listReviewers } from '../../develop/developer/conventions/approver.ts';
 import {
   applyCommitConventions,
   loadCommitConventions,
 } from '../../develop/developer/conventions/commit-conventions.ts';
-import { stripDirectives } from '../../develop/developer/names.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import { findGrant } from '../../develop/tables/grant.ts';
 import { getTargetBranch, type PushedRun, type RunTaskContext } from './outcome.ts';
@@ -31,16 +31,16 @@ export async function openPullRequest(
   const { lastPr, branch, task } = outcome;
   const { title, body } = lastPr;
   const text = [
-    stripDirectives(body).trim(),
+    renderDescription(body, parts.redact),
     await verifyRun(outcome, context, parts),
     formatReferences(task, event),
     `Written by a coding agent. ${formatDetailsHint(event.id)}`,
   ];
   const form = await loadCommitConventions({ ...locateEvent(event), forge: parts.forge, signal });
-  const subject = stripDirectives(title).replaceAll(/\s+/g, ' ').trim() || `Work on ${branch}`;
+  const subject = cleanLine(title, parts.redact) || `Work on ${branch}`;
   const grant = await findGrant(event, parts);
   const pull: PullRequestBody = {
-    title: applyCommitConventions(subject, chooseCommitType(task, event), form),
+    title: defusePlain(applyCommitConventions(subject, chooseCommitType(task, event), form)),
     ...(grant && { reviewers: listReviewers(event.subject, grant.textHash, parts.tables) }),
     text: text.filter((part) => part !== '').join('\n\n'),
     draft: true,

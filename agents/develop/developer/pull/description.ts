@@ -1,7 +1,7 @@
 import type { DescriptionBody } from '#protocols/effects/effect-bodies.ts';
 import { MeshError } from '#protocols/errors.ts';
-import { renderBlocks, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
-import { sanitizeDescription } from '../names.ts';
+import { renderDescription } from '../../../context/markdown/commit-text.ts';
+import { renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import type { AssignedTask, PublishParts } from '../publish.ts';
 import { withoutThreadLabels } from './places.ts';
 
@@ -10,6 +10,7 @@ export interface PushedCommit {
   /** Of the pull request. */
   readonly number: number;
   readonly sha: string;
+  /** Already defused. */
   readonly subject: string;
   /** The model's reply. */
   readonly notes: string;
@@ -29,17 +30,12 @@ export async function updateDescription(
   { effects, redact, runtime }: PublishParts,
 ): Promise<void> {
   if (!effects.serves('description')) return;
-  // The description already has the one closing keyword that it may have.
-  const render = (text: string) => renderBlocks(sanitizeDescription(text), redact);
   const isRequested = (event.data.comment ?? event.data.review) !== undefined;
   const body: DescriptionBody = {
     sha,
-    subject: renderInline(
-      `${sanitizeDescription(subject)}${isRequested ? ` (requested by ${event.actor})` : ''}`,
-      redact,
-    ),
-    details: truncateMarkdown(render(withoutThreadLabels(notes)), MAX_ENTRY_CHARS),
-    notes: description && render(description),
+    subject: renderInline(`${subject}${isRequested ? ` (requested by ${event.actor})` : ''}`, redact),
+    details: truncateMarkdown(renderDescription(withoutThreadLabels(notes), redact), MAX_ENTRY_CHARS),
+    notes: description && renderDescription(description, redact),
     evidence,
   };
   const target = { repository: event.repository, number };

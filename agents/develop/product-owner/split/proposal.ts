@@ -2,8 +2,8 @@ import type { IssuePlan, PlanPart } from '#protocols/work/issue-plan.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { cleanSource } from '#roles/text/markdown/source.ts';
-import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { cleanLine, defusePlain } from '../../../context/markdown/commit-text.ts';
 import { renderBlocks, renderInline } from '../../../context/markdown/outgoing.ts';
 import { joinBlocks } from '../../../context/markdown/result-comment.ts';
 import type { AgentParts } from '../../../context/task/agent-parts.ts';
@@ -59,11 +59,11 @@ export function toProposal(
 }
 
 function sanitizePart({ title, description }: ProposedPart, redact: Redact): PlanPart {
-  const line = redact(cleanPlain(title.trim() || description).value).replaceAll(/\s+/g, ' ');
+  const line = cleanLine(title.trim() || description, redact);
   const shortened = [...line].slice(0, MAX_TITLE_CHARS).join('').trim();
   // Its tags are escaped, so they hide nothing.
   const text = redact(renderBlocks(cleanSource(description).value, redact)).trim();
-  return { title: shortened, text: text || renderInline(shortened, redact).trim() };
+  return { title: defusePlain(shortened), text: text || renderInline(shortened, redact).trim() };
 }
 
 export function formatProposal({ plan, isOversized }: Proposal, redact: Redact): string {

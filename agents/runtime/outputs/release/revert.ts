@@ -2,6 +2,7 @@ import type { BranchBody, PullRequestBody } from '#protocols/effects/effect-bodi
 import type { Effect } from '#roles/ports/effects.ts';
 import type { ForgePullRequest } from '#roles/ports/forge/forge.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { defuse } from '../../../context/markdown/active-syntax.ts';
 import { renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
 import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 
@@ -66,7 +67,8 @@ export function planRevertEffects(
   const { repository, number, base } = pull;
   const head = `${BRANCH_PREFIX}${number}`;
   const short = commit.slice(0, 7);
-  const environment = truncateMarkdown(renderInline(deployment.environment, redact), MAX_ENVIRONMENT_CHARS);
+  const name = truncateMarkdown(renderInline(deployment.environment, redact), MAX_ENVIRONMENT_CHARS);
+  const environment = defuse(name, 'commit');
   const reason = `${short} failed its health check in ${environment}.`;
   const message = `Revert #${number}\n\nThis reverts ${commit}, which failed its health check in ${environment}.`;
   const branch: BranchBody = { expected: null, revert: { commit, parent, message, author: { ...author }, at } };

@@ -13,7 +13,7 @@ export function buildMessage(notice: Notice, key: EffectKey): Record<string, unk
   const { title, text, url, colour } = notice;
   const links = renderWithin(listLinkSpans(notice), MAX_DESCRIPTION_CHARS / 2);
   const embed = {
-    title: truncate(escapeControls(title), MAX_TITLE_CHARS),
+    title: truncate(escapeControls(title.replaceAll(/[\\*_~`|<]/g, String.raw`\$&`)), MAX_TITLE_CHARS),
     description: renderWithin(splitText(text), MAX_DESCRIPTION_CHARS - links.length) + links,
     color: colour,
     footer: { text: key },

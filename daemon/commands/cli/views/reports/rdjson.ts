@@ -12,13 +12,6 @@ const SEVERITY_NAMES: Readonly<Record<Severity, string>> = {
   info: 'INFO',
 };
 
-/**
- * GitLab runs such a line of a comment, for example `/merge`, with the permissions of reviewdog's token. A path such as
- * `/usr/bin/env` is no command.
- */
-const QUICK_ACTION = /^(?=\/[\p{L}\p{N}_-]+(?:\s|$))/gmu;
-const CODE_BLOCK = /^(`{3,}).*\n[\s\S]*?^\1$/gm;
-
 /** Returns reviewdog's `DiagnosticResult`. https://github.com/reviewdog/reviewdog/tree/master/proto/rdf */
 export function toRdjson(view: LocalReviewView): object {
   return { source: { name: 'mindmesh' }, diagnostics: toAnnotations(view).map(toDiagnostic) };
@@ -39,14 +32,5 @@ function toDiagnostic({ finding, rule, severity, path, line, endLine, title, det
 
 /** reviewdog posts and logs a message unchanged, so it is sanitized like a remark (T7). Secrets are already masked. */
 function toComment(text: string): string {
-  const markdown = renderBlocks(text.toWellFormed(), (masked) => masked);
-  return defuseCommands(markdown.replaceAll(CODE_BLOCK, defuseBlock).replaceAll(QUICK_ACTION, ' '));
-}
-
-/**
- * Older versions of GitLab can mistake code for prose. Markdown removes the indentation of a fence from its lines, so
- * the code is shown unchanged.
- */
-function defuseBlock(block: string): string {
-  return block.search(QUICK_ACTION) === -1 ? block : ` ${block.replaceAll('\n', '\n ')}`;
+  return defuseCommands(renderBlocks(text.toWellFormed(), (masked) => masked));
 }

@@ -31,12 +31,13 @@ function suggestionsIn(markdown: string): number {
 }
 
 /** Returns what a token does beyond showing text. */
-function harmOf(token: Token): string | undefined {
+function harmOf(token: Token, previous?: Token): string | undefined {
   const { type, content, markup } = token;
   if (type === 'image') return 'an image';
   if (type.startsWith('html_') && !/^<\/?sub>$/.test(content)) return `the HTML ${content}`;
   if (type === 'link_open' && markup !== 'linkify' && token.attrGet('href') !== OWN_LINK) return 'a link';
-  return type === 'text' ? /@octocat|#7|GH-7/.exec(content)?.[0] : undefined;
+  const isProse = type === 'text' && previous?.type !== 'link_open';
+  return isProse ? /(?<![a-z\d])@octocat|#7|GH-7/.exec(content)?.[0] : undefined;
 }
 
 test('general / outgoing / wherever a text is put or cut, a parser finds nothing but prose and code in it', () => {
@@ -46,7 +47,7 @@ test('general / outgoing / wherever a text is put or cut, a parser finds nothing
     const comment = hostileComment(random);
     const where = `SEED=${SEED}: ${JSON.stringify(comment)}`;
     const tokens = tokensOf(`${comment}\n\nThe end.`);
-    for (const token of tokens) assert.equal(harmOf(token), undefined, where);
+    for (const [at, token] of tokens.entries()) assert.equal(harmOf(token, tokens[at - 1]), undefined, where);
     assert.equal(tokens.findLast(({ type }) => type === 'text')?.content, 'The end.', where);
     assert.equal(parseHops(comment), 0, where);
     assert.ok(comment.isWellFormed(), where);

@@ -148,25 +148,22 @@ describe('names', () => {
     assert.deepEqual(names, ['feature/7-limits', 'feature/7-limits-2', 'feature/7-limits-3']);
   });
 
+  // A dot above stands for the invisible space.
   const MESSAGES = [
-    ['Add limits', 'Add limits\n\nRefs #7'],
-    [
-      'Add limits\n\nBecause.\nCo-authored-by: Linus <l@example.org>\nSigned-off-by: x',
-      'Add limits\n\nBecause.\n\nRefs #7',
-    ],
-    [
-      'Fixes #1, closes acme/app#2 and resolves: https://x/3',
-      'Fixes issue 1, closes issue acme/app#2 and resolves issue https://x/3\n\nRefs #7',
-    ],
-    ['Quiet [skip ci] [ci skip]', 'Quiet\n\nRefs #7'],
-    ['Thanks @octocat and `@types/node`, a@b.org', 'Thanks octocat and `@types/node`, a@b.org\n\nRefs #7'],
-    ['\u001b[31mred\u202e', '[31mred\n\nRefs #7'],
-    ['\n\n', 'Work on issue 7\n\nRefs #7'],
-    ['y'.repeat(100), `${'y'.repeat(71)}…\n\nRefs #7`],
+    ['Add limits', 'Add limits'],
+    ['Add limits\nOpt-in: set FAST=1.', 'Add limits\n\nOpt-in: set FAST=1.'],
+    ['Add\n\nCo-authored-by: Linus <l@example.org>', 'Add\n\nCo-authored-by˙: Linus <l@example.org>'],
+    ['fix: #1, closes acme/app!2, see #3', 'fix: #˙1, closes acme/app!˙2, see #3'],
+    ['Quiet [skip ci] [ci skip]', 'Quiet [˙skip ci] [˙ci skip]'],
+    ['Thanks @octocat, `npm i @types/node`, react@19', 'Thanks @˙octocat, `npm i @types/node`, react@19'],
+    ['\u001b[31mred\u202e می\u200cشود 👩‍💻', '[31mred می\u200cشود 👩‍💻'],
+    [`Use ghp_${'a'.repeat(18)}\u200b${'a'.repeat(18)}`, 'Use [a GitHub token]'],
+    ['\n\n', 'Work on issue 7'],
+    ['y'.repeat(300), `${'y'.repeat(199)}…\n\n${'y'.repeat(300)}`],
   ] as const;
   for (const [text, message] of MESSAGES) {
-    test(`developer / commit message / ${JSON.stringify(text.slice(0, 40))}`, () =>
-      assert.equal(formatCommitMessage(text, 7), message));
+    test(`developer / commit message / ${JSON.stringify(text.slice(0, 20))}`, () =>
+      assert.equal(formatCommitMessage(text, 7, maskSecrets).replaceAll('\u200b', '˙'), `${message}\n\nRefs #7`));
   }
 
   test('developer / description / the model’s words appear in full, and only as text', () => {
@@ -176,9 +173,9 @@ describe('names', () => {
     const plan = { summary: 'Planned.', kind: 'feature' as const, files: [], tests: [], wants: [], confidence: 1 };
     const change = { files: [], tests: [], remove: [], rest: [], commitMessage: 'Add limits', notes, confidence: 1 };
     const text = formatPullDescription({ ...state, plan, changes: [change], model: 'm' }, maskSecrets);
-    assert.ok(text.replaceAll('\u200b', '').startsWith(long.replace('Fixes #71', 'Fixes issue 71')), text);
+    assert.ok(text.replaceAll('\u200b', '').startsWith(long), text);
     assert.equal(text.match(/#\d/g)?.join(), '#7', 'only what the daemon says is acted upon');
-    assert.doesNotMatch(text, /!\[|Co-authored|@octocat|Planned/);
+    assert.doesNotMatch(text, /!\[|Co-authored-by:|@octocat|Planned/);
     assert.match(
       text,
       /ready for review automatically once its checks have passed and it has no blocking findings\. If the repository has no checks, mark it/,

@@ -112,10 +112,10 @@ suite('general / coding run', () => {
     const [done] = await recorded(node, 'done');
     assert.ok(done?.type === 'done');
     assert.deepEqual([done.result.engine, done.result.agent, done.result.model], ['model', 'claude', 'opus']);
-    const text = `Closes issue 5. Ask ada.\n\n${UNTESTED}\n\nWritten by a coding agent. Whoever runs mindmesh finds details with \`mindmesh explain ${EVENT.id}\`.`;
+    const text = `Closes #\u200b5. Ask @\u200bada.\n\n${UNTESTED}\n\nWritten by a coding agent. Whoever runs mindmesh finds details with \`mindmesh explain ${EVENT.id}\`.`;
     assert.deepEqual(
       world.items.map(({ body }) => body),
-      [{ title: 'Trade on Sundays', text, draft: true }],
+      [{ title: 'Trade on Sundays [\u200bskip ci]', text, draft: true }],
       'nothing that the forge acts upon is left of its words',
     );
     const intended = (await recorded(node, 'intended')).map((record) => record.type === 'intended' && record.target);

@@ -83,7 +83,7 @@ test('general / revert / becomes a branch and a pull request that the adapters t
     decision,
     parent: 'd'.repeat(40),
     at: '2026-11-21T10:00:00Z',
-    deployment: { ...QUESTION.deployment, environment: `pro@duction ${'x'.repeat(400)}` },
+    deployment: { ...QUESTION.deployment, environment: `pro @duction [skip ci] ${'x'.repeat(400)}` },
     author: { name: 'mindmesh', email: 'mesh@example.org' },
   };
   const [branch, pull, ...more] = planRevertEffects(plan, maskSecrets);
@@ -97,6 +97,6 @@ test('general / revert / becomes a branch and a pull request that the adapters t
     base: 'main',
   });
   const { title, text } = PullRequestBodySchema.parse(pull?.body);
-  assert.doesNotMatch(title + text, /@duction/);
+  assert.doesNotMatch(title + text, /@duction|\[skip ci/);
   assert.deepEqual(planRevertEffects(plan, maskSecrets), [branch, pull]);
 });

@@ -1,0 +1,42 @@
+/** Sanitizes a model's text for commit messages, titles and descriptions (T7). Every visible character stays. */
+
+import { findCodeBlocks, findCodeSpans, splitLines } from '#roles/text/markdown/code.ts';
+import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { defuse, ZERO_WIDTH_SPACE } from './active-syntax.ts';
+import { renderBlocks } from './outgoing.ts';
+
+/** Removes hidden characters and masks secrets, in this order, because such a character can split a secret. */
+export function cleanText(text: string, redact: Redact): string {
+  return redact(cleanPlain(text).value).trim();
+}
+
+/** Returns `cleanText` on one line. */
+export function cleanLine(text: string, redact: Redact): string {
+  return cleanText(text, redact).replaceAll(/\s+/g, ' ');
+}
+
+/** Defuses a clean commit message or title. Truncate it first: half a code span is prose. */
+export function defusePlain(text: string): string {
+  const lines = splitLines(text);
+  const blocks = findCodeBlocks(lines);
+  const isCode = (line: number) => blocks.some(({ from, to }) => from <= line && line < to);
+  const defused = lines.map((line, at) => (isCode(at) ? line : defuseLine(line))).join('\n');
+  // `withTrailer` would delete an HTML comment, and join the text around it.
+  return defuse(defused, 'commit').replaceAll('<!--', `<${ZERO_WIDTH_SPACE}!--`);
+}
+
+function defuseLine(line: string): string {
+  let result = '';
+  let at = 0;
+  for (const { from, to } of findCodeSpans(line)) {
+    result += defuse(line.slice(at, from), 'plain') + line.slice(from, to);
+    at = to;
+  }
+  return result + defuse(line.slice(at), 'plain');
+}
+
+/** Renders text for the description of a pull request, which becomes a commit message when that is squashed. */
+export function renderDescription(text: string, redact: Redact): string {
+  return defuse(renderBlocks(cleanPlain(text).value, redact), 'commit');
+}
