@@ -5,7 +5,14 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { type EventId, EventIdSchema } from '#protocols/ids.ts';
 import type { PromptDocument } from '#roles/general/workflow/workflow.ts';
 import type { Alert } from '#roles/policy/alerts.ts';
-import { getPlan, isInTask, listFiringIds, listStartedAlerts, rankSeverity } from '#roles/policy/alerts.ts';
+import {
+  countAlerts,
+  getPlan,
+  isInTask,
+  listFiringIds,
+  listStartedAlerts,
+  rankSeverity,
+} from '#roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
@@ -51,7 +58,13 @@ interface Entry {
   readonly eventId: EventId;
   /** Whether no other task examines its alerts. */
   readonly isAssigned: boolean;
-  readonly alerts: readonly { readonly title: string; readonly labels: readonly string[]; readonly text: string }[];
+  readonly alerts: readonly DescribedAlert[];
+}
+
+interface DescribedAlert extends Pick<Alert, 'unlisted'> {
+  readonly title: string;
+  readonly labels: readonly string[];
+  readonly text: string;
 }
 
 type SummaryParts = EventHistoryParts & { readonly redact: Redact };
@@ -117,10 +130,13 @@ async function loadEvent(id: EventId, parts: EventHistoryParts): Promise<MeshEve
 function describeAlerts(alerts: readonly Alert[], event: MeshEvent, { tables, redact }: SummaryParts): Entry['alerts'] {
   const clean = (text: string) => redact(cleanPlain(text).value).replaceAll(/\s+/g, ' ');
   const firing = listFiringIds(getRow(tables, 'alert_groups', event.subject)?.alerts);
-  return alerts.map(({ id, labels, severity, startsAt, text = '' }) => {
+  return alerts.map(({ id, labels, severity, startsAt, unlisted, text = '' }) => {
     const isFiring = firing?.some((each) => id === undefined || each === id) ?? true;
     return {
-      title: clean(`${labels.alertname}, ${severity}, ${isFiring ? 'firing' : 'ended'}`),
+      unlisted,
+      title: clean(
+        `${labels.alertname}, ${severity}, ${isFiring ? 'firing' : 'ended'}${unlisted ? `, ${plural(unlisted, 'unlisted alert')}` : ''}`,
+      ),
       // Masked as pairs, because the name of a label may mark its value as a secret.
       labels: listTellingLabels(labels).map((label) => truncate(clean(label), MAX_LABEL_CHARS)),
       text: truncate(
@@ -135,13 +151,13 @@ function formatEntries(shown: readonly Entry[], omitted: readonly Entry[], detai
   const lines = [...Map.groupBy(shown, ({ isAssigned }) => isAssigned)].flatMap(([isAssigned, entries]) => {
     const alerts = entries.flatMap((each) => each.alerts);
     return [
-      `${isAssigned ? 'Your task' : 'Only for context'}: ${plural(alerts.length, 'alert')}`,
+      `${isAssigned ? 'Your task' : 'Only for context'}: ${plural(countAlerts(alerts), 'alert')}`,
       ...[...Map.groupBy(alerts, ({ title }) => title)].flatMap(([title, alike]) =>
         formatAlike(title, alike, isAssigned ? detail.task : detail.context),
       ),
     ];
   });
-  const count = sumBy(omitted, ({ alerts }) => alerts.length);
+  const count = sumBy(omitted, ({ alerts }) => countAlerts(alerts));
   return [...lines, ...(count > 0 ? [`[${count} more omitted]`] : [])].join('\n');
 }
 

@@ -1,4 +1,5 @@
 import { asList, parseJson } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
 import type { ListedAlert, MeshEvent, Severity } from '#protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL, SEVERITIES } from '#protocols/events/event-constants.ts';
 import { hasTrait } from '#protocols/generals.ts';
@@ -13,7 +14,7 @@ import { parseSeverity } from './severity-aliases.ts';
 /** An alert that fires again within this time is flapping: it is still the same incident. */
 export const FLAP_WINDOW_MS = 30 * MINUTE_MS;
 
-/** Maximum number of alerts of a group that are tracked individually; any others count as one. */
+/** Maximum number of alerts of a group that are tracked individually; any others share one entry. */
 export const MAX_TRACKED_ALERTS = 400;
 
 /** Prefix of a fact that lists, as JSON, the values of a label that differs between the alerts of a group. */
@@ -41,7 +42,13 @@ export type AlertLabels = Readonly<Record<string, string>>;
 export interface Alert extends Omit<ListedAlert, 'id'> {
   /** Absent if this stands for several alerts that the event does not list. It then has only their shared labels. */
   readonly id?: string;
+  /** Number of the alerts that an entry without an id stands for, if it is known. */
+  readonly unlisted?: number;
   readonly severity: Severity;
+}
+
+export function countAlerts(alerts: readonly Pick<Alert, 'unlisted'>[]): number {
+  return sumBy(alerts, ({ unlisted = 1 }) => unlisted);
 }
 
 /** `alert.labels` also holds these links. */
@@ -59,7 +66,8 @@ export function listStartedAlerts(event: AlertEvent & Pick<MeshEvent, 'kind' | '
   const listed = alertChanges.started.map((each) =>
     withSeverity({ ...each, labels: { ...rest.labels, ...each.labels } }),
   );
-  return alertChanges.unlisted ? [...listed, rest] : listed;
+  const { unlisted } = alertChanges;
+  return unlisted ? [...listed, { ...rest, unlisted }] : listed;
 }
 
 export function listResolvedAlerts({ data }: AlertEvent): readonly Alert[] {

@@ -163,6 +163,13 @@ test('incidents / of one notification, an own general has the alerts that it sel
   assert.match((await summarize(mesh, event)) ?? '', /^Your task: 2 alerts\n/);
 });
 
+test('incidents / the model is told the true size of a group with more alerts than are tracked', async () => {
+  const mesh = await startMesh();
+  const event = alertEvent(Array.from({ length: 650 }, (_, i) => ({ pod: `api-${i}` })));
+  await mesh.settle(await mesh.emit(event));
+  assert.match((await summarize(mesh, event)) ?? '', /^Your task: 650 alerts\n.*250 unlisted alerts/s);
+});
+
 test('incidents / an investigation remembers the answers to its own alert, not those to its group', async () => {
   const mesh = await startMesh();
   mesh.general('eu').behaviour.result = { engine: 'model' };

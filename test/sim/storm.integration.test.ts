@@ -335,3 +335,13 @@ test('storm / labels cannot push a group out of its list, or put a secret or for
   assert.doesNotMatch(list.text, /a1B2/);
   assert.match(JSON.stringify(buildMessage(list, keyNumber(1))), /namespace=team-24 [^`]+`"/);
 });
+
+test('storm / a group with more alerts than are tracked is announced with its true size', async () => {
+  const { mesh, chat, send } = await startMesh();
+  await send(alertEvent(Array.from({ length: 2_000 }, (_, i) => ({ cluster: 'eu', pod: `api-${i}` }))));
+  await mesh.advance(2 * MINUTE_MS);
+  const [root] = chat.roots();
+  assert.equal(root?.title, 'Firing: HighErrorRate (2000 alerts)');
+  assert.match(root?.text ?? '', /^And 1990 more\. The thread lists 390 of them\.$/m);
+  assert.equal(chat.messages().findLast(isList)?.title, 'Alerts 401 to 2000: 1600 firing');
+});

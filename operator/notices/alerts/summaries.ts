@@ -105,11 +105,10 @@ function summarize(
   };
 }
 
-function toShownAlert(alert: Alert, { subject, data }: MeshEvent): ShownAlert {
-  const { id, labels, severity } = alert;
+function toShownAlert(alert: Alert, { subject }: MeshEvent): ShownAlert {
+  const { id, labels, severity, unlisted } = alert;
   const { alertname = '', severity: word = '' } = labels;
   const name = toInline(alertname || 'Alert');
-  const unlisted = id === undefined && data.alertChanges?.unlisted;
   return {
     ...alert,
     identity: id === undefined ? subject : computeDigest(Object.entries(labels).sort().flat(), 20),

@@ -6,7 +6,7 @@ import type { Notice } from '#protocols/effects/notice.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { listStartedAlerts } from '#roles/policy/alerts.ts';
+import { countAlerts, listStartedAlerts } from '#roles/policy/alerts.ts';
 import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { TRUNCATION_MARK } from '#roles/text/truncate.ts';
@@ -65,11 +65,11 @@ export function buildAlertNotice(
 ): Notice {
   const { alerts, event } = content;
   const end = findEnd(alerts);
-  const firing = related.filter((each) => each.end === undefined).length;
+  const firing = countFiring(related);
   const lines = [
     ...describeInvestigations(alerts),
     ...describeAlerts(content),
-    ...(related.length > 0 ? [`The thread has ${plural(related.length, 'other alert')}: ${firing} firing.`] : []),
+    ...(related.length > 0 ? [`The thread has ${plural(countAlerts(related), 'other alert')}: ${firing} firing.`] : []),
   ];
   const isPartlyOver = end !== undefined && firing > 0;
   const { title, colour } = STYLES[end ?? news];
@@ -89,9 +89,14 @@ function findEnd(alerts: readonly AlertState[]): 'resolved' | 'gone' | undefined
   return alerts.every(({ end }) => end?.state === 'resolved') ? 'resolved' : 'gone';
 }
 
+function countFiring(alerts: readonly AlertState[]): number {
+  return countAlerts(alerts.filter(({ end }) => end === undefined));
+}
+
 function formatNames(alerts: readonly AlertState[]): string {
   const [name, other] = new Set(alerts.map((each) => each.name));
-  return `${name}${other ? ' and others' : ''}${alerts.length > 1 ? ` (${alerts.length} alerts)` : ''}`;
+  const count = countAlerts(alerts);
+  return `${name}${other ? ' and others' : ''}${count > 1 ? ` (${count} alerts)` : ''}`;
 }
 
 function describeAlerts({ alerts, event }: AlertContent): readonly string[] {
@@ -113,8 +118,11 @@ function describeAlerts({ alerts, event }: AlertContent): readonly string[] {
     const detail = notes.length > 0 ? `(${notes.join(', ')})` : text === alerts[i - 1]?.text ? '' : toInline(text);
     return `${formatAlert(alert)} ${detail}`.trim();
   });
-  const more = alerts.length - lines.length;
-  return more > 0 ? [...lines, `And ${more} more${event === undefined ? '' : '. The thread lists them all'}.`] : lines;
+  const more = alerts.slice(MAX_NAMED_ALERTS);
+  const listed = more.filter(({ unlisted }) => unlisted === undefined).length;
+  const share = listed === more.length ? 'them all' : `${listed} of them`;
+  const where = event === undefined || listed === 0 ? '' : ` The thread lists ${share}.`;
+  return more.length > 0 ? [...lines, `And ${countAlerts(more)} more.${where}`] : lines;
 }
 
 export function formatAlert({ severityWord, caption }: ShownAlert, maxCharacters = MAX_CAPTION_CHARACTERS): string {
@@ -123,25 +131,25 @@ export function formatAlert({ severityWord, caption }: ShownAlert, maxCharacters
 
 /** A diagnosis is shown only if it is about exactly the alerts of the message. */
 function describeInvestigations(alerts: readonly AlertState[]): readonly string[] {
-  const states = alerts.map(({ investigation = {} }) => investigation);
+  const states = alerts.map(({ investigation, unlisted }) => ({ ...investigation, unlisted }));
   const results = new Set(states.map(({ result }) => result));
   const [result] = results;
   if (result !== undefined && results.size === 1 && !states.some(({ isShared }) => isShared))
     return [formatDiagnosis(result)];
-  const formatShare = ({ length }: readonly unknown[]) =>
-    length < alerts.length ? ` (${length} of ${alerts.length})` : '';
+  const formatShare = (some: readonly Pick<AlertState, 'unlisted'>[]) =>
+    some.length < alerts.length ? ` (${countAlerts(some)} of ${countAlerts(alerts)})` : '';
   const diagnosed = states.filter((each) => each.result !== undefined);
   const skipped = Map.groupBy(
-    states.flatMap((each) => each.skipped ?? []),
+    states.flatMap(({ skipped, unlisted }) => (skipped ? { ...skipped, unlisted } : [])),
     ({ reason }) => reason,
   );
-  const pending = states.flatMap((each) => each.pending ?? []);
+  const pending = states.filter((each) => each.pending !== undefined);
   return [
     ...(diagnosed.length > 0 ? [`Investigated${formatShare(diagnosed)}: see the answers in the thread.`] : []),
     ...[...skipped].map(
       ([reason, all]) => `Not investigated${formatShare(all)}: ${reason}.${formatReplay(all[0]?.eventId)}`,
     ),
-    ...(pending.length > 0 ? [`Not investigated yet${formatShare(pending)}: ${pending.at(-1)}.`] : []),
+    ...(pending.length > 0 ? [`Not investigated yet${formatShare(pending)}: ${pending.at(-1)?.pending}.`] : []),
   ];
 }
 
@@ -154,13 +162,13 @@ export function buildAlertLists(alerts: readonly AlertState[]): readonly Notice[
   return Array.from({ length: Math.ceil(alerts.length / ALERTS_PER_LIST) }, (_, i) => {
     const start = i * ALERTS_PER_LIST;
     const listed = alerts.slice(start, start + ALERTS_PER_LIST);
-    const firing = listed.filter(({ end }) => end === undefined).length;
-    const numbers = listed.length === 1 ? `Alert ${start + 1}` : `Alerts ${start + 1} to ${start + listed.length}`;
+    const [before, count] = [countAlerts(alerts.slice(0, start)), countAlerts(listed)];
+    const numbers = count === 1 ? `Alert ${before + 1}` : `Alerts ${before + 1} to ${before + count}`;
     const lines = listed.map(
       (each) => `${STYLES[each.end?.state ?? 'firing'].title}, ${formatAlert(each, MAX_LISTED_CHARACTERS)}`,
     );
     return {
-      title: `${numbers}: ${firing} firing`,
+      title: `${numbers}: ${countFiring(listed)} firing`,
       text: lines.join('\n'),
       colour: STYLES[findEnd(listed) ?? 'firing'].colour,
     };
@@ -170,7 +178,7 @@ export function buildAlertLists(alerts: readonly AlertState[]): readonly Notice[
 /** Builds the reply that no alert of a thread fires any more. */
 export function buildEndNotice(alerts: readonly AlertState[]): Notice {
   const { title, colour } = STYLES[findEnd(alerts) ?? 'firing'];
-  const gone = alerts.filter(({ end }) => end?.state === 'gone').length;
+  const gone = countAlerts(alerts.filter(({ end }) => end?.state === 'gone'));
   const text = `The sender reported no end for ${plural(gone, 'alert')}, as after a silence, an inhibition or with \`send_resolved: false\`.`;
   return { title: `${title}: ${formatNames(alerts)}`, text: gone > 0 ? text : '', colour };
 }
