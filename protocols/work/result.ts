@@ -54,7 +54,7 @@ export const AnswerSchema = z.object({
   data: z.unknown().optional(),
   /** Ids of earlier remarks on a pull request that its new commits have resolved. */
   settled: z.array(z.string()).optional(),
-  /** Number of less severe findings that did not fit into the record. Set by the node, never by a model. */
+  /** Number of findings that did not fit into the record, the least severe. Set by the node, never by a model. */
   omitted: z.int().positive().optional(),
 });
 export type Answer = z.infer<typeof AnswerSchema>;

@@ -1,3 +1,4 @@
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Answer, Finding } from '#protocols/work/result.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
@@ -27,7 +28,7 @@ export function formatAnswerBody(answer: Omit<Answer, 'confidence'>, redact: Red
   return joinBlocks([
     renderBlocks(summary, redact),
     findings.map((finding) => formatFinding(finding, redact)).join('\n'),
-    omitted === undefined ? '' : `Less severe findings omitted: ${omitted}.`,
+    omitted === undefined ? '' : formatOmittedFindings(omitted),
     recommendations.map((text) => `- [ ] ${renderInline(text, redact)}`).join('\n'),
   ]);
 }

@@ -1,5 +1,6 @@
 import { plural } from '#lib/plural.ts';
 import { formatDismissed } from '#protocols/display/dismissal-text.ts';
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import { countBySeverity, formatSeverityCounts } from '#protocols/display/results-text.ts';
 import { formatJoined } from '#protocols/display/specialist-text.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
@@ -94,7 +95,8 @@ function formatHeadline(facts: SummaryFacts): string {
     isWish ? [] : { severity, by },
   );
   const dismissed = defects.length === 0 ? '' : ` · ${renderInline(formatDismissed(defects), facts.redact)}`;
-  return `${formatOpenCount(facts)}${dismissed}`;
+  const omitted = facts.omitted > 0 && facts.open.length > 0 ? ` · ${facts.omitted} more omitted` : '';
+  return `${formatOpenCount(facts)}${omitted}${dismissed}`;
 }
 
 /** Returns the number of remarks about defects, and whether the commit was fully reviewed. */
@@ -152,10 +154,9 @@ function renderWithin(facts: SummaryFacts, limits: SummaryLimits): string {
     ...(facts.advice ?? []).map((each) => formatAdvice(each, facts)),
     ...gapNotes,
     joinItems(items),
-    fold(`${folded.length} less severe`, folded),
+    fold(`${folded.length} more`, folded),
     fold(plural(suggestionItems.length, 'suggested test'), suggestionItems),
-    cut > 0 ? `${cut} less severe findings were omitted to fit the size limit.` : '',
-    omitted === 0 ? '' : `Less severe findings omitted: ${omitted}.`,
+    cut + omitted > 0 ? formatOmittedFindings(cut + omitted) : '',
     omitsSettledCount
       ? ''
       : `${plural(settled.length, 'earlier finding')} ${settled.length === 1 ? 'is' : 'are'} addressed.`,

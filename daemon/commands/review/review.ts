@@ -5,6 +5,7 @@ import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
 import { abortable } from '#lib/timeout.ts';
 import type { LocalReviewProgress, LocalReviewView, ReviewUsage } from '#protocols/api/review.ts';
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import { formatJoined } from '#protocols/display/specialist-text.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Manifest } from '#protocols/manifest.ts';
@@ -328,6 +329,6 @@ function listNotes(outcomes: readonly GeneralOutcome[]): readonly string[] {
     ...new Set(results.flatMap(({ caveats = [] }) => caveats)),
     ...(skipped.length > 0 ? [`Skipped generated, vendored or binary files: ${skipped.join(', ')}.`] : []),
     ...(excluded > 0 ? [`Not read: ${plural(excluded, 'file')} excluded by reviews.paths in .mindmesh.yaml.`] : []),
-    ...(omitted > 0 ? [`Less severe findings omitted: ${omitted}.`] : []),
+    ...(omitted > 0 ? [formatOmittedFindings(omitted)] : []),
   ];
 }

@@ -1,5 +1,6 @@
 import { bySeverityDesc } from '#agents/runtime/rules/signal.ts';
 import { truncateGraphemes } from '#lib/truncate.ts';
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { describeShortfall, formatFinding, MAX_TEXT_CHARACTERS } from './result-notice.ts';
@@ -18,7 +19,7 @@ export function buildAnswerNotices(result: Result, notAsked: readonly string[] =
     ...caveats,
     ...answer.findings.toSorted(bySeverityDesc).map(formatFinding),
     ...answer.recommendations.map((step) => `Next: ${step}`),
-    ...(answer.omitted ? [`${answer.omitted} less severe findings did not fit into the record.`] : []),
+    ...(answer.omitted ? [formatOmittedFindings(answer.omitted)] : []),
     ...notAsked.map((sentence) => `${sentence}.`),
   ];
   return splitText(lines.join('\n')).map((text, i, { length }) => ({

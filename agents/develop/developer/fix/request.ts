@@ -46,10 +46,7 @@ export async function loadFixRequest(
   return {
     ...request,
     remarks: [{ ...asked, text: goals.join(' ') }, ...findings.slice(0, MAX_FINDINGS)],
-    omissions: [
-      ...omissions,
-      ...(left > 0 ? [`${left} less severe findings are omitted: mention this in your answer.`] : []),
-    ],
+    omissions: [...omissions, ...(left > 0 ? [`${left} more findings are omitted: mention this in your answer.`] : [])],
   };
 }
 

@@ -1,3 +1,4 @@
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Answer } from '#protocols/work/result.ts';
@@ -33,7 +34,7 @@ function formatAnswer({ summary, confidence, findings, recommendations, omitted 
     ...sorted.map(
       ({ severity, title, detail, where }) => `${severity}: ${title}${where ? ` [${where}]` : ''}: ${detail}`,
     ),
-    ...(omitted === undefined ? [] : [`${omitted} less severe findings were omitted`]),
+    ...(omitted === undefined ? [] : [formatOmittedFindings(omitted)]),
     ...recommendations.map((each) => `recommends: ${each}`),
   ].join('\n');
 }

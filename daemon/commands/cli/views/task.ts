@@ -7,6 +7,7 @@ import { describeContextFull } from '#protocols/display/context-text.ts';
 import { describeEffect } from '#protocols/display/effect-text.ts';
 import { describeLargestFiles } from '#protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
+import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import { describeTeamwork } from '#protocols/display/specialist-text.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatUsd } from '#protocols/work/cost.ts';
@@ -191,7 +192,7 @@ export function answerLines(answer: Answer, display: Display, width: number, has
   return [
     ...wrap(sanitize(answer.summary, hasVerdict ? '\n' : ''), width),
     ...answer.findings.flatMap((finding) => findingLines(finding, display.paint, width)),
-    ...(answer.omitted === undefined ? [] : [`${plural(answer.omitted, 'less severe finding')} omitted`]),
+    ...(answer.omitted === undefined ? [] : [formatOmittedFindings(answer.omitted)]),
     ...answer.recommendations.flatMap((text) => wrapHanging('→ ', sanitize(text), width)),
     ...(display.wide
       ? [`confidence ${Math.round(answer.confidence * 100)}%, ${plural(answer.findings.length, 'finding')}`]

@@ -46,7 +46,7 @@ export async function proveFindings(run: ProofRun, parts: ProofParts): Promise<r
   if (provable.length === 0) return ['Nothing to prove: no model found a defect in a file.'];
   const selected = provable.slice(0, MAX_PROOFS);
   const skipped = provable.length - selected.length;
-  const notes = skipped > 0 ? [`Less severe defects beyond the limit of ${MAX_PROOFS} proofs: ${skipped}.`] : [];
+  const notes = skipped > 0 ? [`Defects beyond the limit of ${MAX_PROOFS} proofs: ${skipped}.`] : [];
   // A reused review has its proofs already.
   const proofs = await loadProofs(run.event.subject, parts.tables);
   const pending = selected.filter((remark) => selectProof(remark, proofs) === undefined);

@@ -68,7 +68,15 @@ test('review / summary / says that all is settled, and marks answers by rules', 
 test('review / summary / of many remarks the less serious are folded', () => {
   const open = Array.from({ length: 14 }, (_, i) => knownRemark({ id: `0000${10 + i}`, title: `Number ${i}` }));
   const text = formatReviewSummary({ ...FACTS, open });
-  assert.match(text, /Number 9.*\n\n<details><summary>4 less severe<\/summary>\n\n.*Number 10/);
+  assert.match(text, /Number 9.*\n\n<details><summary>4 more<\/summary>\n\n.*Number 10/);
+});
+
+test('review / summary / serious findings beyond the limit of an answer are counted, and not called less severe', () => {
+  const open = Array.from({ length: 100 }, (_, i) => knownRemark({ severity: 'high', title: `Number ${i}` }));
+  const text = formatReviewSummary({ ...FACTS, open, omitted: 100 });
+  assert.match(text, /^### 100 serious findings · 100 more omitted\n/);
+  assert.match(text, /^Omitted to fit the size limit: 100 more findings\./m);
+  assert.doesNotMatch(text, /less severe/i);
 });
 
 test('review / summary / one that is too long loses details before remarks, and says how many remarks it lost', () => {
@@ -80,7 +88,7 @@ test('review / summary / one that is too long loses details before remarks, and 
   assert.equal(wordy.match(/Number \d+: 価格/g)?.length, 50);
   const many = formatReviewSummary({ ...FACTS, open: remarks(600) });
   assert.equal(many.match(/^- \S+ Number \d+/gm)?.length, 150);
-  assert.match(many, /^450 less severe findings were omitted/m);
+  assert.match(many, /^Omitted to fit the size limit: 450 more findings\./m);
   for (const text of [wordy, many]) assert.ok(Buffer.byteLength(text) < 60_000);
 });
 
