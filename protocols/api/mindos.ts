@@ -46,11 +46,14 @@ export type SourceEvent = z.infer<typeof SourceEventSchema>;
 const SubmittedEventSchema = z.union([MeshEventSchema, SourceEventSchema]);
 export type SubmittedEvent = z.infer<typeof SubmittedEventSchema>;
 
+export const DISTRIBUTE_LIMITS = { names: 100, nameChars: 100 } as const;
+const NamesSchema = z.array(z.string().max(DISTRIBUTE_LIMITS.nameChars)).max(DISTRIBUTE_LIMITS.names);
+
 /** `POST /distribute`. The routes supply whatever the request omits. */
 export const DistributeRequestSchema = z.object({
   event: SubmittedEventSchema,
-  target_clusters: z.array(z.string()).optional(),
-  llm_generals: z.array(z.string()).optional(),
+  target_clusters: NamesSchema.optional(),
+  llm_generals: NamesSchema.optional(),
   distribution_strategy: StrategySchema.optional(),
 });
 export type DistributeRequest = z.infer<typeof DistributeRequestSchema>;

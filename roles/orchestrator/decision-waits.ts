@@ -7,7 +7,7 @@ import type { Runtime } from '../ports/runtime.ts';
 const DECISION_TIMEOUT_MS = 10_000;
 
 export interface DecisionWait {
-  /** Rejects with `request-timeout`. */
+  /** Rejects with `request-timeout` or `request-invalid`. */
   readonly record: Promise<DistributionRecord>;
   stop(): void;
 }
@@ -15,7 +15,7 @@ export interface DecisionWait {
 /** Callers that wait for the decision about an event, whichever node owns it. */
 export class DecisionWaits {
   readonly #runtime: Runtime;
-  readonly #waiting = new Map<EventId, Set<(record: DistributionRecord) => void>>();
+  readonly #waiting = new Map<EventId, Set<PromiseWithResolvers<DistributionRecord>>>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -23,9 +23,10 @@ export class DecisionWaits {
 
   /** @param owner named in the timeout error */
   begin(id: EventId, owner: PeerId | undefined): DecisionWait {
-    const { promise, resolve, reject } = Promise.withResolvers<DistributionRecord>();
+    const wait = Promise.withResolvers<DistributionRecord>();
+    const { promise, reject } = wait;
     const waiting = this.#waiting.get(id) ?? new Set();
-    this.#waiting.set(id, waiting.add(resolve));
+    this.#waiting.set(id, waiting.add(wait));
     const facts = { peer: owner ?? 'unknown', ms: DECISION_TIMEOUT_MS };
     const cancel = this.#runtime.after(DECISION_TIMEOUT_MS, () =>
       reject(
@@ -38,13 +39,19 @@ export class DecisionWaits {
     promise.catch(() => undefined);
     const stop = () => {
       cancel();
-      waiting.delete(resolve);
+      waiting.delete(wait);
       if (waiting.size === 0 && this.#waiting.get(id) === waiting) this.#waiting.delete(id);
     };
     return { record: promise, stop };
   }
 
   onDecision(record: DistributionRecord): void {
-    for (const resolve of this.#waiting.get(record.eventId) ?? []) resolve(record);
+    for (const { resolve } of this.#waiting.get(record.eventId) ?? []) resolve(record);
+  }
+
+  /** An event fails before its decision only if that is too large to store. */
+  onFailure(id: EventId): void {
+    const problem = 'the event needs more tasks than one decision can hold: name fewer generals or clusters';
+    for (const { reject } of this.#waiting.get(id) ?? []) reject(new MeshError('request-invalid', { problem }));
   }
 }

@@ -1,5 +1,5 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
-import { errorMessage } from '#protocols/errors.ts';
+import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { buildSlotId, type EventId, type SlotId } from '#protocols/ids.ts';
 import { isSlotOfGeneral } from '#protocols/orgs/lent-work.ts';
@@ -95,7 +95,18 @@ export class EventWorker {
       this.#nextDecision(event, history, loaded) ??
       this.#nextSlotEnding(event, history, loaded) ??
       this.#buildSettlement(event, history);
-    return record !== undefined && this.#write(record, event, history);
+    if (record === undefined) return false;
+    try {
+      return await this.#write(record, event, history);
+    } catch (error) {
+      // Every retry would fail too, and the event would block its subject. Tasks of an earlier decision must not end.
+      if (history.distribution !== undefined || !hasCode(error, 'record-too-large')) throw error;
+      this.#parts.runtime.log.error(
+        { eventId: event.id, problem: errorMessage(error) },
+        'event failed permanently: its decision is too large to store; send it again to fewer generals or clusters',
+      );
+      return this.#write(this.#buildSettled(event.id, 'dead'), event, history);
+    }
   }
 
   async #write(record: MeshRecord, event: OpenEvent, history: EventHistory): Promise<true> {

@@ -246,7 +246,8 @@ export class Orchestrator {
       if (getRow(tables, 'ids', event.id) === undefined) {
         await journal.append({ type: 'event', at: timestamp(this.#parts.runtime), event });
       }
-      const { distribution } = await loadEventHistory(event.id, { journal, tables });
+      const { distribution, settled } = await loadEventHistory(event.id, { journal, tables });
+      if (settled?.outcome === 'dead') this.#waits.onFailure(event.id);
       return distribution ?? (await decision.record);
     } finally {
       decision.stop();
@@ -296,6 +297,7 @@ export class Orchestrator {
         this.#numbers.markCommitted(record.subject, record.number);
         this.#waits.onDecision(record);
       }
+      if (record.type === 'settled' && record.outcome === 'dead') this.#waits.onFailure(record.eventId);
       for (const adviser of this.#advisers)
         for (const id of adviser.onRecord?.(record) ?? []) this.#flow.change(id, () => undefined);
     }

@@ -529,6 +529,18 @@ test('orchestration / distribute / returns the decision once it is made, also fo
   assert.deepEqual(mesh.executions(event.id), ['gen2 triage-general@dev']);
 });
 
+test('orchestration / distribute / a decision that is too large to store ends its event, and the subject continues', async () => {
+  const mesh = await meshOf(TWO);
+  const generals = Array.from({ length: 5_000 }, (_, i) => `g${i}`);
+  const event = eventAbout('acme/app#1', { data: { asked: { generals } } });
+  const refusal = { code: 'request-invalid', message: /name fewer generals or clusters/ };
+  await assert.rejects(mesh.orchestrator('orc').distribute(event), refusal);
+  await assert.rejects(mesh.orchestrator('orc').distribute(event), refusal, 'the same event again');
+  assert.equal((await mesh.settle(event.id)).settled?.outcome, 'dead');
+  assert.equal((await mesh.settle(await mesh.emit(eventAbout('acme/app#1')))).settled?.outcome, 'done');
+  assert.equal(mesh.orchestrator('orc').stats().open, 0);
+});
+
 test('orchestration / distribute / returns an error if no owner decides, and keeps the event', async () => {
   const mesh = await meshOf(TWO);
   await mesh.add('orc2', { roles: ['orchestrator'] });

@@ -42,4 +42,8 @@ export const CORRECTIONS: readonly Correction[] = [
     change: `routes: operator ${route}.200 application/json.nodes[].state: no longer older`,
     because: 'Only a node that is now refused had this state.',
   })),
+  ...['target_clusters', 'target_clusters[]', 'llm_generals', 'llm_generals[]'].map((field) => ({
+    change: `routes: orchestrator POST /distribute.body application/json.${field}: max none is now 100`,
+    because: 'The decision for a long list could not be stored, so the request timed out. The changelog has the step.',
+  })),
 ];

@@ -149,6 +149,9 @@ const bad: readonly { id: string; body: object }[] = [
   { id: 'no repository', body: { event: { ...EXAMPLE, repository: '' } } },
   { id: 'a time that is none', body: { event: { ...EXAMPLE, timestamp: 'yesterday' } } },
   { id: 'a day that is none', body: { event: { ...EXAMPLE, timestamp: '2026-02-30 10:00' } } },
+  { id: 'a list of 101 generals', body: { event: EXAMPLE, llm_generals: Array(101).fill('a') } },
+  { id: 'a list of 101 clusters', body: { event: EXAMPLE, target_clusters: Array(101).fill('a') } },
+  { id: 'a name of 101 characters', body: { event: EXAMPLE, llm_generals: ['a'.repeat(101)] } },
   { id: 'an unknown strategy', body: { event: EXAMPLE, distribution_strategy: 'chaos' } },
 ];
 
