@@ -5,7 +5,7 @@ import { type Answer, type Finding, isTestSuggestion } from '#protocols/work/res
 import { clipMarkdown } from '../text/markdown/clip-markdown.ts';
 
 /** Limits of an answer, in items and UTF-16 code units. */
-const ANSWER_LIMITS = {
+export const ANSWER_LIMITS = {
   findings: 100,
   recommendations: 20,
   summary: 8_000,
@@ -24,7 +24,7 @@ const SHORT_DETAIL_CHARS = 500;
 const MAX_DATA_BYTES = 32 * 1024;
 
 /** Half of a record, so that the rest of the result fits too. */
-const MAX_BYTES = 128 * 1024;
+export const MAX_ANSWER_BYTES = 128 * 1024;
 
 /**
  * Truncates an answer until it fits a `done` record. Suggested tests and the least severe findings lose their details
@@ -33,7 +33,7 @@ const MAX_BYTES = 128 * 1024;
 export function fitAnswer(answer: Answer): Answer {
   const base = fitWithoutFindings(answer);
   const total = answer.findings.length + (answer.omitted ?? 0);
-  const findings = fitFindings(answer.findings, MAX_BYTES - jsonByteLength({ ...base, omitted: total }));
+  const findings = fitFindings(answer.findings, MAX_ANSWER_BYTES - jsonByteLength({ ...base, omitted: total }));
   return { ...base, findings, ...(findings.length < total && { omitted: total - findings.length }) };
 }
 
@@ -55,7 +55,7 @@ function fitWithoutFindings(answer: Answer): Answer {
         labels: labels.slice(0, ANSWER_LIMITS.labels).map((text) => truncate(text, ANSWER_LIMITS.label)),
       }),
     };
-    if (jsonByteLength(base) <= MAX_BYTES / 2) return base;
+    if (jsonByteLength(base) <= MAX_ANSWER_BYTES / 2) return base;
   }
 }
 

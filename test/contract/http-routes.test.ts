@@ -355,6 +355,12 @@ test('http / problems / of a large body in which nothing is right, only a few ar
   assert.ok(detail.length < 1_000, detail);
 });
 
+test('http / problems / headers that are too large are answered with their limit', async (t) => {
+  const { url } = await serveRoutes(t, { routes: ALL() });
+  const answer = await send(url, { method: 'GET', path: '/status' }, { ...BEARER, cookie: 'a'.repeat(17_000) });
+  assert.match(assertProblem(answer, 'request-invalid').detail, /headers exceed the limit of 16384 bytes/);
+});
+
 test('http / problems / a type of body that no route takes is answered 415', async (t) => {
   const { url } = await serveRoutes(t, { routes: ALL() });
   const headers = { ...BEARER, 'content-type': 'text/plain' };

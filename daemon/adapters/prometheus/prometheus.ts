@@ -27,7 +27,7 @@ const ResponseSchema = z.union([
 /** Shorter than the client's timeout, so that the server can report the reason. */
 const QUERY_TIMEOUT = '15s';
 export const TIMEOUT_MS = 20_000;
-const MAX_RESPONSE_BYTES = 8_000_000;
+export const MAX_RESPONSE_BYTES = 8_000_000;
 
 /** Reads from a server with the HTTP API of Prometheus. */
 export function createPrometheusReader(options: PrometheusOptions): PrometheusReader {

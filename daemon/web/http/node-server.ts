@@ -36,6 +36,9 @@ export const HTTP_LIMITS: HttpLimits = {
   graceMs: 5_000,
 };
 
+/** Covers the request line and all headers. */
+export const MAX_HEADER_BYTES = 16 * 1024;
+
 /** Handles a request ahead of the routes. Returns whether it did. */
 export type FrontHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
@@ -76,6 +79,7 @@ export function createNodeServer({
     requestTimeout: limits.requestMs,
     keepAliveTimeout: limits.keepAliveMs,
     connectionsCheckingInterval: limits.checkMs,
+    maxHeaderSize: MAX_HEADER_BYTES,
     noDelay: true,
     // Other upgrade requests, like curl's `h2c`, are served as plain requests.
     shouldUpgradeCallback: ({ headers }) => upgrades.includes(headers.upgrade?.toLowerCase() ?? ''),
@@ -108,8 +112,12 @@ function handleClientError(error: NodeJS.ErrnoException, socket: Duplex, { reque
     return;
   }
   const isTimeout = error.code === 'ERR_HTTP_REQUEST_TIMEOUT';
+  const reason =
+    error.code === 'HPE_HEADER_OVERFLOW'
+      ? `the URL and the headers exceed the limit of ${MAX_HEADER_BYTES} bytes: send fewer or shorter headers, such as cookies`
+      : error.message;
   const problem = isTimeout
     ? new MeshError('body-too-slow', { ms: requestMs })
-    : new MeshError('request-invalid', { problem: error.message });
+    : new MeshError('request-invalid', { problem: reason });
   socket.end(formatRawProblem(problem), () => socket.destroy());
 }

@@ -10,6 +10,8 @@ import { MAX_NODE_RESULT_CHARS } from '../../../agents/runtime/tools/node/node-t
 import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus.ts';
 import { MAX_RANGE_COMMITS } from '../../../daemon/adapters/git/diffs/git-own-commits.ts';
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { MAX_RESPONSE_BYTES as MAX_MCP_BYTES } from '../../../daemon/adapters/mcp/client/session.ts';
+import { MAX_RESPONSE_BYTES as MAX_PROMETHEUS_BYTES } from '../../../daemon/adapters/prometheus/prometheus.ts';
 import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/alerts.ts';
 import { CONVERSATION_LIMITS } from '../../../operator/asking/conversation.ts';
 import {
@@ -69,6 +71,8 @@ export const ALERT_LIMITS: Limits = {
     ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
     ['Pods in one `kube_logs` call', count(MAX_PODS), 'The rest are skipped. Unhealthy Pods come first.'],
     ['Searched part of one log', size(MAX_LOG_BYTES), `Of the rest, the last ${count(TAIL_LINES, 'lines')} are read.`],
+    ['Response of Prometheus', count(MAX_PROMETHEUS_BYTES, 'bytes'), 'The call fails.'],
+    ['Response of an MCP server', count(MAX_MCP_BYTES, 'bytes'), 'The call fails.'],
     ['Range of a Prometheus query', duration(MAX_RANGE_MINUTES * 60_000), 'The call is rejected.'],
     ['Schema of an MCP tool', characters(MAX_SCHEMA_CHARS), 'Nested levels are omitted, or the tool is unavailable.'],
   ],

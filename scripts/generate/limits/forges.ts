@@ -5,11 +5,13 @@ import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-threa
 import { MAX_LENGTH } from '../../../daemon/adapters/forges/shared/truncate.ts';
 import { DEFAULT_BOUNDS } from '../../../daemon/adapters/git/diffs/git-clones.ts';
 import { DEFAULT_DIFF_BOUNDS } from '../../../daemon/adapters/git/diffs/git-diffs.ts';
+import { MAX_RESPONSE_BYTES } from '../../../daemon/adapters/model/watched-request.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../daemon/node/config/sections/poll.ts';
 import { MAX_BODY_BYTES } from '../../../daemon/web/http/gateway/model-gateway.ts';
 import { ALLOWANCE } from '../../../protocols/work/allowance.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
 import { MAX_RATE_WAIT_MS } from '../../../roles/models/paid-calls.ts';
+import { ANSWER_LIMITS, MAX_ANSWER_BYTES } from '../../../roles/policy/fit-answer.ts';
 import { characters, count, duration, filesAndSize, type Limits, size } from './limit.ts';
 
 export const FORGE_LIMITS: Limits = {
@@ -48,6 +50,12 @@ export const FORGE_LIMITS: Limits = {
       'Wait of a task for the allowance of external contributors',
       duration(ALLOWANCE.maxWaitMs),
       'The task ends without a model’s answer.',
+    ],
+    ['Response of a model', size(MAX_RESPONSE_BYTES), 'The request fails.'],
+    [
+      'Answer of a general',
+      `${count(ANSWER_LIMITS.findings, 'findings')}, ${size(MAX_ANSWER_BYTES)}`,
+      'Details are truncated. The least severe findings are omitted, and counted.',
     ],
     ['Request to the model gateway', size(MAX_BODY_BYTES), 'The request is rejected.'],
   ],

@@ -24,6 +24,8 @@ import { MAX_SEARCHED_EVENTS } from '../../../operator/trial/trial-events.ts';
 import {
   MAX_DEFINED_BUDGET as BUDGET,
   DEFINITION_LIMITS,
+  MAX_DEFINED_LIST_ITEMS,
+  MAX_DEFINED_ROUTES,
   MAX_SCHEDULED_TIMES_PER_HOUR,
 } from '../../../protocols/definitions/definitions.ts';
 import { TEXT_LIMITS } from '../../../protocols/events/event-constants.ts';
@@ -43,6 +45,8 @@ const REJECTED = 'The whole directory is rejected.';
 export const GENERAL_LIMITS: Limits = {
   'Markdown generals': [
     ['`NAME.md` or `routes.yaml`', size(DEFINITION_LIMITS.fileBytes), REJECTED],
+    ['Routes in `routes.yaml`', count(MAX_DEFINED_ROUTES), REJECTED],
+    ['List of patterns, clusters or paused repositories', count(MAX_DEFINED_LIST_ITEMS, 'items'), REJECTED],
     ['`reviews` in `routes.yaml` or the configuration', size(MAX_DEFAULTS_BYTES), 'The file is rejected.'],
     [
       '`routes`, `routing`, `approvals`, `reviews` and `model.budgets` of an orchestrator, as [announced](reference/shared-settings.md)',

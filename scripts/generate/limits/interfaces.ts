@@ -6,12 +6,13 @@ import { CATCH_UP_TIMEOUT_MS } from '../../../daemon/node/access.ts';
 import { A2A_WAIT_MS } from '../../../daemon/web/http/a2a/handler.ts';
 import { ACCESS_CHECK_MS } from '../../../daemon/web/http/auth/access-watch.ts';
 import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
-import { HTTP_LIMITS } from '../../../daemon/web/http/node-server.ts';
+import { HTTP_LIMITS, MAX_HEADER_BYTES } from '../../../daemon/web/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
 import { MAX_BACKLOG_BYTES } from '../../../daemon/web/http/routes/event-stream.ts';
 import { MAX_STEPS } from '../../../operator/results/subject-view.ts';
+import { DISTRIBUTE_LIMITS } from '../../../protocols/api/mindos.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
-import { count, duration, type Limits, size } from './limit.ts';
+import { characters, count, duration, type Limits, size } from './limit.ts';
 
 export const INTERFACE_LIMITS: Limits = {
   Dashboard: [
@@ -26,6 +27,12 @@ export const INTERFACE_LIMITS: Limits = {
   ],
   'HTTP API': [
     ['Request body, except webhooks', size(MAX_REQUEST_BODY_BYTES), 'The request fails with `body-too-large`.'],
+    ['URL and headers of a request', size(MAX_HEADER_BYTES), 'The request fails with `request-invalid`.'],
+    [
+      '`llm_generals` or `target_clusters` of `POST /distribute`',
+      `${count(DISTRIBUTE_LIMITS.names, 'names')}, of ${characters(DISTRIBUTE_LIMITS.nameChars)} each`,
+      'The request fails with `request-invalid`.',
+    ],
     ['Connections per port', count(HTTP_LIMITS.connections), 'Further connections are closed.'],
     ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected.'],
     ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],

@@ -17,7 +17,7 @@ export interface McpEndpoint {
 
 /** Besides these, a program inherits only PATH, HOME and the like: the environment of a node holds its secrets. */
 const NETWORK_VARIABLE = /^(?:(?:https?|no)_proxy|NODE_EXTRA_CA_CERTS|SSL_CERT_FILE)$/i;
-const MAX_RESPONSE_BYTES = 8_000_000;
+export const MAX_RESPONSE_BYTES = 8_000_000;
 /** A program that ignores the request for its protocol versions is started with the old protocol after this time. */
 const MAX_PROBE_MS = 20_000;
 const MAX_STDERR_CHARS = 4_000;
