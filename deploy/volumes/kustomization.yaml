@@ -23,7 +23,9 @@ patches:
       - op: add
         path: /spec/volumeClaimTemplates
         value:
-          - metadata: { name: data, labels: { app.kubernetes.io/part-of: mindmesh } }
+          - apiVersion: v1
+            kind: PersistentVolumeClaim
+            metadata: { name: data, labels: { app.kubernetes.io/part-of: mindmesh } }
             spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 10Gi } } }
   - target: { kind: HorizontalPodAutoscaler, labelSelector: app.kubernetes.io/part-of=mindmesh }
     patch: '[{ "op": "replace", "path": "/spec/scaleTargetRef/kind", "value": "StatefulSet" }]'

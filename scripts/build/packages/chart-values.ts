@@ -52,7 +52,10 @@ export const PLATFORM_VALUES = {
   imagePullSecrets: z
     .array(z.union([z.object({ name: text }), text]))
     .describe('Existing pull Secrets of the Pods and of all Jobs, like `{ name: NAME }`, in each namespace.'),
-  userId: z.int().positive().describe('User and group id of the nodes’ Pods.'),
+  userId: z.int().positive().meta({
+    description: 'User and group id of the nodes’ Pods.',
+    fallback: '`1000`, but OpenShift assigns its own',
+  }),
   extraEnv: z.array(mapping).describe('More variables of the nodes, as in a container’s `env`.'),
   extraVolumes: z.array(mapping).describe('More volumes of the nodes’ Pods.'),
   extraVolumeMounts: z
@@ -172,6 +175,10 @@ export const ChartValuesSchema = z
           'Adds a Pod on a Tailscale or Headscale network. Requires `org.issuer`. With `org.invite`, it connects the Pod of the generals instead.',
         ),
         loginServer: text.meta({ description: 'URL of your Headscale server.', fallback: 'Tailscale' }),
+        image: text.meta({
+          description: 'Image of Tailscale, such as a copy in your registry.',
+          fallback: 'the image in `deploy/tailnet/machine.yaml`',
+        }),
       })
       .partial(),
     replicas: z
@@ -248,7 +255,7 @@ export const DEFAULT_VALUES = {
   topologySpreadConstraints: [],
   priorityClassName: '',
   imagePullSecrets: [],
-  userId: 1000,
+  userId: null,
   extraEnv: [],
   extraVolumes: [],
   extraVolumeMounts: [],

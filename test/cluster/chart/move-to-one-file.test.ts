@@ -33,7 +33,7 @@ async function describeInstall(objects: readonly Manifest[]) {
   return {
     nodes: nodes.map(({ workload, settings: { node, effects, routes, ingest } }) => ({
       workload: refOf(workload),
-      volumes: Object(workload.spec).volumeClaimTemplates,
+      volumes: workload.spec.volumeClaimTemplates?.map(({ metadata, spec }) => ({ metadata, spec })),
       settings: [node.org, node.cluster, effects, routes, ingest.ack, ingest.poll],
     })),
     // The URL of the tailnet is no secret, and moves into the Pod.

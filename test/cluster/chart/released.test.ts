@@ -70,8 +70,10 @@ const INSTALLS = {
 function listIdentities(objects: readonly (Manifest & { spec?: Record<string, unknown> })[]) {
   return Object.fromEntries(
     objects.map((object) => {
-      const { selector, podSelector, serviceName, volumeClaimTemplates } = object.spec ?? {};
-      return [refOf(object), { type: object.type, selector, podSelector, serviceName, volumeClaimTemplates }];
+      const { selector, podSelector, serviceName, volumeClaimTemplates = [] } = object.spec ?? {};
+      // The API server discards the apiVersion and kind of a claim template before it compares the old and the new one.
+      const claims = (volumeClaimTemplates as Manifest[]).map(({ apiVersion: _, kind: __, ...claim }) => claim);
+      return [refOf(object), { type: object.type, selector, podSelector, serviceName, claims }];
     }),
   );
 }

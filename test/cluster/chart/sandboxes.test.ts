@@ -96,3 +96,34 @@ test('chart / Pods / every node gets the extra variables, the volumes and the us
   assert.match(readWarnings(root) ?? '', /userId is ignored/);
   assert.equal(listPods(root)[0]?.securityContext?.runAsUser, 1000);
 });
+
+test('chart / Pods / OpenShift assigns the ids, unless the values set one', () => {
+  const args = ['--api-versions', 'security.openshift.io/v1'];
+  for (const values of [HOME, { ...HOME, userId: null }, { org: { invite: INVITE } }]) {
+    const objects = render(values, { args });
+    assert.equal(readWarnings(objects), undefined);
+    assert.doesNotMatch(JSON.stringify(objects), /"(runAsUser|runAsGroup|fsGroup)":\d/);
+    for (const { securityContext } of listPods(objects)) assert.equal(securityContext?.runAsNonRoot, true);
+    assert.equal(listPods(render(values))[0]?.securityContext?.fsGroup, 1000);
+  }
+  assert.equal(listPods(render({ ...HOME, userId: 1000 }, { args }))[0]?.securityContext?.runAsUser, 1000);
+});
+
+test('chart / Pods / with tailnet.image, every image comes from a private registry', () => {
+  const [image, tailscale] = ['registry.example.org/mindmesh:1', 'registry.example.org/tailscale:1'];
+  for (const values of [HOME, { org: { invite: INVITE } }]) {
+    const pods = listPods(render({ ...values, image, tailnet: { ...TAILNET, image: tailscale } }));
+    const containers = pods.flatMap(({ containers, initContainers = [] }) => [...containers, ...initContainers]);
+    assert.deepEqual(new Set(containers.map((each) => each.image)), new Set([image, tailscale]));
+  }
+});
+
+test('chart / Pods / claim templates have the type that Kubernetes reports for them', () => {
+  const claims = render(HOME)
+    .filter(isWorkload)
+    .flatMap(({ spec }) => spec.volumeClaimTemplates ?? []);
+  assert.deepEqual(
+    claims.map(({ apiVersion, kind }) => `${apiVersion} ${kind}`),
+    Array(2).fill('v1 PersistentVolumeClaim'),
+  );
+});

@@ -34,11 +34,14 @@
   {{- range $v.extraEnv }}
     {{- if and (hasKey . "value") (not (kindIs "string" .value)) }}{{ $_ := set . "value" (kindIs "invalid" .value | ternary "" (toJson .value)) }}{{ end }}
   {{- end }}
+  {{- /* OpenShift admits only the ids of a namespace's own range, and assigns them to a Pod that has none (0 here). */}}
+  {{- $userId := .Capabilities.APIVersions.Has "security.openshift.io/v1" | ternary 0 $v.shipped.pod.securityContext.runAsUser }}
   {{- /* A file gives a float, and --set an integer. */}}
-  {{- $userId := kindIs "invalid" $v.userId | ternary $defaults.userId $v.userId | toJson | trimAll `"` }}
-  {{- if not (regexMatch "^[1-9][0-9]{0,9}$" $userId) }}
+  {{- $given := toJson $v.userId | trimAll `"` }}
+  {{- if regexMatch "^[1-9][0-9]{0,9}$" $given }}
+    {{- $userId = $given }}
+  {{- else if ne $given "null" }}
     {{- include "mindmesh.warn" (list . "userId is ignored, because it is not a number above 0.") }}
-    {{- $userId = $defaults.userId }}
   {{- end }}
   {{- $_ := set $v "userId" (int $userId) }}
   {{- $pullSecrets := list }}

@@ -19,7 +19,8 @@ serviceAccountName: {{ and $startsSandboxes $v.developerAccount | default $w.ser
 automountServiceAccountToken: true
 {{- end }}
 {{ omit $v.shipped.pod "securityContext" | toYaml }}
-securityContext: {{- merge (dict "runAsUser" $v.userId "runAsGroup" $v.userId "fsGroup" $v.userId) $v.shipped.pod.securityContext | toYaml | nindent 2 }}
+{{- $ids := and $v.userId (dict "runAsUser" $v.userId "runAsGroup" $v.userId "fsGroup" $v.userId) | default dict }}
+securityContext: {{- merge $ids (omit $v.shipped.pod.securityContext "runAsUser" "runAsGroup" "fsGroup") | toYaml | nindent 2 }}
   {{- if $v.volumes.enabled }}
   fsGroupChangePolicy: OnRootMismatch
   {{- end }}

@@ -21,6 +21,7 @@ only once, so that all templates see the same random secret.
   {{- $_ = set $v "isComplete" (and $v.hasShared $v.namesSecrets) }}
   {{- include "mindmesh.resolveImage" . }}
   {{- include "mindmesh.resolveKept" . }}
+  {{- with $v.tailnet.image }}{{ $_ = set $v.shipped.tailscale "image" . }}{{ end }}
   {{- include "mindmesh.resolveSettings" . }}
   {{- include "mindmesh.resolveSandboxes" . }}
   {{- include "mindmesh.resolveSecrets" . }}

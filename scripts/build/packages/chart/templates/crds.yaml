@@ -52,7 +52,7 @@ spec:
       {{- include "mindmesh.placement" (list $ $labels) | nindent 6 }}
       serviceAccountName: mindmesh-crds
       restartPolicy: Never
-      securityContext: { runAsNonRoot: true, runAsUser: {{ $v.userId }}, seccompProfile: { type: RuntimeDefault } }
+      securityContext: { runAsNonRoot: true, {{ with $v.userId }}runAsUser: {{ . }}, {{ end }}seccompProfile: { type: RuntimeDefault } }
       {{- with include "mindmesh.pullSecrets" (list $ (list (include "mindmesh.secretOfKey" (list $ "registry-auth")))) }}
       imagePullSecrets: {{ . }}
       {{- else }}

@@ -21,7 +21,10 @@ spec:
   serviceName: mindmesh-peers
   podManagementPolicy: Parallel
   volumeClaimTemplates:
-    - metadata: { name: data, labels: { app.kubernetes.io/part-of: mindmesh } }
+    {{- /* Kubernetes adds apiVersion and kind, so Argo CD would report a difference without them. */}}
+    - apiVersion: v1
+      kind: PersistentVolumeClaim
+      metadata: { name: data, labels: { app.kubernetes.io/part-of: mindmesh } }
       spec:
         {{- with $v.volumes.storageClass }}
         storageClassName: {{ quote . }}
