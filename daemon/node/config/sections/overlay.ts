@@ -19,7 +19,9 @@ const schema = z
       ),
     headscale: webUrl
       .optional()
-      .describe('URL of a Headscale server that is queried for machines if this node cannot reach tailscaled.'),
+      .describe(
+        'URL of a Headscale server that is queried for machines if this node cannot reach tailscaled. Requires Headscale 0.28 or later.',
+      ),
     apiKey: SecretRefSchema.optional().describe('API key of the Headscale server: `headscale apikeys create`.'),
     tags: listOf(z.string().regex(TAG, 'is not a tag like tag:mindmesh-general'))
       .default(ROLES.map((role) => `tag:mindmesh-${role}`))
