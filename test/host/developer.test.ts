@@ -20,7 +20,7 @@ test('host / developer / an approved issue becomes a draft pull request after a 
       pulls.map(({ head, title, draft }) => ({ head, title, draft })),
       [{ head: 'feature/9-a-mean-of-numbers', title: 'Add the mean', draft: true }],
     );
-    assert.match(pulls[0]?.text ?? '', /^There is a mean\. octocat\n\nCloses #9\n/);
+    assert.match(pulls[0]?.text ?? '', /^There is a mean\. @\u200boctocat\n\nCloses #9\n/);
     assert.doesNotMatch(pulls[0]?.text ?? '', /@octocat|median/);
     assert.equal(git('diff', '--name-only', 'main', 'feature/9-a-mean-of-numbers'), 'mean.js\nmean.test.js');
     assert.match(git('show', 'feature/9-a-mean-of-numbers:mean.js'), /\/ all\.length/);
