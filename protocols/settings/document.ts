@@ -95,7 +95,7 @@ export function parseSettings(
 }
 
 /** People end a file with `---`, like front matter. In YAML that starts a second, empty document. */
-function stripClosingDashes(text: string): string {
+export function stripClosingDashes(text: string): string {
   const lines = text.split('\n');
   const last = lines.findLastIndex((line) => !/^\s*(?:#.*)?$/.test(line));
   return /^---\s*(?:\s#.*)?$/.test(lines[last] ?? '') ? lines.with(last, '').join('\n') : text;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parse, stringify } from 'yaml';
@@ -26,7 +26,7 @@ test('contract / init / a cluster posts what a server posts, and a second run ch
   await init(0, `${line} ${FILE}`, { ...TOKEN, env: { MINDMESH_CLUSTER: 'of-this-shell' } });
   const { settings, org } = values();
   const { shared } = settings;
-  const written = parse(read(), { version: '1.1' });
+  const written = parse(read());
   for (const key of ['effects', 'routes', 'routing']) assert.deepEqual(shared[key], written[key], key);
   assert.deepEqual([shared.definitions.from, shared.node.cluster, org.name], [['orchestrators'], 'acme', 'acme']);
   assert.deepEqual([shared.ingest.poll.repositories, shared.sandbox], [['acme/app'], undefined]);
@@ -52,8 +52,36 @@ test('contract / init / later options reach the values', async (t) => {
 
   const { settings, ingress } = values();
   assert.deepEqual(ingress, { hosts: { webhooks: 'hooks.example.org', orchestrator: 'off' } });
-  assert.deepEqual(settings.shared.effects, { reviews: true, pullRequests: true, comments: false, checks: false });
+  assert.deepEqual(settings.shared.effects, { reviews: 'on', pullRequests: 'on', comments: 'off', checks: 'off' });
   assert.deepEqual(settings.shared.sandbox, { jobs: { enabled: true } });
+});
+
+test('contract / init / an empty values file starts an install, and names stay strings', async (t) => {
+  const { init, values, write, read, line, dir } = await setUp(t);
+  mkdirSync(join(dir, 'acme'));
+  write('# mine', 'acme/values.yaml');
+  await init(0, `${line} ${FILE} --cluster 01 --region no`, TOKEN);
+  assert.deepEqual(values().settings.shared.node, { cluster: '01', region: 'no' });
+  assert.match(read('acme/values.yaml'), /^# mine\n/);
+  assert.ok(existsSync(join(dir, 'acme/keys/admin-token')));
+});
+
+test('contract / init / values keep their encoding and line ends, or the edit is refused', async (t) => {
+  const { init, read, line, dir } = await setUp(t);
+  await init(0, `${line} ${FILE} --cluster old`, TOKEN);
+  const file = join(dir, 'acme/values.yaml');
+  const text = `# Größe\n${read('acme/values.yaml')}`.replaceAll('\n', '\r\n');
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    writeFileSync(file, `\uFEFF${text}`, encoding);
+    await init(0, `${FILE} --provider none --cluster new`);
+    assert.equal(readFileSync(file, encoding), `\uFEFF${text.replace('cluster: old', 'cluster: new')}`);
+  }
+  writeFileSync(file, text, 'latin1');
+  assert.match(await init(1, `${FILE} --provider none --cluster new`), /Save the file as UTF-8/);
+  assert.deepEqual(readFileSync(file), Buffer.from(text, 'latin1'));
+
+  writeFileSync(file, text.replace('cluster: old', 'cluster: 1234567890123456789'));
+  assert.match(await init(1, `${FILE} --provider none`), /round the number in settings\.shared\.node\.cluster/);
 });
 
 test('contract / init / the script’s nodes get mindmesh.yaml only in a directory that init wrote', async (t) => {

@@ -88,8 +88,11 @@ async function planChannel({ files }: InitContext, { service, name }: Channel, a
   // As they are written: the settings have every default filled in.
   const written = getAtPath(parseConfig(text, files.file).value, ['notices', 'channels']) ?? [];
   const index = settings.notices.channels.findIndex((each) => each[service] === name);
-  if (index === -1)
-    return { 'notices.channels': [written, { [service]: name, ...(askers.length > 0 && { askers }) }].flat() };
+  if (index === -1) {
+    const added = { [service]: name, ...(askers.length > 0 && { askers }) };
+    const isList = Array.isArray(written) && written.length > 0;
+    return isList ? { [`notices.channels.${written.length}`]: added } : { 'notices.channels': [written, added].flat() };
+  }
   if (askers.every((id) => settings.notices.channels[index]?.askers.includes(id))) return {};
   return { [`notices.channels${Array.isArray(written) ? `.${index}` : ''}.askers`]: askers };
 }

@@ -1,6 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type Document, isAlias, isMap, isNode, isSeq, parseDocument } from 'yaml';
+import { isObject } from '#lib/json.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
+import { MeshError } from '#protocols/errors.ts';
+import { coerceToSchema } from '#protocols/settings/coerce.ts';
 import { getAtPath } from '#protocols/settings/tree.ts';
+import { SettingsSchema } from '../../../../node/config/config.ts';
+import { parseConfig } from '../../../../node/config/document.ts';
+import { type Place, spliceYaml } from './splice-yaml.ts';
 
 /** Values by dotted key, in which a number selects an item of a list. Undefined removes a key. */
 export type Changes = Readonly<Record<string, unknown>>;
@@ -20,72 +26,83 @@ export class ListEdit {
   }
 }
 
-/** Sets keys below a root in valid YAML, and keeps its other keys and comments. Returns the same text if no value differs. */
-export function editYaml(text: string, changes: Changes, root: readonly string[] = []): string {
+/** How the program that uses a file reads it. */
+export interface YamlReader {
+  /** Returns undefined if the text is not valid. */
+  readonly read: (text: string) => unknown;
+  /** Returns the values that the program makes of these. */
+  readonly normalize: (values: unknown) => unknown;
+  /** Whether a word that is a string in YAML 1.2 is one for the program, too. */
+  readonly isText: (word: string) => boolean;
+}
+
+const NODE_READER: YamlReader = {
+  read: (text) => parseConfig(text, '').value,
+  normalize: (values) => coerceToSchema(SettingsSchema, values),
+  isText: () => true,
+};
+
+interface Edit extends Omit<Place, 'isRemoved'> {
+  readonly value: unknown;
+}
+
+/**
+ * Sets keys below a root in valid YAML, and keeps every other value, comment and line.
+ * @throws MeshError `setup-failed` if the reader would get anything else than the old values with these changes
+ */
+export function editYaml(text: string, changes: Changes, root: readonly string[] = [], reader = NODE_READER): string {
   if (Object.keys(changes).length === 0) return text;
-  // With this schema every scalar is a string, so none is reformatted.
-  const document: Document = parseDocument(text, { schema: 'failsafe' });
-  const before: unknown = document.toJS();
-  const edits = Object.entries(changes)
-    .filter(([, value]) => !(value instanceof ListEdit))
-    .map(([key, value]) => ({ path: [...root, ...key.split('.')], value: toStrings(value) }))
-    .filter(({ path, value }) => !isDeepStrictEqual(getAtPath(before, path), value));
-  for (const { path, value } of edits) {
-    for (let depth = 0; depth < path.length; depth++) ensureParent(document, path.slice(0, depth), path[depth]);
-    if (value === undefined) document.deleteIn(path);
-    else setValue(document, path, value);
+  let [edited, values] = [text, reader.read(text)];
+  for (const [key, change] of Object.entries(changes)) {
+    const path = [...root, ...key.split('.')];
+    const old = getAtPath(values, path);
+    const edits =
+      change instanceof ListEdit
+        ? planList(old, change, path)
+        : listEdits(old, change && JSON.parse(JSON.stringify(change)), path);
+    for (const { value, ...place } of edits) {
+      values = withValue(values, place.path, value);
+      edited = spliceYaml(edited, { ...place, isRemoved: value === undefined }, values, reader.isText);
+    }
   }
-  for (const [key, value] of Object.entries(changes))
-    if (value instanceof ListEdit) editList(document, [...root, key], value);
-  return isDeepStrictEqual(document.toJS(), before) ? text : document.toString({ lineWidth: 0 });
+  const [wrong] = listEdits(reader.normalize(values), reader.read(edited), []);
+  if (wrong === undefined) return edited;
+  const keys = Object.keys(changes).map((key) => [...root, key].join('.'));
+  throw new MeshError('setup-failed', {
+    problem: `cannot change ${keys.join(', ')}: ${wrong.path.join('.') || 'the file'} would get an unintended value`,
+    fix: 'Replace the YAML alias (*name), merge (<<) or tag there with plain values, and run the command again.',
+  });
 }
 
-function editList(document: Document, path: readonly string[], { comment, added, removed }: ListEdit): void {
-  const parent = path.slice(0, -1);
-  ensureParent(document, parent);
-  if (!document.hasIn(path)) {
-    const name = Object.assign(document.createNode(path.at(-1)), { commentBefore: ` ${comment}` });
-    document.addIn(parent, document.createPair(name, []));
-  }
-  const list = document.getIn(path, true);
-  // The user's own notation, such as an alias or a single item, stays as it is.
-  if (!isSeq(list)) return;
-  const getName = (item: unknown) => (isMap(item) ? String(item.get('name')) : '');
-  list.items = list.items.filter((item) => !removed.includes(getName(item)));
-  for (const item of added.filter(({ value }) => !list.items.map(getName).includes(value.name))) {
-    list.flow = false;
-    list.add(
-      Object.assign(document.createNode(toStrings(item.value), { flow: true }), { comment: ` ${item.comment}` }),
-    );
-  }
-  if (list.items.length === 0) document.deleteIn(path);
+/** Returns the smallest edits that turn one value into another. */
+function listEdits(old: unknown, value: unknown, path: readonly string[]): Edit[] {
+  if (isDeepStrictEqual(old, value)) return [];
+  if (!(isObject(old) && isObject(value)) && !(Array.isArray(old) && Array.isArray(value))) return [{ path, value }];
+  // Removals come last, and from the end, so that no section becomes empty and no index moves.
+  const keys = new Set([...Object.keys(value), ...Object.keys(old).reverse()]);
+  return [...keys].flatMap((key) => listEdits(getAtPath(old, [key]), getAtPath(value, [key]), [...path, key]));
 }
 
-/** A section may be absent, blank, or an alias whose anchor must not change with it. */
-function ensureParent(document: Document, path: readonly string[], key = ''): void {
-  const node = document.getIn(path, true);
-  if (isSeq(node) && /^\d+$/.test(key)) return;
-  if (!isMap(node)) setValue(document, path, isAlias(node) ? node.toJS(document) : {});
+function planList(old: unknown, { comment, added, removed }: ListEdit, path: readonly string[]): Edit[] {
+  const items = old ?? [];
+  // The user's own notation of a single item stays as it is.
+  if (!Array.isArray(items)) return [];
+  const names = items.map((item) => String(getAtPath(item, ['name'])));
+  const appended = added
+    .filter(({ value }) => !names.includes(value.name))
+    .map((item, i) => ({ ...item, path: [...path, String(names.length + i)] }));
+  const dropped = names.flatMap((name, i) =>
+    removed.includes(name) ? { path: [...path, String(i)], value: undefined } : [],
+  );
+  if (dropped.length === names.length + appended.length) return listEdits(old, undefined, path);
+  return [...(old === undefined ? [{ path, value: [], heading: comment }] : []), ...appended, ...dropped.reverse()];
 }
 
-function setValue(document: Document, path: readonly string[], value: unknown): void {
-  const [old, node] = [document.getIn(path, true), document.createNode(value)];
-  const kept = getAtPath(document.toJS(), path);
-  // Appending keeps the comments between the items of a list.
-  if (
-    !isAlias(old) &&
-    Array.isArray(kept) &&
-    Array.isArray(value) &&
-    isDeepStrictEqual(kept, value.slice(0, kept.length))
-  ) {
-    for (const item of value.slice(kept.length)) document.addIn(path, document.createNode(item));
-    return;
-  }
-  if (isNode(old)) Object.assign(node, { comment: old.comment, commentBefore: old.commentBefore, anchor: old.anchor });
-  document.setIn(path, node);
-}
-
-function toStrings(value: unknown): unknown {
-  if (value === undefined) return undefined;
-  return JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'object' ? each : String(each)));
+/** Returns a copy, because the users of an anchor share one object. */
+function withValue(tree: unknown, [key, ...rest]: readonly string[], value: unknown): unknown {
+  if (key === undefined) return value;
+  const child = withValue(getAtPath(tree, [key]), rest, value);
+  if (Array.isArray(tree) && /^\d+$/.test(key))
+    return tree.toSpliced(Number(key), 1, ...(child === undefined ? [] : [child]));
+  return omitUndefined({ ...(isObject(tree) && tree), [key]: child });
 }

@@ -29,13 +29,21 @@ import {
 import type { Service, Terminal } from '../../terminal.ts';
 import { POD_VARIABLES } from './cluster/check-values.ts';
 import { SHARED, selectShared } from './cluster/helm-values.ts';
+import { HELM_READER, isBlank } from './cluster/helm-yaml.ts';
 import { rejectReplacedKey } from './cluster/key-fingerprints.ts';
 import { type ClusterTarget, formatNewSettings } from './cluster/target.ts';
-import { type Changes, editYaml } from './edit-yaml.ts';
+import { type Changes, editYaml, type YamlReader } from './edit-yaml.ts';
 
 const NEW_FILE = '# `mindmesh config docs` lists all keys. `mindmesh init` keeps what you add.\n';
 /** Sections that are affected by shell variables meant for other programs. */
 const SHARED_KEY = /^(github|model)\./;
+/** The encodings that `decodeText` reads. */
+const ENCODERS: readonly ((text: string) => Buffer)[] = [
+  (text) => Buffer.from(text),
+  (text) => Buffer.from(`\uFEFF${text}`),
+  (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
+  (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16(),
+];
 
 /** The configuration file of a node or a cluster, and the secrets beside it. */
 export class NodeFiles {
@@ -93,7 +101,7 @@ export class NodeFiles {
 
   /** Loads the settings as they would be with these changes. @throws MeshError `config-invalid` */
   async load(changes: Changes = {}): Promise<LoadedSettings> {
-    const edited = editYaml(await this.#readText(), changes, this.#root);
+    const edited = editYaml(await this.#readText(), changes, this.#root, this.#reader);
     const text = this.isHelm ? selectShared(edited) : edited;
     const hidden = this.listOverrides([...this.#chosenKeys, ...Object.keys(changes)]);
     const env = { ...this.#environment.env, ...Object.fromEntries(hidden.map(({ name }) => [name, undefined])) };
@@ -118,11 +126,12 @@ export class NodeFiles {
   /** Applies changes below any path of the file, without checking them. */
   async saveValues(changes: Changes, root: readonly string[] = []): Promise<void> {
     const before = await this.#readText();
-    const text = editYaml(before, changes, root);
+    const text = editYaml(before, changes, root, this.#reader);
     if (text === before) return;
     const old = await stat(this.file).catch(() => undefined);
     const path = old === undefined ? this.file : await realpath(this.file);
-    await writeFileAtomic(path, text, { mode: (old?.mode ?? 0o644) & 0o777, owner: isRoot() ? old : undefined });
+    const bytes = encodeLike(await REAL_FILE_SYSTEM.read(path), text, this.file);
+    await writeFileAtomic(path, bytes, { mode: (old?.mode ?? 0o644) & 0o777, owner: isRoot() ? old : undefined });
     this.#hasChanged = true;
   }
 
@@ -184,6 +193,10 @@ export class NodeFiles {
     return this.isHelm ? SHARED : [];
   }
 
+  get #reader(): YamlReader | undefined {
+    return this.isHelm ? HELM_READER : undefined;
+  }
+
   /** Returns the user who runs the node, if root is setting it up. */
   async #findNodeUser(): Promise<FileOwner | undefined> {
     if (!isRoot()) return undefined;
@@ -208,9 +221,20 @@ export class NodeFiles {
     const bytes = await REAL_FILE_SYSTEM.read(this.file).catch((cause: unknown) => {
       throw new MeshError('config-unreadable', { file: this.file, problem: errorMessage(cause) }, { cause });
     });
-    if (bytes !== undefined) return decodeText(bytes);
-    return this.cluster ? formatNewSettings(this.cluster) : NEW_FILE;
+    if (bytes === undefined) return this.cluster ? formatNewSettings(this.cluster) : NEW_FILE;
+    const text = decodeText(bytes);
+    if (this.cluster?.installer !== 'helm' || !isBlank(text)) return text;
+    return `${text.replace(/[^\r\n]$/, '$&\n')}${formatNewSettings(this.cluster)}`;
   }
+}
+
+/** Encodes a text as the old content of its file. @throws MeshError `file-unusable` if that content would be damaged */
+function encodeLike(old: Uint8Array | undefined, text: string, file: string): Buffer {
+  if (old === undefined) return Buffer.from(text);
+  const encode = ENCODERS.find((each) => each(decodeText(old)).equals(old));
+  if (encode) return encode(text);
+  const problem = 'it has characters that are neither UTF-8 nor UTF-16';
+  throw new MeshError('file-unusable', { file, problem }, { fix: 'Save the file as UTF-8.' });
 }
 
 function isRoot(): boolean {

@@ -78,3 +78,15 @@
     {{- end }}
   {{- end }}
 {{- end }}
+
+{{- /* (list PATH VALUE): Helm reads each number of a file as a float, which is exact only below 2^53. */}}
+{{- define "mindmesh.rejectRounded" }}
+  {{- $path := first . }}
+  {{- $value := index . 1 }}
+  {{- if or (kindIs "map" $value) (kindIs "slice" $value) }}
+    {{- range $key, $each := $value }}{{ include "mindmesh.rejectRounded" (list (printf "%s.%v" $path $key) $each) }}{{ end }}
+  {{- else if and (kindIs "float64" $value) (ge $value 9007199254740992.0) }}
+    {{- fail (printf "Helm has rounded the number in %s: put the number in quotes" $path) }}
+  {{- end }}
+{{- end }}
+{{- include "mindmesh.rejectRounded" (list "settings" $v.settings) }}

@@ -1,17 +1,16 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isNode, parseDocument } from 'yaml';
+import { isAlias, isNode, isScalar, visit } from 'yaml';
 import { isObject } from '#lib/json.ts';
 import { invalidDefinitionsError } from '#protocols/definitions/file-problems.ts';
 import { parseDefinitions } from '#protocols/definitions/parse-definitions.ts';
-import { MeshError } from '#protocols/errors.ts';
-import { decodeText } from '#protocols/settings/text.ts';
-import { getAtPath } from '#protocols/settings/tree.ts';
+import { errorMessage, MeshError } from '#protocols/errors.ts';
+import { decodeText, normalizeNewlines } from '#protocols/settings/text.ts';
+import { getAtPath, listLeaves } from '#protocols/settings/tree.ts';
 import { REAL_FILE_SYSTEM } from '../../../../../node/config/files.ts';
+import { isBlank, parseAsHelm, parseValues, toValues } from './helm-yaml.ts';
 
 /** The path of the configuration of all nodes. */
 export const SHARED = ['settings', 'shared'] as const;
-/** Helm reads YAML 1.1, in which `on` is not a text. */
-const FOR_HELM = { schema: 'yaml-1.1', lineWidth: 0 } as const;
 
 export interface HelmValues {
   readonly text: string;
@@ -40,16 +39,26 @@ settings:
 ${settings.replaceAll(/^(?=.)/gm, '    ')}`;
 }
 
-/** Returns undefined if there is no such file. @throws MeshError `file-unusable`, `definitions-invalid` */
+/** Returns undefined if there is no such file, or if it is empty. @throws MeshError `file-unusable`, `definitions-invalid` */
 export async function readValues(file: string): Promise<HelmValues | undefined> {
   const bytes = await REAL_FILE_SYSTEM.read(file);
   if (bytes === undefined) return undefined;
   const text = decodeText(bytes);
-  const document = parseDocument(text, FOR_HELM);
-  const [error] = document.errors;
-  if (error) throw new MeshError('file-unusable', { file, problem: error.message }, { fix: 'Correct the YAML.' });
-  const values = document.toJS();
-  const generals = Object.entries(values?.generals ?? {});
+  if (isBlank(text)) return undefined;
+  let values: unknown;
+  try {
+    values = parseValues(text);
+  } catch (cause) {
+    throw new MeshError('file-unusable', { file, problem: errorMessage(cause) }, { cause, fix: 'Correct the YAML.' });
+  }
+  const rounded = listLeaves(getAtPath(values, ['settings']), ['settings']).find(
+    ({ value }) => typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER,
+  );
+  if (rounded) {
+    const problem = `Helm would round the number in ${rounded.path.join('.')}`;
+    throw new MeshError('file-unusable', { file, problem }, { fix: 'Put the number in quotes.' });
+  }
+  const generals = Object.entries(getAtPath(values, ['generals']) ?? {});
   const { problems } = parseDefinitions(
     generals.flatMap(([name, text]) => (typeof text === 'string' ? { name, text } : [])),
   );
@@ -57,11 +66,26 @@ export async function readValues(file: string): Promise<HelmValues | undefined> 
   return { text, at: (...path) => getAtPath(values, path) };
 }
 
-/** Returns the shared settings as a configuration file. The text before them is blanked, so that problems name the right line. */
-export function selectShared(text: string): string {
-  const node = parseDocument(text).getIn(SHARED, true);
-  const [start = 0, end = 0] = (isNode(node) && node.range) || [];
-  return text.slice(0, start).replaceAll(/./g, ' ') + text.slice(start, end);
+/**
+ * Returns the shared settings as a configuration file, with the values that Helm reads. The text before them is blanked,
+ * so that problems name the right line.
+ */
+export function selectShared(content: string): string {
+  const text = normalizeNewlines(content);
+  const document = parseAsHelm(text);
+  const shared = document.getIn(SHARED, true);
+  if (!isNode(shared) || !shared.range) return JSON.stringify(getAtPath(toValues(document), SHARED) ?? {});
+  let [at, end] = shared.range;
+  let result = text.slice(0, at).replaceAll(/./g, ' ');
+  visit(shared, {
+    Node: (_, node) => {
+      const isTyped = isScalar(node) && ['number', 'boolean'].includes(typeof node.value);
+      if (!node.range || !(isTyped || isAlias(node))) return;
+      result += text.slice(at, node.range[0]) + JSON.stringify(toValues(document, node));
+      at = node.range[1];
+    },
+  });
+  return result + text.slice(at, end);
 }
 
 /** Returns a line for each value that differs. A list or a new section counts as one value. */

@@ -25,3 +25,30 @@ test('cli / init / YAML in which no value changes keeps its layout', () => {
   const text = 'a:\n     b:   1\n';
   assert.equal(editYaml(text, { 'a.b': 1, 'c.d': undefined }), text);
 });
+
+const LAYOUTS = [
+  ['CRLF', 'a:\r\n  b:   1\r\nc: 2\r\n', { 'a.d': 3 }, 'a:\r\n  b:   1\r\n  d: 3\r\nc: 2\r\n'],
+  ['four spaces', 'a:\n    b: 1\n\n# c\n', { 'a.d.e': '01' }, 'a:\n    b: 1\n    d:\n        e: "01"\n\n# c\n'],
+  ['a list without indent', 'a:\n- x\nb: 1', { a: ['x', 'y'], c: ['z'] }, 'a:\n- x\n- y\nb: 1\nc:\n- z'],
+  ['braces', 'a: {b: 1, c: 2} # one\n', { 'a.b': undefined, 'a.d': '#x' }, 'a: {c: 2, d: "#x"} # one\n'],
+  ['an empty section', 'a: {} # one\nb: 1\n', { 'a.c': 1 }, 'a: # one\n  c: 1\nb: 1\n'],
+  ['closing dashes', 'a: 1\n---\n', { b: 2 }, 'a: 1\nb: 2\n---\n'],
+  [
+    'an id without quotes',
+    'notices:\n  channels:\n    - discord: 1234567890123456789\n',
+    { 'notices.channels': [{ discord: '1234567890123456789' }, { slack: '#ops' }] },
+    'notices:\n  channels:\n    - discord: 1234567890123456789\n    - slack: "#ops"\n',
+  ],
+] as const;
+
+for (const [name, text, changes, expected] of LAYOUTS)
+  test(`cli / init / editing YAML keeps every other byte: ${name}`, () => {
+    assert.equal(editYaml(text, changes), expected);
+  });
+
+test('cli / init / an edit that would also change the users of an anchor is refused, and names one', () => {
+  assert.throws(
+    () => editYaml('ops: &oncall [ann]\nprod: *oncall\n', { ops: ['ann', 'bob'] }),
+    /cannot change ops: prod\.1 would get an unintended value/,
+  );
+});
