@@ -52,7 +52,7 @@ export const PLATFORM_VALUES = {
   imagePullSecrets: z
     .array(z.union([z.object({ name: text }), text]))
     .describe('Existing pull Secrets of the Pods and of all Jobs, like `{ name: NAME }`, in each namespace.'),
-  userId: z.int().positive().meta({
+  userId: z.int().positive().nullable().meta({
     description: 'User and group id of the nodes’ Pods.',
     fallback: '`1000`, but OpenShift assigns its own',
   }),

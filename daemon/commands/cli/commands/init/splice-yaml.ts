@@ -150,7 +150,7 @@ class Splicer {
 }
 
 function indentOf({ srcToken }: Collection): number {
-  return srcToken?.indent ?? 0;
+  return srcToken !== undefined && 'indent' in srcToken ? srcToken.indent : 0;
 }
 
 function startOf(node: unknown): number {
