@@ -61,7 +61,7 @@ test('host / briefs / a waived brief becomes a draft without rule files, comment
     assert.match(pulls[0]?.text ?? '', /for the text of the issue\.\n\nNo person approved this proposal/);
     assert.match(
       pulls[0]?.text ?? '',
-      /Part of #\d+\s+Not included: agents may not change `style.md`, `.mindmesh.yaml`/,
+      /Part of #\d+\s+Not included: agents may not change `style.md` \(reviewers may read it as rules.*\), `.mindmesh.yaml`/,
     );
     assert.doesNotMatch(pulls[0]?.text ?? '', /Closes #/);
     const records = await recordsOn(node.disk);

@@ -70,7 +70,12 @@ for (const [way, turns] of Object.entries(WAYS)) {
         assert.deepEqual(readBytes(world, path), Buffer.from(text.replace('old', 'new')), path);
       for (const [path, bytes] of Object.entries(UNWRITABLE))
         assert.deepEqual(readBytes(world, path), Buffer.from(bytes), path);
-      assert.deepEqual(listNamed(world), Object.keys(UNWRITABLE).sort());
+      assert.deepEqual(listNamed(world), [
+        'latin-1.txt (it is not UTF-8 text)',
+        'lfs.csv (it is stored in Git LFS)',
+        'recoded.ps1 (it has a working-tree-encoding in .gitattributes)',
+        'utf-16.txt (it is not UTF-8 text)',
+      ]);
     }, FILES);
   });
 }
@@ -89,7 +94,11 @@ test('host / developer / bytes / a file that cannot be written can be removed, b
     );
     await developWith(model, world);
     assert.equal(world.git('diff', '--name-status', 'main', BRANCH), 'D\tutf-16.txt');
-    assert.deepEqual(listNamed(world), ['latin-1.txt', 'new.csv', 'recoded.ps1']);
+    assert.deepEqual(listNamed(world), [
+      'latin-1.txt (it is not UTF-8 text)',
+      'new.csv (it is stored in Git LFS)',
+      'recoded.ps1 (it has a working-tree-encoding in .gitattributes)',
+    ]);
   }, FILES);
 });
 

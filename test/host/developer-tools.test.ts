@@ -129,7 +129,7 @@ test('host / developer / tools / bad edits are refused with their reason, and se
         /^Refused: No file matches/,
       ]);
       assert.equal(world.git('diff', '--name-status', 'main', BRANCH), 'D\told/key.txt');
-      assert.match(world.pulls[0]?.text ?? '', /may not change `.github.workflows.x.yml`\. /);
+      assert.match(world.pulls[0]?.text ?? '', /may not change `.github.workflows.x.yml` \(it runs with [^)]+\)\. /);
     },
     { 'old/key.txt': `${TOKEN}\n` },
   );

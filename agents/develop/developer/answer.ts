@@ -56,7 +56,7 @@ export async function publishAnswer(
   }
   const sha = changeSet.files.size === 0 ? undefined : await pushUpdate(changeSet, state, work, parts);
   await recordChanges(state, work, parts);
-  const refused = formatRefusedFiles(state.refused, parts.redact);
+  const refused = formatRefusedFiles(state, parts.redact);
   if (sha === undefined) {
     const lead = notes === '' && refused === '' ? 'No changes are needed.' : 'No changes were made.';
     const wait = await reply(lead, { notes, details: refused });

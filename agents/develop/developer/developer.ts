@@ -170,7 +170,11 @@ async function plan(before: DeveloperState, work: AssignedTask, parts: Developer
   const remove = planned.files.flatMap(({ path, action }) => (action === 'remove' ? path : []));
   const written = [...planned.files, ...planned.tests].flatMap(({ path }) => (remove.includes(path) ? [] : path));
   const refused = await selectRefused(written, remove, step.parts);
-  return { to: 'write', state: { ...withRefused(state, refused), plan: planned }, actions: [...actions, action] };
+  return {
+    to: 'write',
+    state: { ...(await withRefused(state, refused, step.parts)), plan: planned },
+    actions: [...actions, action],
+  };
 }
 
 async function writeChanges(
@@ -197,7 +201,7 @@ async function writeChanges(
   const refused = await selectRefused([...files, ...tests], remove, step.parts);
   return {
     to: 'try',
-    state: { ...withRefused(state, refused), changes: [...earlier, change], unseen, dialogue },
+    state: { ...(await withRefused(state, refused, step.parts)), changes: [...earlier, change], unseen, dialogue },
     actions: [...actions, action],
   };
 }
@@ -213,7 +217,8 @@ async function callTools(
   const step = await openStep(state, work, parts);
   const acted = await callWorkTools(state.dialogue, state, step, step.parts);
   if (isWait(acted)) return acted;
-  return { to, state: { ...withRefused(state, acted.refused), dialogue: acted.conversation }, actions: acted.actions };
+  const noted = await withRefused(state, acted.refused, step.parts);
+  return { to, state: { ...noted, dialogue: acted.conversation }, actions: acted.actions };
 }
 
 async function selectRefused(
@@ -226,8 +231,19 @@ async function selectRefused(
   return [...refused, ...removed.filter((path) => isProtectedFile(path, parts.ruleFiles))];
 }
 
-function withRefused(state: DeveloperState, refused: readonly string[]): DeveloperState {
-  return refused.length === 0 ? state : { ...state, refused: [...new Set([...(state.refused ?? []), ...refused])] };
+async function withRefused(
+  state: DeveloperState,
+  paths: readonly string[],
+  { workspace, ruleFiles }: WorkbenchParts,
+): Promise<DeveloperState> {
+  const added = [...new Set(paths)].filter((path) => !state.refused?.includes(path));
+  if (added.length === 0) return state;
+  const writeObstacles = [...(state.writeObstacles ?? [])];
+  for (const path of added) {
+    const obstacle = isProtectedFile(path, ruleFiles) ? undefined : await workspace.findWriteObstacle(path);
+    if (obstacle !== undefined) writeObstacles.push({ path, obstacle });
+  }
+  return { ...state, refused: [...(state.refused ?? []), ...added], writeObstacles };
 }
 
 /** The reason is checkpointed before it is posted, because after a crash the model might answer differently. */
@@ -364,7 +380,7 @@ async function publishChanges(
   const { review } = state;
   try {
     const number = review?.number ?? (await publishPullRequest(changeSet, state, context, parts));
-    const omitted = formatRefusedFiles(state.refused, parts.redact);
+    const omitted = formatRefusedFiles(state, parts.redact);
     const [title] = describeChanges(state.changes).commitMessage.split('\n', 1);
     const summary =
       review === undefined

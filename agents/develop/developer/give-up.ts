@@ -89,7 +89,7 @@ export async function giveUp(
   parts: PublishParts,
 ): Promise<StepResult<DeveloperState | null>> {
   const { why: reason, cause = 'failures', words = '' } = obstacle;
-  const refused = formatRefusedFiles(state.refused, parts.redact);
+  const refused = formatRefusedFiles(state, parts.redact);
   const why = `${reason} ${refused}`.trim();
   const ended = { ...state, gaveUp: why, gaveUpCause: cause };
   const said = [refused, cleanText(words, parts.redact)].map((block) => block && `\n\n${block}`).join('');

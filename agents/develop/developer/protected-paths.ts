@@ -2,6 +2,7 @@ import { isKeyFile } from '#roles/text/secrets/key-files.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../context/markdown/outgoing.ts';
 import { isRulePath } from '../../repository/briefing/rule-paths.ts';
+import type { DeveloperState } from './state.ts';
 
 const INVALID_PATH = /(^|\/)(\.{0,2}|\.git)(\/|$)|\\/i;
 const SHOWN_PATHS = 20;
@@ -49,10 +50,17 @@ export function isProtectedFile(path: string, ruleFiles?: readonly string[]): bo
   return !INVALID_PATH.test(path) && findProtectionReason(path, ruleFiles) !== undefined;
 }
 
-/** Names the protected files that the model planned or tried to change, because its own text may omit them. */
-export function formatRefusedFiles(paths: readonly string[] | undefined, redact: Redact): string {
+/** Names the protected files that the model planned or tried to change, and says why, because its own text may omit them. */
+export function formatRefusedFiles(
+  { refused: paths, writeObstacles, ruleFiles }: DeveloperState,
+  redact: Redact,
+): string {
   if (!paths?.length) return '';
-  const shown = paths.slice(0, SHOWN_PATHS).map((path) => renderCode(path, redact));
+  const shown = paths.slice(0, SHOWN_PATHS).map((path) => {
+    const obstacle = writeObstacles?.find((each) => each.path === path)?.obstacle;
+    const reason = findProtectionReason(path, ruleFiles) ?? (obstacle && `it ${obstacle}`);
+    return `${renderCode(path, redact)}${reason ? ` (${reason})` : ''}`;
+  });
   const more = paths.length > shown.length ? ` and ${paths.length - shown.length} more` : '';
   return `Not included: agents may not change ${shown.join(', ')}${more}. If that change is needed, a person must make it.`;
 }

@@ -137,7 +137,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
     // The issue stays open until a person has done the rest.
     `${refused?.length || hasManualWork ? 'Part of' : 'Closes'} #${issue.number}`,
     hasManualWork ? 'That issue also lists changes that a person must make, so merging leaves it open.' : '',
-    formatRefusedFiles(refused, redact),
+    formatRefusedFiles(state, redact),
     formatAddedPackages(added, redact),
     formatTestResults(tests ?? [], lacking ?? [], redact),
     DRAFT_NOTE,

@@ -55,6 +55,8 @@ export const StateSchema = z.object({
   ruleFiles: z.array(z.string()).optional(),
   /** Files that the model planned or tried to change, and that only a person may. */
   refused: z.array(z.string()).optional(),
+  /** Why writing would damage some of these files, in words that follow the path. */
+  writeObstacles: z.array(z.object({ path: z.string(), obstacle: z.string() })).optional(),
   /** Name of the node whose waiver covers the work, while no person has approved it. */
   waivedBy: z.string().optional(),
   plan: PlanSchema.optional(),
