@@ -36,7 +36,7 @@ export async function readLimitation({ toolContext: { repository, signal }, part
 }
 
 /** Sanitizes the proposal of an answer. If no model answered, says why. */
-export function checkAnswer(analysis: Analysis, { manifest, parts }: StepContext): Analysis {
+export function checkAnswer(analysis: Analysis, { task, manifest, parts }: StepContext): Analysis {
   const { proposed, incomplete, answer, degraded } = analysis;
   if (!getAnswerer(analysis).judges) {
     if (incomplete === undefined) return { ...analysis, passed: analysis.passed ?? degraded };
@@ -46,7 +46,7 @@ export function checkAnswer(analysis: Analysis, { manifest, parts }: StepContext
     return { ...analysis, answer: { ...answer, summary }, incomplete: { ...incomplete, cause, problem } };
   }
   if (proposed === undefined) return analysis;
-  const safe = sanitizeProposal(proposed, parts.redact);
+  const safe = sanitizeProposal(proposed, task.event.repository, parts.redact);
   const text = formatContent(safe);
   // Without a developer, there are no parts to tell apart.
   if (text !== '' && text.length <= PROPOSAL_LIMITS.text)

@@ -34,13 +34,18 @@ interface Footer {
 }
 
 /** Makes a model's proposal safe to publish (T7). Invisible characters go first, because they can split a secret. */
-export function sanitizeProposal({ title, text, manual }: ProposalText, redact: Redact): ProposalText {
+export function sanitizeProposal(
+  { title, text, manual }: ProposalText,
+  repository: string,
+  redact: Redact,
+): ProposalText {
   const render = (markdown: string) => linkReferences(renderBlocks(cleanPlain(markdown).value, redact)).toWellFormed();
   // A model that repeats its open proposal may copy the heading, into either field.
   const parts = splitManualWork(text);
   const byHand = (manual || parts.manual || '').replace(MANUAL_HEADING, '').replace(MANUAL_NOTE, '');
   return {
-    title: defusePlain(truncate(cleanLine(title, redact), PROPOSAL_LIMITS.title)).toWellFormed() || 'Proposal',
+    title:
+      defusePlain(truncate(cleanLine(title, redact), PROPOSAL_LIMITS.title), repository).toWellFormed() || 'Proposal',
     text: render(parts.text),
     manual: render(byHand) || undefined,
   };

@@ -73,6 +73,16 @@ export function defuse(text: string, place: Place): string {
   return result;
 }
 
+/**
+ * Undoes the defusing of a name such as `@types/node`. It mentions no user, and a team only if its scope is the owner of
+ * the repository. The result must not be truncated, because `@types` is a mention.
+ */
+export function restorePackageNames(defused: string, owner: string): string {
+  return defused.replaceAll(/@\u200b(?=([a-z\d-]+)\/[a-z\d])/gi, (match, scope: string) =>
+    scope.toLowerCase() === owner.toLowerCase() ? match : '@',
+  );
+}
+
 function markUrls(text: string): Uint8Array {
   const marks = new Uint8Array(text.length);
   for (const { index, groups } of text.matchAll(BRACKETS_OR_URL))

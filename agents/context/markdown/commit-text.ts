@@ -1,9 +1,10 @@
 /** Sanitizes a model's text for commit messages, titles and descriptions (T7). Every visible character stays. */
 
+import { parseRepositoryName } from '#protocols/repositories/repository-name.ts';
 import { findCodeBlocks, findCodeSpans, splitLines } from '#roles/text/markdown/code.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { defuse, ZERO_WIDTH_SPACE } from './active-syntax.ts';
+import { defuse, restorePackageNames, ZERO_WIDTH_SPACE } from './active-syntax.ts';
 import { renderBlocks } from './outgoing.ts';
 
 /** Removes hidden characters and masks secrets, in this order, because such a character can split a secret. */
@@ -16,14 +17,15 @@ export function cleanLine(text: string, redact: Redact): string {
   return cleanText(text, redact).replaceAll(/\s+/g, ' ');
 }
 
-/** Defuses a clean commit message or title. Truncate it first: half a code span is prose. */
-export function defusePlain(text: string): string {
+/** Defuses a clean commit message or title for a repository. Truncate it first: half a code span is prose. */
+export function defusePlain(text: string, repository: string): string {
   const lines = splitLines(text);
   const blocks = findCodeBlocks(lines);
   const isCode = (line: number) => blocks.some(({ from, to }) => from <= line && line < to);
   const defused = lines.map((line, at) => (isCode(at) ? line : defuseLine(line))).join('\n');
+  const restored = restorePackageNames(defused, parseRepositoryName(repository).owner);
   // `withTrailer` would delete an HTML comment, and join the text around it.
-  return defuse(defused, 'commit').replaceAll('<!--', `<${ZERO_WIDTH_SPACE}!--`);
+  return defuse(restored, 'commit').replaceAll('<!--', `<${ZERO_WIDTH_SPACE}!--`);
 }
 
 function defuseLine(line: string): string {

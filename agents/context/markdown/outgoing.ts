@@ -201,7 +201,7 @@ function sanitizeInline(text: string, escapeSpan: (span: string) => string = (sa
     result += chooseSeparator(text.slice(at, from));
     result += escapeSpan(sanitizeCode(text.slice(from, to).replaceAll(/\n[ \t]*/g, ' ')));
     // Gitea skips code, and would read a URL right after it as the target of a closing keyword before it.
-    if (text.startsWith('http', to)) result += ' ';
+    if (text.startsWith('http', to) || text.startsWith('<http', to)) result += ' ';
     at = to;
   }
   return result + sanitizeProse(text.slice(at));
@@ -217,9 +217,13 @@ function chooseSeparator(prose: string): string {
 /** Backslash escapes do not work, because a URL before them swallows them. Entities do. */
 const ENTITIES: Readonly<Record<string, string>> = { '`': '&grave;', '<': '&lt;', '[': '&lbrack;' };
 
+/** A URL in angle brackets that is the same link without them. */
+const AUTOLINK = /(?<=^|[\s(])<(https?:\/\/[\w.~:/?#@!&+,;=%$-]*[a-zA-Z\d/])>(?=[.,;:!?)]{0,3}(?:\s|$))/g;
+
 /** Sanitizes prose that has no code, so that it also opens nothing that the text after it could complete. */
 function sanitizeProse(prose: string): string {
   const escaped = escapeControls(prose)
+    .replaceAll(AUTOLINK, '$1')
     .replaceAll(/\\([\\`<[]|$)/g, (pair, sign: string) => (sign === '' ? '\\\\' : (ENTITIES[sign] ?? pair)))
     .replaceAll(/`|<(?=[a-z/!?]|[^\s<>]*(?:@|$))|\[(?![^[\]\\]*\])/gi, (sign) => ENTITIES[sign] ?? sign)
     // Entities that could spell active syntax, images, links and fences.

@@ -70,7 +70,8 @@ export async function publishAnswer(
   ]);
   const { merge } = state.review;
   const merged = merge === undefined ? '' : `, which merges ${renderCode(merge.branch, parts.redact)}`;
-  const [subject = ''] = formatCommitMessage(commitMessage, state.issue.number, parts.redact).split('\n');
+  const origin = { repository: work.event.repository, issue: state.issue.number };
+  const [subject = ''] = formatCommitMessage(commitMessage, origin, parts.redact).split('\n');
   const wait = await reply(`In ${renderCode(sha.slice(0, 7), parts.redact)}${merged}:`, { notes, subject, details });
   if (wait !== undefined) return wait;
   // A person's pull request has no generation.

@@ -71,7 +71,11 @@ export function findNewDescription(changes: readonly Change[]): string | undefin
 }
 
 /** Formats the model's message as a defused commit message. A subject that is too long is repeated in the body. */
-export function formatCommitMessage(text: string, issue: number, redact: Redact): string {
+export function formatCommitMessage(
+  text: string,
+  { repository, issue }: { readonly repository: string; readonly issue: number },
+  redact: Redact,
+): string {
   const lines = cleanText(text, redact).split('\n');
   const first = lines[0]?.trim() ?? '';
   const subject = truncate(first, MAX_SUBJECT_CHARS) || `Work on issue ${issue}`;
@@ -79,5 +83,5 @@ export function formatCommitMessage(text: string, issue: number, redact: Redact)
     .slice(first.length > MAX_SUBJECT_CHARS ? 0 : 1)
     .join('\n')
     .replace(/^\s*\n/, '');
-  return `${defusePlain(`${subject}\n\n${body}`.trimEnd())}\n\nRefs #${issue}`;
+  return `${defusePlain(`${subject}\n\n${body}`.trimEnd(), repository)}\n\nRefs #${issue}`;
 }

@@ -88,7 +88,7 @@ export async function buildCommit(
   const message = applyCommitConventions(commitMessage, plan?.kind === 'feature' ? 'feat' : 'fix', form);
   return {
     parent: baseSha,
-    message: formatCommitMessage(message, issue.number, redact),
+    message: formatCommitMessage(message, { repository: event.repository, issue: issue.number }, redact),
     ...(form.signOff && { signOff: true }),
     author: { name: `${general.name} of ${self.org}`, email: `${general.name}@mindmesh.invalid` },
     at: event.time,

@@ -82,7 +82,9 @@ export async function analyseIssue(
   }
   if (turn.next !== 'answer') return { next: turn.next, transcript: turn.transcript, actions };
   const announced = known?.textHash === reading.textHash ? known.plan : undefined;
-  const proposal = maySplit ? toProposal(turn.answer.parts ?? [], announced, parts) : {};
+  const proposal = maySplit
+    ? toProposal(turn.answer.parts ?? [], announced, { ...parts, repository: context.event.repository })
+    : {};
   // Masks before truncating, because a partial secret is not recognised.
   const answer = redactJson(turn.answer, step.toolContext.redact) as IssueReply;
   const by = { engine: 'model', model: turn.model } as const;

@@ -40,7 +40,7 @@ export async function openPullRequest(
   const subject = cleanLine(title, parts.redact) || `Work on ${branch}`;
   const grant = await findGrant(event, parts);
   const pull: PullRequestBody = {
-    title: defusePlain(applyCommitConventions(subject, chooseCommitType(task, event), form)),
+    title: defusePlain(applyCommitConventions(subject, chooseCommitType(task, event), form), event.repository),
     ...(grant && { reviewers: listReviewers(event.subject, grant.textHash, parts.tables) }),
     text: text.filter((part) => part !== '').join('\n\n'),
     draft: true,

@@ -46,9 +46,11 @@ export interface Proposal {
 export function toProposal(
   proposed: readonly ProposedPart[],
   announced: IssuePlan | undefined,
-  { runtime, redact }: Pick<AgentParts, 'runtime' | 'redact'>,
+  { repository, runtime, redact }: Pick<AgentParts, 'runtime' | 'redact'> & { readonly repository: string },
 ): Proposal {
-  const parts = proposed.map((part) => sanitizePart(part, redact)).filter(({ title, text }) => title + text !== '');
+  const parts = proposed
+    .map((part) => sanitizePart(part, repository, redact))
+    .filter(({ title, text }) => title + text !== '');
   if (parts.length < 2) return {};
   const json = JSON.stringify(parts);
   if (parts.length > MAX_PARTS || Buffer.byteLength(json) > MAX_PLAN_BYTES) return { isOversized: true };
@@ -58,12 +60,12 @@ export function toProposal(
   return { plan: isSame ? announced : { proposedAt, parts } };
 }
 
-function sanitizePart({ title, description }: ProposedPart, redact: Redact): PlanPart {
+function sanitizePart({ title, description }: ProposedPart, repository: string, redact: Redact): PlanPart {
   const line = cleanLine(title.trim() || description, redact);
   const shortened = [...line].slice(0, MAX_TITLE_CHARS).join('').trim();
   // Its tags are escaped, so they hide nothing.
   const text = redact(renderBlocks(cleanSource(description).value, redact)).trim();
-  return { title: defusePlain(shortened), text: text || renderInline(shortened, redact).trim() };
+  return { title: defusePlain(shortened, repository), text: text || renderInline(shortened, redact).trim() };
 }
 
 export function formatProposal({ plan, isOversized }: Proposal, redact: Redact): string {

@@ -13,7 +13,7 @@ test('proposal text / work for a person stays apart if a model repeats it in eit
     { title, text, manual: formatContent({ ...PROPOSAL, text: '' }) },
     { ...PROPOSAL, text: formatContent(PROPOSAL) },
   ])
-    assert.deepEqual(sanitizeProposal(repeated, maskSecrets), PROPOSAL);
+    assert.deepEqual(sanitizeProposal(repeated, 'acme/app', maskSecrets), PROPOSAL);
 });
 
 test('proposal text / the developer gets all but the work for a person, also after an edit in a browser', () => {

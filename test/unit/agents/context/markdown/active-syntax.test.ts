@@ -8,10 +8,13 @@ import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { SEED } from '../../../../support/seeded-data.ts';
 
 const MARKDOWN = new MarkdownIt({ html: true });
+const REPOSITORY = 'git.test/Acme/app';
+const PACKAGE = '@babel/core@7';
 const ISSUE = 'https://git.test/acme/app/issues/7';
 const URLS = [ISSUE, 'https://npm.test/package/@types/node', 'https://a.test/__init__.py#7', 'http://a.test/#!7?a=@b'];
 const SPANS = ['`npm i -D @types/node`', '`a[0] #7 !7`', '`__init__(**kwargs)`', '`/lgtm`'];
 const WORDS = [
+  ...[` ${PACKAGE}`, '@ACME/team', '@ada/'],
   ...['@ada', '@acme/team', '#7', '!7', 'GH-7', 'acme/app#7', 'fixes', 'Closes:', 'RESOLVED', 'reopens', '/lgtm'],
   ...['/hold cancel', 'Co-authored-by:', 'Signed-off-by: A', 'skip-checks: true', '[skip ci]', '[actions skip]'],
   ...['Opt-in:', 'react@19', '__init__.py', 'می\u200cشود', '👩‍💻', '<!-- a -->', '<b>', '(', ')', ':', '@', '/', 'a'],
@@ -28,6 +31,7 @@ function createText(random: () => number): string {
 
 // These follow the readers: Gitea's and GitHub's references, Prow's commands, git's trailers and the forges' CI.
 const MENTION = /(?:^|\W)@[a-z]/i;
+const USER_OR_OWN_TEAM = /(?:^|\W)@(?:acme\/|[a-z][a-z\d-]*(?![a-z\d-]|\/[a-z\d]))/i;
 const COMMAND = /^\s*\/(?:lgtm|hold cancel)\s*$/m;
 const CLOSING = /\b(?:fixes|closes|resolved|reopens):?\s+(?:(?:acme\/app)?[#!]\d|GH-\d|https:\S+\/issues\/\d)/i;
 const DIRECTIVE = /^(?:Co-authored-by|Signed-off-by|skip-checks):|\[(?:skip ci|actions skip)\]/m;
@@ -48,12 +52,13 @@ test('defusing / any text keeps its visible characters, code and URLs, and nothi
   for (let i = 0; i < 1_000; i++) {
     const text = createText(random);
     const where = `SEED=${SEED}: ${JSON.stringify(text)}`;
-    const commit = stripHtmlComments(defusePlain(text));
+    const commit = stripHtmlComments(defusePlain(text, REPOSITORY));
     const [comment, description] = [renderBlocks(text, String), renderDescription(text, String)];
     assert.equal(toVisible(commit), text, where);
+    assert.equal(commit.split(PACKAGE).length, text.split(PACKAGE).length, where);
     for (const result of [commit, comment, description]) {
       assert.deepEqual(countKept(result), countKept(text), where);
-      assert.doesNotMatch(toProse(result), MENTION, where);
+      assert.doesNotMatch(toProse(result), result === commit ? USER_OR_OWN_TEAM : MENTION, where);
       assert.doesNotMatch(result, COMMAND, where);
     }
     for (const paragraph of comment.split('\n\n')) assert.doesNotMatch(paragraph, CLOSING, where);
@@ -71,7 +76,7 @@ test('defusing / any text keeps its visible characters, code and URLs, and nothi
 test('defusing / code closes no issue and skips no check where it can become a commit message', () => {
   const text = 'Say `it fixes #7 [skip ci]`\n\n```\nCo-authored-by: A <a@b.test>\n@pytest.fixture\nsort-by: name\n```';
   assert.equal(renderBlocks(text, String), text);
-  for (const result of [defusePlain(text), renderDescription(text, String)]) {
+  for (const result of [defusePlain(text, REPOSITORY), renderDescription(text, String)]) {
     for (const active of [CLOSING, DIRECTIVE]) assert.doesNotMatch(result, active);
     assert.match(result, /^@pytest\.fixture\nsort-by: name$/m);
   }
@@ -82,6 +87,14 @@ test('defusing / a command in a code block starts no line, and the code is shown
   assert.doesNotMatch(markdown, /^\//m);
   assert.equal(MARKDOWN.parse(markdown, {})[0]?.content, '/lgtm\n\tb\n');
   assert.equal(renderSuggestion(['/lgtm'], String), undefined);
+});
+
+test('defusing / a URL in angle brackets is shown without them, and closes no issue', () => {
+  assert.equal(
+    renderBlocks('See <https://a.test/live>, `<https://a.test>`.', String),
+    'See https://a.test/live, `<https://a.test>`.',
+  );
+  assert.doesNotMatch(renderBlocks(`It fixes <${ISSUE}>`, String), CLOSING);
 });
 
 for (const [title, html = title] of [

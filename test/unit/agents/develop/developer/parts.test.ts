@@ -158,12 +158,16 @@ describe('names', () => {
     ['Thanks @octocat, `npm i @types/node`, react@19', 'Thanks @˙octocat, `npm i @types/node`, react@19'],
     ['\u001b[31mred\u202e می\u200cشود 👩‍💻', '[31mred می\u200cشود 👩‍💻'],
     [`Use ghp_${'a'.repeat(18)}\u200b${'a'.repeat(18)}`, 'Use [a GitHub token]'],
+    ['Bump @types/node for @acme/team', 'Bump @types/node for @˙acme/team'],
     ['\n\n', 'Work on issue 7'],
     ['y'.repeat(300), `${'y'.repeat(199)}…\n\n${'y'.repeat(300)}`],
   ] as const;
   for (const [text, message] of MESSAGES) {
     test(`developer / commit message / ${JSON.stringify(text.slice(0, 20))}`, () =>
-      assert.equal(formatCommitMessage(text, 7, maskSecrets).replaceAll('\u200b', '˙'), `${message}\n\nRefs #7`));
+      assert.equal(
+        formatCommitMessage(text, { repository: 'acme/app', issue: 7 }, maskSecrets).replaceAll('\u200b', '˙'),
+        `${message}\n\nRefs #7`,
+      ));
   }
 
   test('developer / description / the model’s words appear in full, and only as text', () => {
