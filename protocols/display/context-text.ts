@@ -3,7 +3,12 @@ import type { AssumedContext, ContextFull } from '../work/context-window.ts';
 
 export const TOKEN_RATE_FIX = 'Raise the limit of tokens per minute at the provider, or use a model with a higher one.';
 
-export function describeAssumedContext({ model, tokens, isRateLimit }: AssumedContext): {
+interface PlacedContext extends AssumedContext {
+  /** Where the user edits the settings, if that is known. */
+  readonly place?: string;
+}
+
+export function describeAssumedContext({ model, tokens, isRateLimit, place = 'mindmesh.yaml' }: PlacedContext): {
   problem: string;
   fix: string;
 } {
@@ -14,7 +19,7 @@ export function describeAssumedContext({ model, tokens, isRateLimit }: AssumedCo
   const name = JSON.stringify(model.slice(model.indexOf('/') + 1));
   return {
     problem: `the context window of ${model} is unknown, so ${tokens} tokens are assumed`,
-    fix: `Add { name: ${name}, context: TOKENS } to model.catalog in mindmesh.yaml.`,
+    fix: `Add { name: ${name}, context: TOKENS } to model.catalog in ${place}.`,
   };
 }
 
@@ -30,7 +35,7 @@ export function describeContextFull({ removed = 0, toolsEnded, isSplit, assumed 
 }
 
 /** Returns the problem and its fix as sentences. */
-export function formatAssumedContext(assumed: AssumedContext): string {
+export function formatAssumedContext(assumed: PlacedContext): string {
   const { problem, fix } = describeAssumedContext(assumed);
   return `${problem.charAt(0).toUpperCase()}${problem.slice(1)}. ${fix}`;
 }

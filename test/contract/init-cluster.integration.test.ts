@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -144,7 +145,7 @@ test('contract / init / one file has every setting, keeps what people wrote, and
     await init(0, `${line} ${FILE}`, TOKEN),
     /kubectl apply -k acme\/keys\n.*--namespace mindmesh --values acme\/values.yaml\n/,
   );
-  assert.deepEqual(readdirSync(join(dir, 'acme')), ['keys', 'values.yaml']);
+  assert.deepEqual(readdirSync(join(dir, 'acme')), ['.gitignore', 'keys', 'values.yaml']);
   const mine = `${read('acme/values.yaml').replace('  ops:\n', '$&    jobs: { host: off } # mine\n')}replicas: { generals: 2 }\n`;
   write(mine, 'acme/values.yaml');
   assert.match(await init(0, FILE), /No changes to/);
@@ -271,4 +272,79 @@ test('contract / init / the check covers the names of the values, and the config
   await check(0, '\nsettings:\n', '  agents: { effects: { labels: on } }');
   await check(0, '\n  ops:\n', '    ingest: { ack: peer }');
   await check(0, '\nprofile: small\n', 'x-anchors: { team: &team platform }');
+});
+
+test('contract / init / git ignores a new key in a clone, before init has run and after it has failed', async (t) => {
+  const { init, read, write, line, dir } = await setUp(t);
+  const git = (words: string) =>
+    execFileSync('git', words.split(' '), { cwd: dir, encoding: 'utf8', env: { PATH: process.env.PATH } });
+  const listUntracked = () => git('-C clone ls-files --others --exclude-standard');
+  git('init -q acme');
+  write('*.log', 'acme/.gitignore');
+  assert.match(await init(0, `${line} ${FILE}`, TOKEN), /Added \/keys\/ to acme\/\.gitignore/);
+  await init(0, FILE);
+  assert.equal(read('acme/.gitignore'), '*.log\n/keys/\n');
+  git('-C acme add .');
+  git('-C acme -c user.name=Ada -c user.email=ada@example.org commit -qm Install');
+  git('clone -q acme clone');
+  mkdirSync(join(dir, 'clone/keys'));
+  write('the next token of the admin', 'clone/keys/admin-token');
+  assert.equal(listUntracked(), '');
+
+  // Some people commit only the values.
+  git('-C clone rm -q .gitignore');
+  for (const [code, mistake, option] of [
+    [2, 'replcas: { general: 2 }', ''],
+    [1, 'replicas: {', ''],
+    [2, '', '--timeout never'],
+  ] as const) {
+    rmSync(join(dir, 'clone/keys/.gitignore'), { force: true });
+    assert.equal(listUntracked(), 'keys/admin-token\n');
+    write(`${read('acme/values.yaml')}${mistake}\n`, 'clone/values.yaml');
+    await init(code, `--helm clone/values.yaml --new-keys admin-token ${option}`);
+    assert.equal(listUntracked(), '');
+  }
+});
+
+test('contract / init / values with a mistake in one part stay as they are', async (t) => {
+  const { init, read, write, line } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  const wrong = read('acme/values.yaml').replace('\nsettings:\n', '$&  agents: { model: { requestsPerMinute: x } }\n');
+  write(wrong, 'acme/values.yaml');
+  for (const options of ['--effects all', '--new-keys admin-token']) {
+    const printed = await init(2, `${FILE} ${options}`);
+    assert.match(printed, /model\.requestsPerMinute/);
+    assert.doesNotMatch(printed, /Commit and push/);
+    assert.equal(read('acme/values.yaml'), wrong);
+    write('the next token of the admin', 'acme/keys/admin-token');
+  }
+});
+
+test('contract / init / the next steps omit Helm if only a key was replaced', async (t) => {
+  const { init, write, line } = await setUp(t);
+  const chat = `${FILE} --chat slack:#ops --chat-token-file bot`;
+  await init(0, `${line} ${FILE}`, TOKEN);
+  write('xoxb-first', 'bot');
+  assert.match(await init(0, chat), /helm upgrade/);
+  write('xoxb-second', 'bot');
+  const given = await init(0, chat);
+  write('the next token of the admin', 'acme/keys/admin-token');
+  for (const printed of [given, await init(0, `${FILE} --new-keys admin-token`)]) {
+    assert.match(printed, /kubectl apply -k acme\/keys/);
+    assert.doesNotMatch(printed, /helm upgrade/);
+  }
+  assert.match(await init(0, FILE), /helm upgrade/);
+});
+
+test('contract / init / values that have lost org.name do not start another organisation', async (t) => {
+  const { init, values, read, write, line, dir } = await setUp(t);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  rmSync(join(dir, 'acme/keys'), { recursive: true });
+  const lost = { ...values(), org: { ...values().org, name: undefined } };
+  for (const omitted of ['keyFingerprints', 'existingSecrets']) {
+    const text = stringify({ ...lost, [omitted]: undefined }, { version: '1.1' });
+    write(text, 'acme/values.yaml');
+    assert.match(await init(1, FILE), /has no org\.name.*Restore/s);
+    assert.deepEqual([read('acme/values.yaml'), existsSync(join(dir, 'acme/keys'))], [text, false]);
+  }
 });

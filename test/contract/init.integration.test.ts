@@ -174,8 +174,11 @@ test('contract / init / an assumed context window is reported with its fix, and 
   const { target, init } = await setUp(t);
   const model = await startModelServer(ollama, () => ({ value: 'OK' }));
   t.after(() => model.close());
-  const printed = await init(0, `${target} --token-file - --no-wait --model-url ${model.url} --model local`, TOKEN);
+  const line = `${target} --token-file - --no-wait --model-url ${model.url} --model local`;
+  const printed = await init(0, line, TOKEN);
   assert.match(printed, /! The context window of openai\/local is unknown.*name: "local".* to model\.catalog/);
+  const forHelm = await init(0, `${line} --helm acme/values.yaml`, TOKEN);
+  assert.match(forHelm, /to model\.catalog in settings\.shared of .*acme\/values\.yaml\./);
 });
 
 test('contract / init / what is missing or wrong is named at once, and nothing is written', async (t) => {

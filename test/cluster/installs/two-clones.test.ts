@@ -61,7 +61,7 @@ describe('cluster / installs / two clones', { timeout: 1_200_000 }, () => {
     await guide.replaceKey('the-next-key');
     const commands = blocksOf(readSection('docs/kubernetes.md', '### Change a key'), 'sh').toReversed();
     await guide.type(`cd second\n${commands.join('')}${PUSH}`);
-    assert.equal(await guide.type('git -C second/acme ls-files'), 'values.yaml\n');
+    assert.equal(await guide.type('git -C second/acme ls-files'), '.gitignore\nvalues.yaml\n');
     await waitFor('the new token to replace the old one', assertOnlyNewTokenWorks, WAIT_MS);
   });
 

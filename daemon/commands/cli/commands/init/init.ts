@@ -1,7 +1,9 @@
+import { dirname } from 'node:path';
 import { formatDuration, parseDuration } from '#protocols/settings/units.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import { readFlags } from '../../../../node/config/flags.ts';
+import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../../node/config/sections/poll.ts';
 import { type Args, getString, isOn, usageError } from '../../args.ts';
@@ -12,6 +14,7 @@ import { useNetwork } from '../../network.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { setUpChat } from './chat.ts';
 import { Checklist } from './checklist.ts';
+import { ignoreExistingKeys } from './cluster/ignore-keys.ts';
 import {
   checkInstallFiles,
   listInstallSteps,
@@ -20,6 +23,7 @@ import {
 } from './cluster/install-files.ts';
 import { setUpTailnet } from './cluster/tailnet.ts';
 import { findClusterTarget } from './cluster/target.ts';
+import { findValuesFile } from './cluster/values-file.ts';
 import type { InitContext } from './context.ts';
 import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
 import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
@@ -36,6 +40,9 @@ const SECRET_OPTIONS = ['token-file', 'model-key-file', 'chat-token-file', 'chat
 
 /** Each step saves its result, so that the next run continues where this one stopped. */
 export const run: CommandHandler = async (args, terminal) => {
+  const helm = getString(args, 'helm');
+  // This comes first, so that no failure leaves a new key where git would commit it.
+  if (helm !== undefined) await ignoreExistingKeys(resolveArgPath(dirname(findValuesFile(helm, terminal)), terminal));
   const piped = SECRET_OPTIONS.filter((option) => getString(args, option) === '-').map((option) => `--${option}`);
   if (piped.length > 1 && !terminal.stdin.isTTY)
     throw usageError(`only one of ${piped.join(' and ')} can read standard input`);
@@ -115,7 +122,7 @@ async function listNextSteps({ files, terminal }: InitContext, settings: Setting
   const off = listDisabledRoutes(settings);
   const ui = files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd);
   return [
-    ...(files.cluster ? await listInstallSteps(files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
+    ...(files.cluster ? await listInstallSteps(files, files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
     'Comment `/mindmesh review` on any open pull request to start a review.',
     ...(settings.effects.checks === 'on'
       ? ['To block merges, require the `mindmesh` check in branch protection.']

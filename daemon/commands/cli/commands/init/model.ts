@@ -191,7 +191,8 @@ async function tryAndSave(context: InitContext, answer: ModelAnswer): Promise<Se
   await save();
   if (names.length === 0) checklist.warn('No model is configured: set model.apiKey or model.baseUrl');
   else checklist.tick(`The model responds: ${names.join(', ')}`);
-  for (const assumed of await findAssumedContexts(model)) checklist.warn(formatAssumedContext(assumed));
+  const place = files.isHelm ? `settings.shared of ${files.file}` : files.file;
+  for (const assumed of await findAssumedContexts(model)) checklist.warn(formatAssumedContext({ ...assumed, place }));
   return key;
 }
 

@@ -7,8 +7,8 @@ import { writeFileAtomic } from '../../../../../node/config/write-file.ts';
 import { KNOWN_KEYS, type Part, SECRET_TYPES } from '../../org/known-keys.ts';
 import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { NodeFiles } from '../node-files.ts';
-import { readValues } from './helm-values.ts';
-import { addFingerprint, FINGERPRINTS, KUSTOMIZATION } from './key-fingerprints.ts';
+import { FINGERPRINTS, readValues } from './helm-values.ts';
+import { addFingerprint, KUSTOMIZATION } from './key-fingerprints.ts';
 import { splitSettings } from './split-settings.ts';
 
 /** Keys that are not entries of `existingSecrets.keys`. */

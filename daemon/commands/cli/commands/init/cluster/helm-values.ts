@@ -11,6 +11,7 @@ import { isBlank, parseAsHelm, parseValues, toValues } from './helm-yaml.ts';
 
 /** The path of the configuration of all nodes. */
 export const SHARED = ['settings', 'shared'] as const;
+export const FINGERPRINTS = 'keyFingerprints';
 
 export interface HelmValues {
   readonly text: string;

@@ -12,20 +12,25 @@ import { createFolder, readFolderInfo, setLayout } from '../../org/folder.ts';
 import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { InitContext } from '../context.ts';
 import { type ForgePlan, listConnectedForges } from '../forge-plan.ts';
+import type { NodeFiles } from '../node-files.ts';
 import { checkParts, checkValueNames } from './check-values.ts';
 import { writeSecrets } from './helm-secrets.ts';
-import { listChanges, readValues } from './helm-values.ts';
-import { FINGERPRINTS, setAsideReplacedKeys } from './key-fingerprints.ts';
+import { FINGERPRINTS, type HelmValues, listChanges, readValues } from './helm-values.ts';
+import { ignoreKeysInClones } from './ignore-keys.ts';
+import { setAsideReplacedKeys } from './key-fingerprints.ts';
 import type { ClusterTarget } from './target.ts';
 
-/** Runs before the setup reads a key. @throws MeshError `config-invalid`, `setup-failed` */
+/** Runs before the setup reads a key or writes the values. @throws MeshError `config-invalid`, `setup-failed` */
 export async function prepareInstallFiles({ checklist }: InitContext, target: ClusterTarget): Promise<void> {
-  if (target.values) checkValueNames(target.values, target.path);
+  // Before the checks, so that kubectl cannot store an older key after they have failed.
   for (const name of await setAsideReplacedKeys(target))
     checklist.warn(
       `The key ${name} has been replaced, so your copy is now ${join(target.given, 'keys', name)}.replaced, and will not be stored`,
       'The cluster keeps the current key. To restore a lost cluster, you need a copy of that one.',
     );
+  if (target.values === undefined) return;
+  checkValueNames(target.values, target.path);
+  checkParts(target.values, target.path);
 }
 
 /** @throws MeshError `config-invalid` if the nodes of a Helm install would not start */
@@ -62,7 +67,7 @@ export async function writeInstallFiles(
 
 async function writeHelmFiles(
   { files, checklist }: InitContext,
-  { dir, path, values, hasOrg }: ClusterTarget,
+  { dir, given, path, values, hasOrg }: ClusterTarget,
   webhookHost: string | undefined,
 ): Promise<void> {
   const keysDir = join(dir, 'keys');
@@ -72,20 +77,25 @@ async function writeHelmFiles(
     await createFileAtomic(join(keysDir, name), `${randomBytes(32).toString('hex')}\n`);
   if (webhookHost !== undefined) await files.saveValues({ 'ingress.hosts.webhooks': webhookHost });
   if (await exists(keysDir)) {
-    // Git must also ignore a directory that the user has created in a clone.
     await files.prepareSecrets();
+    if (await ignoreKeysInClones(dir))
+      checklist.tick(`Added /keys/ to ${join(given, '.gitignore')}. Commit that file, so that no clone commits a key`);
     await writeSecrets(keysDir, files);
   }
 
   if (values === undefined) return;
   const saved = await readValues(files.file);
-  // A new fingerprint needs a commit, but no run of Helm.
-  const changes = listChanges(values.at(), { ...Object(saved?.at()), [FINGERPRINTS]: values.at(FINGERPRINTS) });
+  const changes = listChangesForHelm(values, saved);
   if (changes.length > 0) checklist.tickChange(`Changed ${path}:`, ...changes);
   if (!isDeepStrictEqual(values.at(FINGERPRINTS), saved?.at(FINGERPRINTS)))
     checklist.tick(
       `Recorded the fingerprints of the keys. Commit and push ${path}, so that no clone stores an older key`,
     );
+}
+
+/** A new fingerprint needs a commit, but no run of Helm. */
+function listChangesForHelm(before: HelmValues, after: HelmValues | undefined): string[] {
+  return listChanges(before.at(), { ...Object(after?.at()), [FINGERPRINTS]: before.at(FINGERPRINTS) });
 }
 
 /** An IP address or a port cannot be the host of an Ingress, and leads to the Service in another way. */
@@ -94,7 +104,11 @@ function findIngressHost(plans: readonly ForgePlan[]): string | undefined {
   return urls.find(({ hostname, port }) => port === '' && isIP(hostname.replace(/^\[|\]$/g, '')) === 0)?.hostname;
 }
 
-export async function listInstallSteps({ installer, dir, given, org, path, values }: ClusterTarget): Promise<string[]> {
+export async function listInstallSteps(files: NodeFiles, target: ClusterTarget): Promise<string[]> {
+  const { installer, dir, given, org, path, values, declaredKeys } = target;
+  // A run without a new key may be the check of an edit, which Helm has yet to install.
+  const hasNewKey = files.newKeys.length + declaredKeys.length > 0;
+  const isOnlyKey = hasNewKey && values && listChangesForHelm(values, await readValues(files.file)).length === 0;
   const [keys, hasKeys] = [join(given, 'keys'), await exists(join(dir, 'keys'))];
   const helm = ['helm', 'upgrade', '--install', 'mindmesh', `mindmesh-chart-${VERSION}.tgz`, '--wait'];
   // If the values name no namespace, the release may be in any, and a guess would start a second release.
@@ -105,7 +119,7 @@ export async function listInstallSteps({ installer, dir, given, org, path, value
     ...(hasKeys && installer === 'helm'
       ? [`Store new or changed keys in the cluster: ${joinShellWords(['kubectl', 'apply', '-k', keys])}`]
       : []),
-    `Install or update the cluster: ${installer === 'helm' ? joinShellWords(helm) : script}`,
+    ...(isOnlyKey ? [] : [`Install or update the cluster: ${installer === 'helm' ? joinShellWords(helm) : script}`]),
     ...(hasKeys ? [`Keep a copy of ${keys}, which git ignores.`] : []),
   ];
 }

@@ -4,10 +4,9 @@ import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '#protocols/errors.ts';
 import { exists } from '../../../../../node/config/exists.ts';
-import type { HelmValues } from './helm-values.ts';
+import { FINGERPRINTS, type HelmValues } from './helm-values.ts';
 import type { ClusterTarget } from './target.ts';
 
-export const FINGERPRINTS = 'keyFingerprints';
 export const KUSTOMIZATION = 'kustomization.yaml';
 
 /** A key may contain a password, so the hash is slow, and too short to confirm a guess. */

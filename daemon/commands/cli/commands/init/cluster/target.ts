@@ -7,7 +7,7 @@ import { resolveArgPath } from '../../../../../node/config/paths.ts';
 import { type Args, getList, getString, usageError } from '../../../args.ts';
 import type { Terminal } from '../../../terminal.ts';
 import { isOrgFolder, readFolderInfo } from '../../org/folder.ts';
-import { formatNewValues, type HelmValues, SHARED } from './helm-values.ts';
+import { FINGERPRINTS, formatNewValues, type HelmValues, SHARED } from './helm-values.ts';
 import { openValuesFile } from './values-file.ts';
 
 /** The directory from which a Kubernetes cluster is installed. */
@@ -54,6 +54,11 @@ export async function findClusterTarget(args: Args, terminal: Terminal): Promise
     throw new MeshError('setup-failed', { problem, fix });
   }
   const hasOrg = (values?.at('org', 'name') ?? values?.at('org', 'issuer')) !== undefined;
+  if (!hasOrg && (values?.at(FINGERPRINTS) ?? values?.at('existingSecrets', 'org', 'issuer'))) {
+    const problem = `${path} names the keys of an existing organisation, but has no org.name`;
+    const fix = 'Restore the value org from git. To start another organisation, name a new directory.';
+    throw new MeshError('setup-failed', { problem, fix });
+  }
   if (!hasOrg && !OrgNameSchema.safeParse(org).success)
     throw usageError(`${org} is not a valid name for an org: pass --org with lowercase letters, digits and -`);
   // The script installs the keys with the settings, so it cannot run in a clone.

@@ -15,16 +15,20 @@ const COPY_MARK = '`mindmesh init` writes `settings` from mindmesh.yaml';
  * @throws MeshError `usage` for a directory, `setup-failed` if the settings are still in a `mindmesh.yaml`
  */
 export async function openValuesFile(path: string, terminal: Terminal): Promise<HelmValues | undefined> {
-  const namesFile = /\.ya?ml$/i.test(path) && !isDirectory(resolveArgPath(path, terminal));
-  const file = namesFile ? path : join(path, 'values.yaml');
+  const file = findValuesFile(path, terminal);
   const values = await readValues(resolveArgPath(file, terminal));
   if (values?.text.includes(COPY_MARK) && values.at(...SHARED) === undefined) {
     const fix = 'Follow these steps on the machine that has the keys. Nothing was changed.';
     throw new MeshError('setup-failed', { problem: describeMove(file), fix });
   }
-  if (!namesFile)
+  if (file !== path)
     throw usageError(`--helm takes a YAML file, not a directory: pass ${joinShellWords(['--helm', file])}`);
   return values;
+}
+
+/** Returns the file that the user means, who may have named its directory. */
+export function findValuesFile(path: string, terminal: Terminal): string {
+  return /\.ya?ml$/i.test(path) && !isDirectory(resolveArgPath(path, terminal)) ? path : join(path, 'values.yaml');
 }
 
 function describeMove(file: string): string {
