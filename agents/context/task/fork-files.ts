@@ -10,7 +10,7 @@ import { readSharedPull } from './step-context.ts';
 import type { ToolContext } from './tool-context.ts';
 import { unlessRefused } from './unless-refused.ts';
 
-/** Each costs a request to the forge. Of further ones, the rule sees only the diff. */
+/** Lock files that are read whole, each with a request to the forge. Further ones are judged by their diff. */
 export const MAX_LOCK_FILE_READS = 20;
 
 const IMAGE_OR_FONT = /\.(a?png|jpe?g|gif|webp|avif|heic|bmp|tiff?|ico|icns|woff2?|[ot]tf|eot)$/i;
@@ -49,7 +49,7 @@ export function isHarmless({ path, status, isBinary, mode }: ChangedFile): boole
   return isBinary === true && (status === 'removed' || (IMAGE_OR_FONT.test(path) && mode !== 'executable'));
 }
 
-/** Has the generated and vendored files of a fork read like source, and the lock files that the rule cannot judge. */
+/** Marks a fork's files that a model must read: generated and vendored ones, and lock files that no rule can judge. */
 export async function nameForkFiles(files: readonly ChangedFile[], context: ToolContext): Promise<ChangedFile[]> {
   const skipped = new Set(files.filter((file) => !file.isBinary && classifyUnnamed(file) !== undefined));
   if (skipped.size === 0 || !(await isFromFork(context))) return [...files];

@@ -71,7 +71,10 @@ async function selectNoise(paths: readonly string[], tree: FileTree): Promise<Re
   return noise;
 }
 
-/** Returns a list for each attribute, in which the last match decides. Too many mark nothing, as any may revoke a mark. */
+/**
+ * Returns the rules of `.gitattributes`, grouped by attribute; the last match in a group decides. Returns none if some
+ * could not be read or exceed the limit, because a missing rule might say that a file is not generated.
+ */
 async function loadAttributes(paths: readonly string[], tree: FileTree) {
   const directories = tree.paths
     .filter((path) => `/${path}`.endsWith(`/${ATTRIBUTES_FILE}`))

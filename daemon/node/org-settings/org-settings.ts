@@ -70,7 +70,7 @@ export class OrgSettings {
     this.refresh();
   }
 
-  /** Read it for each decision. */
+  /** Changes when another orchestrator announces new values, so callers must not keep it. */
   get current(): SettingsInForce {
     return this.#current;
   }
