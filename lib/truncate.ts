@@ -16,3 +16,10 @@ export function truncateWithCount(text: string, maxChars: number): string {
   const start = truncateGraphemes(text, maxChars);
   return start === text ? text : `${start}… [${text.length - start.length} more characters]`;
 }
+
+/** Returns at most `maxChars` UTF-16 code units from both ends of a text, including the ellipsis between them. */
+export function truncateMiddle(text: string, maxChars: number): string {
+  if (text.length <= maxChars) return text;
+  const start = truncate(text, Math.ceil(maxChars / 2));
+  return start + text.slice(text.length - maxChars + start.length).replace(/^[\udc00-\udfff]/, '');
+}

@@ -76,7 +76,11 @@ export const KUBE_LOGS = defineKubeTool({
       text ? compilePattern(text) : [],
     );
     const isSearch = patterns.length > 0;
-    const { sources, notes } = await findSources({ ...args, workload, previous, readsAll: isSearch }, cluster, signal);
+    const { sources, notes } = await findSources(
+      { ...args, workload, previous, readsAll: isSearch, now: now() },
+      cluster,
+      signal,
+    );
     if (sources.length === 0) return { lines: [], notes };
     const filter = {
       patterns,

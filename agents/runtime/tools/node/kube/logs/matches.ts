@@ -1,4 +1,4 @@
-import { truncateWithCount } from '#lib/truncate.ts';
+import { truncateMiddle } from '#lib/truncate.ts';
 import { detach, type LogLine } from './masked-lines.ts';
 
 /** As much of a line as is shown. */
@@ -108,5 +108,5 @@ interface Run extends Pick<Match, 'number' | 'count' | 'last'> {
 /** @param index a position that must be visible */
 export function toExcerpt({ time, text }: LogLine, source: string, index: number): Excerpt {
   const visible = text.length > EXCERPT_CHARS && index > 2 * LEAD_CHARS ? `…${text.slice(index - LEAD_CHARS)}` : text;
-  return { time, source, text: detach(truncateWithCount(visible, EXCERPT_CHARS)) };
+  return { time, source, text: detach(truncateMiddle(visible, EXCERPT_CHARS)) };
 }

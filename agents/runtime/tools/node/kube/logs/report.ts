@@ -6,7 +6,7 @@ import { MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
 import { formatTime, joinParts, MAX_NODE_RESULT_CHARS } from '../../node-tool.ts';
 import { SEARCHED_LINE_CHARS } from './masked-lines.ts';
 import type { Excerpt, Match } from './matches.ts';
-import type { Findings, SearchedLog } from './search.ts';
+import { describeFailure, type Findings, type SearchedLog } from './search.ts';
 import { MAX_SHAPES, type Shape } from './shapes.ts';
 
 export interface ReportOptions {
@@ -50,9 +50,9 @@ const GAP_REASONS = {
 /** Shows all selected lines if they fit, and otherwise their shapes and the lines at the ends. */
 export function reportFindings(findings: Findings, options: ReportOptions): Section {
   const { logs } = findings;
-  const failures = logs.flatMap(({ source, failure, kubeletError, lines }) => {
-    const problem = failure?.facts.problem ?? (kubeletError && `the kubelet reports: ${kubeletError}`);
-    const subject = `${lines > 0 ? 'the rest of ' : ''}${source.name || 'the log'}`;
+  const failures = logs.flatMap((log) => {
+    const problem = describeFailure(log);
+    const subject = `${log.lines > 0 ? 'the rest of ' : ''}${log.source.name || 'the log'}`;
     return problem ? [truncate(`Cannot read ${subject}: ${problem}`, 300)] : [];
   });
   const shownFailures = failures.slice(0, MAX_FAILURES);
@@ -67,7 +67,10 @@ function describeReading(logs: readonly SearchedLog[]): string[] {
   const gaps = logs.flatMap(({ gap }) => gap ?? []);
   const [gap] = gaps.toSorted((a, b) => a.from - b.from);
   const { first, last } = findSpan(logs);
+  const fallbacks = logs.filter(({ isFallback }) => isFallback).length;
   const notes = [
+    fallbacks > 0 &&
+      `The previous log of ${plural(fallbacks, 'container')} is unavailable, so the current one was read.`,
     lines === 0
       ? 'Read no lines.'
       : `Read ${plural(lines, 'line')} from ${formatSecond(first)} to ${formatSecond(last)}.`,

@@ -32,6 +32,8 @@ export interface SearchedLog {
   failure?: MeshError;
   /** What the kubelet sent in place of the log, or of its rest. */
   kubeletError?: string;
+  /** The previous log was not available, so this is the current one. */
+  readonly isFallback?: boolean;
 }
 
 export interface Findings {
@@ -40,7 +42,7 @@ export interface Findings {
   readonly shapes: Shapes;
 }
 
-interface SearchParts {
+export interface SearchParts {
   readonly cluster: LogReader;
   readonly redact: Redact;
   readonly signal: AbortSignal;
@@ -56,6 +58,10 @@ export const TAIL_LINES = 2_000;
 /** More lines without a time are a log from a server that adds no times, such as a virtual kubelet. */
 const MAX_ERROR_LINES = 5;
 
+export function describeFailure({ failure, kubeletError }: SearchedLog): string | undefined {
+  return failure?.facts.problem ?? (kubeletError ? `the kubelet reports: ${kubeletError}` : undefined);
+}
+
 /** Searches logs side by side, so that one unreachable kubelet delays no other. */
 export class LogSearch {
   readonly #filter: LogFilter;
@@ -70,20 +76,24 @@ export class LogSearch {
 
   /** Returns undefined if a pattern takes too long. */
   async run(sources: readonly LogSource[]): Promise<Findings | undefined> {
-    const logs = await Promise.all(sources.map((source) => this.#searchLog(source)));
+    const logs = await Promise.all(sources.map((source) => this.read(source)));
     return this.#isTooSlow ? undefined : { logs, shapes: this.#shapes };
   }
 
-  async #searchLog(source: LogSource): Promise<SearchedLog> {
+  async read(source: LogSource): Promise<SearchedLog> {
     const { since, until, context } = this.#filter;
     const matches = new Matches(source.name, context);
     const log: SearchedLog = { source, matches, lines: 0, first: Infinity, last: 0, truncated: 0 };
     const sinceTime = since > RANGE_MARGIN_MICROS ? formatTime((since - RANGE_MARGIN_MICROS) / 1000) : undefined;
     try {
       const reason = await this.#read(log, { ...source.query, sinceTime }, since);
+      // The kubelet deletes the previous log as soon as the container ends again, which its status shows only later.
+      if (source.query.previous && log.kubeletError && log.lines === 0)
+        return { ...(await this.read({ ...source, query: { ...source.query, previous: false } })), isFallback: true };
       if (reason === 'complete') return log;
       log.gap = { reason, from: Math.max(since, log.last) };
-      if (until === Infinity) await this.#read(log, { ...source.query, tailLines: TAIL_LINES }, log.gap.from + 1);
+      if (until === Infinity && source.query.tailLines === undefined)
+        await this.#read(log, { ...source.query, tailLines: TAIL_LINES }, log.gap.from + 1);
     } catch (error) {
       if (this.#parts.signal.aborted || !hasCode(error, 'tool-failed')) throw error;
       if (log.gap === undefined) log.failure = error;

@@ -4,10 +4,11 @@ import { sumBy } from '#lib/sum.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import type { LogQuery } from '#roles/ports/pod-logs.ts';
-import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
+import { readNumber, readObject, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSelector } from '../selectors.ts';
 import { listContainerStatuses } from '../summaries/workloads.ts';
+import { type Container, chooseContainer, hasLog, isFailing, listContainers, toLogQuery } from './containers.ts';
 
 export const WORKLOAD_KINDS = ['deployments', 'statefulsets', 'daemonsets', 'replicasets', 'jobs'] as const;
 
@@ -21,6 +22,7 @@ export interface LogTarget {
   readonly previous: boolean;
   /** Without `container`: reads all of them, instead of the failing one. */
   readonly readsAll: boolean;
+  readonly now: number;
 }
 
 /** The log of one container. */
@@ -28,12 +30,6 @@ export interface LogSource {
   /** As much of `pod/container` as tells the logs of a call apart. */
   readonly name: string;
   readonly query: LogQuery;
-}
-
-interface Container {
-  readonly pod: string;
-  readonly name: string;
-  readonly status: JsonObject | undefined;
 }
 
 export const MAX_PODS = 10;
@@ -45,12 +41,12 @@ export async function findSources(
   cluster: Pick<ClusterReader, 'get' | 'list'>,
   signal: AbortSignal,
 ): Promise<{ readonly sources: readonly LogSource[]; readonly notes: readonly string[] }> {
-  const { namespace, previous } = target;
+  const { namespace, previous, now } = target;
   const { items, cut } = await listPods(target, cluster, signal);
   if (items.length === 0) return { sources: [], notes: ['No Pod matches. The logs of deleted Pods are not kept.'] };
   const scheduled = items.filter(hasNode);
   const unscheduled = items.length - scheduled.length;
-  const ranked = scheduled.toSorted(comparePods).map((pod) => selectContainers(pod, target));
+  const ranked = scheduled.toSorted((a, b) => comparePods(a, b, now)).map((pod) => selectContainers(pod, target));
   const readable = ranked.map((each) => each.filter((container) => hasLog(container, previous)));
   const withLogs = readable.filter((containers) => containers.length > 0);
   const candidates = withLogs.slice(0, MAX_PODS).flat();
@@ -76,9 +72,9 @@ export async function findSources(
       !previous &&
       `${read.length > 1 ? 'The containers' : 'The container'} restarted ${plural(restarts, 'time')}. Set previous to read the log before the last restart.`,
   ];
-  const sources = read.map(({ pod, name }) => ({
-    name: joinParts([pods.size > 1 && pod, names.size > 1 && name], '/'),
-    query: { namespace, pod, container: name, previous },
+  const sources = read.map((container) => ({
+    name: joinParts([pods.size > 1 && container.pod, names.size > 1 && container.name], '/'),
+    query: toLogQuery(container, namespace, previous),
   }));
   return { sources, notes: notes.filter((note) => note !== false) };
 }
@@ -99,44 +95,15 @@ function hasNode(pod: JsonObject): boolean {
   return readText(pod, 'spec.nodeName') !== '' || listContainerStatuses(pod).length > 0;
 }
 
-function comparePods(a: JsonObject, b: JsonObject): number {
-  const rank = (pod: JsonObject) => Number(findFailing(listContainers(pod)) !== undefined);
+function comparePods(a: JsonObject, b: JsonObject, now: number): number {
+  const rank = (pod: JsonObject) => Number(listContainers(pod).some((each) => isFailing(each, now)));
   const readCreation = (pod: JsonObject) => readText(pod, 'metadata.creationTimestamp');
   return rank(b) - rank(a) || compareText(readCreation(b), readCreation(a));
 }
 
-/** Init containers come first, because the others wait while one of them fails. */
-function listContainers(pod: JsonObject): Container[] {
-  const statuses = listContainerStatuses(pod);
-  return ['initContainers', 'containers', 'ephemeralContainers']
-    .flatMap((field) => readObjects(pod, `spec.${field}`))
-    .map((container) => ({
-      pod: readText(pod, 'metadata.name'),
-      name: readText(container, 'name'),
-      status: statuses.find(({ name }) => name === container.name),
-    }));
-}
-
-function selectContainers(pod: JsonObject, { container, readsAll, previous }: LogTarget): Container[] {
+function selectContainers(pod: JsonObject, { container, readsAll, previous, now }: LogTarget): Container[] {
   const all = listContainers(pod);
   if (container === undefined && readsAll) return all;
-  const wanted =
-    container ??
-    findFailing(all.filter((each) => hasLog(each, previous)))?.name ??
-    readObject(pod, 'metadata.annotations')['kubectl.kubernetes.io/default-container'] ??
-    readObjects(pod, 'spec.containers')[0]?.name;
+  const wanted = container ?? chooseContainer(pod, previous, now)?.name;
   return all.filter(({ name }) => name === wanted);
-}
-
-function findFailing(containers: readonly Container[]): Container | undefined {
-  return (
-    containers.find(({ status }) => status !== undefined && status.ready !== true) ??
-    containers.find(({ status }) => readNumber(status, 'restartCount') > 0)
-  );
-}
-
-/** For a container that waits for its restart, the kubelet serves the last run as both logs. */
-function hasLog({ status }: Container, previous: boolean): boolean {
-  const hasEnded = readNumber(status, 'restartCount') > 0 || 'terminated' in readObject(status, 'lastState');
-  return hasEnded || !(previous || 'waiting' in readObject(status, 'state'));
 }
