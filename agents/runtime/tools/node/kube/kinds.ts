@@ -28,7 +28,8 @@ export async function resolveKind(given: string, cluster: ClusterReader, signal:
   const name = given.toLowerCase();
   if (namesSecrets(name)) return { refusal: 'Secrets are never read. Events of a Pod report a missing Secret or key.' };
   const [common] = findKinds(name, Object.values(COMMON_KINDS));
-  if (common !== undefined) return { kind: common };
+  // Network plugins have policies of the same name, which only discovery reveals.
+  if (common !== undefined && common !== COMMON_KINDS.networkpolicies) return { kind: common };
   let discovery = await cluster.discover(CACHE_MS, signal);
   if (findKinds(name, discovery.kinds).length === 0) discovery = await cluster.discover(CACHE_AFTER_MISS_MS, signal);
   const found = findKinds(name, discovery.kinds);

@@ -33,7 +33,7 @@ export const KUBE_LIST = defineKubeTool({
     const rows = items.map((item) => ({
       name: joinParts([readText(item, 'metadata.namespace'), readText(item, 'metadata.name')], '/'),
       created: readText(item, 'metadata.creationTimestamp'),
-      ...summarize(item),
+      ...summarize(item, now()),
     }));
     const rank = ({ isUnhealthy }: (typeof rows)[number]) => Number(isUnhealthy === true);
     rows.sort((a, b) => rank(b) - rank(a) || compareText(b.created, a.created));
@@ -61,7 +61,7 @@ export const KUBE_DESCRIBE = defineKubeTool({
   label: 'KUBERNETES',
   description: 'Shows one Kubernetes object: its state, events and specification, with probes, limits and references.',
   arguments: z.strictObject({ kind: KindSchema, namespace: NamespaceSchema.optional(), name: ObjectNameSchema }),
-  run: async ({ kind: given, namespace, name }, { cluster, signal, redact }) => {
+  run: async ({ kind: given, namespace, name }, { cluster, signal, redact, now }) => {
     const resolved = await resolveKind(given, cluster, signal);
     if ('refusal' in resolved) return resolved;
     const { kind, note } = resolved;
@@ -75,7 +75,7 @@ export const KUBE_DESCRIBE = defineKubeTool({
     const policy = createValuePolicy(cluster.showValues, kind, readText(object, 'metadata.namespace'));
     const { apiVersion: _version, kind: _kind, metadata, status, ...spec } = withhold(object, policy);
     const lines = [
-      summarize(object).text,
+      summarize(object, now()).text,
       formatManagers(object),
       ...events.slice(0, MAX_DESCRIBED_EVENTS).map((line) => `event ${line}`),
       ...Object.entries({ ...spec, status, metadata })

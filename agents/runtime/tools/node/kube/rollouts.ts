@@ -62,7 +62,7 @@ export const KUBE_ROLLOUTS = defineKubeTool({
     // Older revisions come last, because the end of a long result is omitted.
     const changes = [...newest, ...configMaps, ...synced, ...older.flat()];
     return {
-      lines: [...(unread ?? [summarize(workload).text]), ...changes],
+      lines: [...(unread ?? [summarize(workload, now()).text]), ...changes],
       fields: revisions.length === 0 ? {} : { rollouts: listRollouts([...restored, ...revisions], policy), syncs },
       notes: [
         `${currentTime} After a rollback, a revision keeps its original creation time.`,

@@ -43,7 +43,7 @@ export const SUMMARIES: ReadonlyMap<string, Summarizer> = new Map(
 );
 
 interface LoadedSummarizer {
-  readonly summarize: (object: JsonObject) => Summary;
+  readonly summarize: (object: JsonObject, now: number) => Summary;
   readonly notes: readonly string[];
 }
 
@@ -71,7 +71,7 @@ export async function loadSummarizer(
     ]);
   const unread = lists.filter(({ byNamespace }) => byNamespace === undefined).map(({ resource }) => resource);
   return {
-    summarize: (object) => summarize(object, Object.fromEntries(findRelated(object))),
+    summarize: (object, now) => summarize(object, Object.fromEntries(findRelated(object)), now),
     notes: unread.length > 0 ? [`Not checked against ${unread.join(' and ')}, which could not all be read.`] : [],
   };
 }

@@ -82,7 +82,7 @@ export function createValuePolicy(rules: readonly ValueRule[], kind: ClusterKind
   return Object.assign(allows, { isSecretKind });
 }
 
-function suggestsSecret(text: string): boolean {
+export function suggestsSecret(text: string): boolean {
   return SECRET_WORD.test(text) || text.split(/\s/).some((word) => PASSWORD_OPTION.test(word));
 }
 

@@ -1,5 +1,5 @@
 import type { JsonObject } from '#lib/json.ts';
-import { readNumber, readObject, readObjects, readPairs, readText } from '../../fields.ts';
+import { readNumber, readObject, readObjects, readPairs, readText, readTexts } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSelector, selectObjects } from '../selectors.ts';
 import {
@@ -29,7 +29,10 @@ export const CAPACITY_SUMMARIES: Summarizers = {
       text: joinParts([
         readText(claim, 'status.phase'),
         readText(claim, 'spec.resources.requests.storage'),
-        formatFields(claim, 'spec', 'storageClassName'),
+        ...readTexts(claim, 'spec.accessModes'),
+        formatFields(claim, 'spec', 'storageClassName', 'volumeName'),
+        formatVolumeMode(claim),
+        formatLabels('selector', formatSelector(readObject(claim, 'spec.selector'))),
       ]),
       isUnhealthy: readText(claim, 'status.phase') !== 'Bound',
     }),
@@ -39,7 +42,10 @@ export const CAPACITY_SUMMARIES: Summarizers = {
       text: joinParts([
         readText(volume, 'status.phase'),
         readText(volume, 'spec.capacity.storage'),
+        ...readTexts(volume, 'spec.accessModes'),
         formatFields(volume, 'spec', 'storageClassName', 'claimRef.namespace', 'claimRef.name'),
+        formatVolumeMode(volume),
+        formatLabels('labels', readPairs(volume, 'metadata.labels')),
       ]),
       isUnhealthy: readText(volume, 'status.phase') === 'Failed',
     }),
@@ -73,6 +79,14 @@ export const CAPACITY_SUMMARIES: Summarizers = {
   'poddisruptionbudgets.policy': { related: ['pods'], summarize: summarizeBudget },
 };
 
+function formatVolumeMode(object: JsonObject): string {
+  return readText(object, 'spec.volumeMode') === 'Block' ? 'volumeMode Block' : '';
+}
+
+function formatLabels(name: string, labels: string): string {
+  return labels && `${name} {${labels}}`;
+}
+
 function summarizeQuota(quota: JsonObject): Summary {
   const used = readObject(quota, 'status.used');
   const rows = Object.entries(readObject(quota, 'spec.hard')).map(([name, hard]) => ({
@@ -87,9 +101,9 @@ function summarizeQuota(quota: JsonObject): Summary {
 }
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/quantity/ */
-function parseQuantity(quantity: unknown): number {
-  const [, number, prefix = '', binary] = /^(.*?)(?:([mkKMGTPE])(i)?)?$/.exec(String(quantity)) ?? [];
-  const exponent = prefix === 'm' ? -1 : ' KMGTPE'.indexOf(prefix.toUpperCase());
+export function parseQuantity(quantity: unknown): number {
+  const [, number, prefix = '', binary] = /^(.*?)(?:([numkKMGTPE])(i)?)?$/.exec(String(quantity)) ?? [];
+  const exponent = 'num KMGTPE'.indexOf(prefix.replace('k', 'K') || ' ') - 3;
   return Number(number) * (binary ? 1_024 : 1_000) ** exponent;
 }
 

@@ -4,6 +4,7 @@ import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';
 import { formatSelector, selectObjects } from '../selectors.ts';
 import { formatPods, type Related, type Summarizers, type Summary, toSummary } from './summary.ts';
+import { listContainers } from './workloads.ts';
 
 export const NETWORK_SUMMARIES: Summarizers = {
   services: { related: ['endpointslices', 'pods'], summarize: summarizeService },
@@ -29,7 +30,7 @@ function summarizeService(service: JsonObject, { endpointslices, pods }: Related
   const { text, isUnhealthy } = toSummary(
     [
       readText(spec, 'type'),
-      `ports ${ports.map((port) => `${port.port}→${port.targetPort}`).join(' ')}`,
+      `ports ${ports.map((port) => `${port.port}→${formatPort(port.targetPort ?? port.port, port)}`).join(' ')}`,
       `selector ${selector || 'none'}`,
       endpoints?.text,
     ],
@@ -47,12 +48,26 @@ function listSelectorProblems(spec: JsonObject, pods: readonly JsonObject[]): st
   const matchLabels = readObject(spec, 'selector');
   const selected = selectObjects(pods, { matchLabels });
   if (selected.length === 0) return [joinParts(['selects no Pod', formatNearMisses(matchLabels, pods)], ' ')];
-  const names = selected
-    .flatMap((pod) => [...readObjects(pod, 'spec.containers'), ...readObjects(pod, 'spec.initContainers')])
-    .flatMap((container) => readObjects(container, 'ports').map(({ name }) => name));
-  return readObjects(spec, 'ports')
-    .filter(({ targetPort }) => typeof targetPort === 'string' && !names.includes(targetPort))
-    .map(({ targetPort }) => `no selected Pod has a port named ${targetPort}`);
+  return listPortProblems(spec, selected);
+}
+
+/** A container can listen on a port that it does not declare, so a number is only compared if the Pods declare any. */
+export function listPortProblems(serviceSpec: JsonObject, selectedPods: readonly JsonObject[]): string[] {
+  const declared = selectedPods.flatMap(listContainers).flatMap((container) => readObjects(container, 'ports'));
+  const texts = declared.map((port) => formatPort(port.containerPort, port) + (port.name ? ` (${port.name})` : ''));
+  const others = declared.length === 0 ? '' : ` (declared: ${formatSome([...new Set(texts)])})`;
+  return readObjects(serviceSpec, 'ports').flatMap((port) => {
+    const target = port.targetPort ?? port.port;
+    const [wanted, isNamed] = [formatPort(target, port), typeof target === 'string'];
+    if (declared.some((each) => formatPort(isNamed ? each.name : each.containerPort, each) === wanted)) return [];
+    if (isNamed) return `no selected Pod has a port named ${wanted}${others}`;
+    return declared.length === 0 ? [] : `no selected Pod declares the target port ${wanted}${others}`;
+  });
+}
+
+/** `53/UDP`, or only `80` for TCP. */
+function formatPort(port: unknown, { protocol = 'TCP' }: JsonObject): string {
+  return protocol === 'TCP' ? String(port) : `${port}/${protocol}`;
 }
 
 /** Shows what Pods have under the keys of a selector that matches none, the most similar first. */

@@ -19,7 +19,7 @@ export type Related = Partial<Readonly<Record<ClusterResource, readonly JsonObje
 
 export interface Summarizer {
   readonly related?: readonly ClusterResource[];
-  readonly summarize: (object: JsonObject, related: Related) => Summary;
+  readonly summarize: (object: JsonObject, related: Related, now: number) => Summary;
 }
 
 /** By the name of the kind, like `deployments.apps`. */

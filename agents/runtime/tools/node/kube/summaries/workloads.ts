@@ -2,15 +2,18 @@ import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
 import { compareText } from '#protocols/ids.ts';
+import { HOUR_MS } from '#protocols/time.ts';
 import { readNumber, readObject, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatSome } from '../render.ts';
 import { selectObjects } from '../selectors.ts';
 import {
+  formatCondition,
   formatFields,
   formatReason,
   listProblems,
   type Related,
+  readName,
   type Summarizers,
   type Summary,
   toSummary,
@@ -19,8 +22,8 @@ import {
 export const WORKLOAD_SUMMARIES: Summarizers = {
   pods: { summarize: summarizePod },
   replicationcontrollers: { related: ['pods'], summarize: summarizeReplicas },
-  'deployments.apps': { related: ['pods'], summarize: summarizeReplicas },
-  'statefulsets.apps': { related: ['pods'], summarize: summarizeReplicas },
+  'deployments.apps': { related: ['pods', 'services'], summarize: summarizeReplicas },
+  'statefulsets.apps': { related: ['pods', 'services'], summarize: summarizeReplicas },
   'replicasets.apps': { related: ['pods'], summarize: summarizeReplicas },
   'daemonsets.apps': { related: ['pods'], summarize: summarizeDaemonSet },
   'jobs.batch': {
@@ -48,24 +51,72 @@ export function listContainerStatuses(pod: JsonObject): readonly JsonObject[] {
   return [...readObjects(pod, 'status.initContainerStatuses'), ...readObjects(pod, 'status.containerStatuses')];
 }
 
-function summarizePod(pod: JsonObject): Summary {
+/** A container that has run for this long has recovered. Kubernetes keeps events for as long. */
+const RECOVERY_MS = HOUR_MS;
+
+/** A restart at an unknown time counts as recent. */
+export function hasRestartedLately(status: JsonObject, now: number): boolean {
+  const time = readText(status, 'lastState.terminated.finishedAt') || readText(status, 'state.running.startedAt');
+  return readNumber(status, 'restartCount') > 0 && !(now - Date.parse(time) > RECOVERY_MS);
+}
+
+export function isPodReady(pod: JsonObject): boolean {
+  return listUnready(pod).length === 0 && findCondition(pod, 'Ready')?.status !== 'False';
+}
+
+function findCondition(pod: JsonObject, type: unknown): JsonObject | undefined {
+  return readObjects(pod, 'status.conditions').find((condition) => condition.type === type);
+}
+
+/** The containers that keep running, which include the native sidecars among the init containers. */
+export function listContainers(pod: JsonObject): readonly JsonObject[] {
+  const sidecars = readObjects(pod, 'spec.initContainers').filter(({ restartPolicy }) => restartPolicy === 'Always');
+  return [...readObjects(pod, 'spec.containers'), ...sidecars];
+}
+
+function listUnready(pod: JsonObject): string[] {
+  const ready = listContainerStatuses(pod).filter((status) => status.ready === true);
+  return listContainers(pod)
+    .map((container) => readText(container, 'name'))
+    .filter((name) => !ready.some((status) => readText(status, 'name') === name));
+}
+
+function summarizePod(pod: JsonObject, _related: Related, now: number): Summary {
   const phase = readText(pod, 'status.phase');
-  const ready = readObjects(pod, 'status.containerStatuses').filter((status) => status.ready === true).length;
-  const total = readObjects(pod, 'spec.containers').length;
-  const troubles = listContainerStatuses(pod).map(describeContainer).filter(Boolean);
-  const unscheduled = readObjects(pod, 'status.conditions').find(
-    ({ type, status }) => type === 'PodScheduled' && status === 'False',
-  );
+  const [total, unready] = [listContainers(pod).length, listUnready(pod)];
+  const statuses = listContainerStatuses(pod);
   const text = joinParts([
-    `${phase} ${ready}/${total} ready`,
+    `${phase} ${total - unready.length}/${total} ready`,
     readText(pod, 'metadata.deletionTimestamp') !== '' && 'Terminating',
     formatReason(readObject(pod, 'status')),
-    unscheduled && formatReason(unscheduled),
-    ...troubles,
+    phase === 'Pending' && describeScheduling(pod),
+    phase === 'Running' && describeReadiness(pod, unready),
+    ...statuses.map(describeContainer),
     formatFields(pod, 'spec', 'nodeName'),
     formatHostAliases(pod),
   ]);
-  return { text, isUnhealthy: phase !== 'Succeeded' && (ready < total || troubles.length > 0) };
+  const isWell = isPodReady(pod) && !statuses.some((status) => hasRestartedLately(status, now));
+  return { text, isUnhealthy: phase !== 'Succeeded' && !isWell };
+}
+
+function describeScheduling(pod: JsonObject): string {
+  if (readText(pod, 'spec.nodeName') !== '') return '';
+  const condition = findCondition(pod, 'PodScheduled');
+  if (condition !== undefined) return formatReason(condition);
+  const scheduler = readText(pod, 'spec.schedulerName') || 'default-scheduler';
+  return `no node and no scheduling condition: its scheduler (${scheduler}) has not processed it`;
+}
+
+/** Says what the number of ready containers does not. */
+function describeReadiness(pod: JsonObject, unready: readonly string[]): string {
+  if (unready.length > 0) return listContainers(pod).length > 1 ? `not ready: ${unready.join(' and ')}` : '';
+  const ready = findCondition(pod, 'Ready');
+  if (ready?.status !== 'False') return '';
+  const gates = readObjects(pod, 'spec.readinessGates')
+    .map(({ conditionType: type }) => findCondition(pod, type) ?? { type, status: 'unset' })
+    .filter(({ status }) => status !== 'True')
+    .map((gate) => `readiness gate ${formatCondition(gate)}`);
+  return `but the Pod is not ready: ${joinParts(gates) || formatCondition(ready)}`;
 }
 
 /** Returns an empty string for a healthy container. */
@@ -89,44 +140,57 @@ function formatLastEnd(status: JsonObject): string {
   return readText(end, 'exitCode') && `last ended ${formatEnd(end)} at ${readText(end, 'finishedAt')}`;
 }
 
-function summarizeDaemonSet(set: JsonObject, related: Related): Summary {
-  return summarizeWorkload(
-    set,
-    related,
-    readNumber(set, 'status.numberReady'),
-    readNumber(set, 'status.desiredNumberScheduled'),
-  );
+function summarizeDaemonSet(set: JsonObject, related: Related, now: number): Summary {
+  return summarizeWorkload(set, related, now, ['status.numberReady', 'status.desiredNumberScheduled']);
 }
 
-function summarizeReplicas(set: JsonObject, related: Related): Summary {
-  return summarizeWorkload(set, related, readNumber(set, 'status.readyReplicas'), readNumber(set, 'spec.replicas'));
+function summarizeReplicas(set: JsonObject, related: Related, now: number): Summary {
+  return summarizeWorkload(set, related, now, ['status.readyReplicas', 'spec.replicas']);
 }
 
-function summarizeWorkload(workload: JsonObject, { pods }: Related, ready: number, wanted: number): Summary {
+function summarizeWorkload(workload: JsonObject, related: Related, now: number, paths: readonly string[]): Summary {
+  const [ready = 0, wanted = 0] = paths.map((path) => readNumber(workload, path));
   // The old Pods of a stuck rollout are all ready.
   const surplus = readNumber(workload, 'status.replicas') - wanted;
   const unavailable = readNumber(workload, 'status.unavailableReplicas');
-  const restarts = pods && describeRestarts(workload, pods);
+  const statuses = related.pods && selectPods(workload, related.pods).flatMap(listContainerStatuses);
+  const hasRestarted = statuses?.some((status) => hasRestartedLately(status, now)) === true;
   const { text, isUnhealthy } = toSummary(
     [
       `${ready}/${wanted} ready`,
-      restarts ?? 'restarts unknown',
+      statuses ? describeRestarts(statuses) : 'restarts unknown',
       surplus > 0 && `${surplus} surplus`,
       unavailable > 0 && `${unavailable} unavailable`,
       formatImages(readObject(workload, 'spec.template')),
       formatHostAliases(readObject(workload, 'spec.template')),
     ],
-    listProblems(workload),
+    [wanted === 0 && describeUnserved(workload, related), ...listProblems(workload)],
   );
-  return { text, isUnhealthy: isUnhealthy === true || ready < wanted || unavailable > 0 || Boolean(restarts) };
+  return { text, isUnhealthy: isUnhealthy === true || ready < wanted || unavailable > 0 || hasRestarted };
 }
 
-/** Between two crashes a workload is ready, and its own status shows nothing of them. */
-function describeRestarts(workload: JsonObject, pods: readonly JsonObject[]): string {
+function selectPods(workload: JsonObject, pods: readonly JsonObject[]): JsonObject[] {
   const selector = readObject(workload, 'spec.selector');
   // The selector of a ReplicationController is only a map of labels.
   const isMap = selector.matchLabels === undefined && selector.matchExpressions === undefined;
-  const statuses = selectObjects(pods, isMap ? { matchLabels: selector } : selector).flatMap(listContainerStatuses);
+  return selectObjects(pods, isMap ? { matchLabels: selector } : selector);
+}
+
+/** A workload without replicas is a problem if a Service would select its Pods, and has no others. */
+function describeUnserved(workload: JsonObject, { pods, services = [] }: Related): string {
+  const template = readObject(workload, 'spec.template');
+  const unserved = services.filter(
+    (service) =>
+      Object.keys(readObject(service, 'spec.selector')).length > 0 &&
+      selectPods(service, [template]).length > 0 &&
+      pods !== undefined &&
+      selectPods(service, pods).length === 0,
+  );
+  return unserved.length === 0 ? '' : `scaled to 0, so the Service ${formatSome(unserved.map(readName))} has no Pod`;
+}
+
+/** Between two crashes a workload is ready, and its own status shows nothing of them. */
+function describeRestarts(statuses: readonly JsonObject[]): string {
   const restarts = sumBy(statuses, (status) => readNumber(status, 'restartCount'));
   if (restarts === 0) return '';
   const readEnd = (status: JsonObject) => readText(status, 'lastState.terminated.finishedAt');
