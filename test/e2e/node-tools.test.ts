@@ -61,7 +61,7 @@ test('e2e / node tools / an alert reads MCP servers, and an approved call is mad
   assert.deepEqual(
     checks.slice(0, 2).map(({ state, about }) => [state, about]),
     [
-      ['error', 'Prometheus: HTTP 401, not a Prometheus API response'],
+      ['error', 'Prometheus: HTTP 401, not a Prometheus API response: who?'],
       ['ok', 'the model gets mcp__flags__list_flags(); mcp__flags__set_flag(name)'],
     ],
   );

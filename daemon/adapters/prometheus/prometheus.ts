@@ -20,6 +20,9 @@ const ResponseSchema = z.union([
     status: z.literal('success'),
     data: z.record(z.string(), z.unknown()),
     warnings: z.array(z.string()).default([]),
+    infos: z.array(z.string()).catch([]),
+    /** From VictoriaMetrics. */
+    isPartial: z.boolean().catch(false),
   }),
   z.object({ status: z.literal('error'), error: z.string() }),
 ]);
@@ -44,10 +47,17 @@ export function createPrometheusReader(options: PrometheusOptions): PrometheusRe
           redirect: 'manual',
           signal: deadlineSignal(TIMEOUT_MS, signal),
         });
-        const body = ResponseSchema.safeParse(await readJson(response)).data;
-        if (body === undefined) throw new Error(`HTTP ${response.status}, not a Prometheus API response`);
+        const text = (await readBounded(response.body, MAX_RESPONSE_BYTES))?.toString();
+        if (text === undefined)
+          throw new Error(
+            `the result exceeds 8 MB: ${endpoint === 'rules' ? 'give the exact name of a rule' : 'select fewer series, or aggregate them'}`,
+          );
+        const body = ResponseSchema.safeParse(parseJson(text)).data;
+        if (body === undefined)
+          throw new Error(`HTTP ${response.status}, not a Prometheus API response${quoteStart(text, options)}`);
         if (body.status === 'error') throw new Error(body.error);
-        return body;
+        const partial = body.isPartial ? ['the result is incomplete, because part of the storage did not respond'] : [];
+        return { data: body.data, warnings: [...partial, ...body.warnings, ...body.infos] };
       } catch (cause) {
         // The error of fetch only says that it failed.
         const problem = errorMessage(cause instanceof TypeError ? (cause.cause ?? cause) : cause);
@@ -63,9 +73,10 @@ function buildAuthorization({ username, token }: PrometheusOptions): Record<stri
   return { authorization: `Basic ${Buffer.from(`${username}:${token.reveal()}`).toString('base64')}` };
 }
 
-/** Returns undefined if the body is not JSON. */
-async function readJson({ body }: Response): Promise<unknown> {
-  const bytes = await readBounded(body, MAX_RESPONSE_BYTES);
-  if (bytes === undefined) throw new Error('the result exceeds 8 MB: select fewer series, or aggregate them');
-  return parseJson(bytes.toString());
+/** Quotes a proxy's reason, but no HTML. It ends with a whole word, because part of a secret would not be masked. */
+function quoteStart(body: string, options: PrometheusOptions): string {
+  const start = /^[^<\s].{0,199}(?=\s|$)/.exec(body.trim())?.[0];
+  if (start === undefined) return '';
+  const credentials = buildAuthorization(options).authorization?.split(' ')[1];
+  return `: ${credentials ? start.replaceAll(credentials, '[credentials]') : start}`;
 }

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { JsonObject } from '#lib/json.ts';
-import { asList } from '#lib/json.ts';
+import { asList, isObject } from '#lib/json.ts';
 import { readObject, readObjects, readText } from './fields.ts';
 import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from './node-tool.ts';
 
@@ -19,9 +19,8 @@ export const PROMETHEUS_QUERY = defineNodeTool({
     if (data.resultType !== 'vector')
       return { lines: [...formatWarnings(warnings), String(toSample(data.result).text)] };
     const series = readObjects(data, 'result').map((each) => {
-      const { value, text } = toSample(each.value);
-      const histogram = Array.isArray(each.histogram) && readText(each.histogram[1], 'count');
-      return { labels: readObject(each, 'metric'), rank: value, text: histogram ? `histogram of ${histogram}` : text };
+      const { value, text } = toSample(each.value ?? each.histogram);
+      return { labels: readObject(each, 'metric'), rank: value, text: each.histogram ? `histogram of ${text}` : text };
     });
     return { lines: [...formatWarnings(warnings), ...formatSeries(series)] };
   },
@@ -49,14 +48,18 @@ export const PROMETHEUS_RANGE = defineNodeTool({
     const range = { query, start: String(start), end: String(end), step: String(step) };
     const { data, warnings } = await prometheus.get('query_range', range, signal);
     const series = readObjects(data, 'result').map((each) => {
-      const samples = asList(each.values).map(toSample);
+      const samples = [...asList(each.values), ...asList(each.histograms)].map(toSample);
       // Some servers move the times to multiples of the step.
       const byStep = new Map(samples.map(({ time, text }) => [Math.ceil((time - start) / shownStep), text]));
       const shown = Array.from({ length: SHOWN_STEPS + 1 }, (_, at) => byStep.get(at) ?? '-');
       const sorted = samples.filter(({ value }) => !Number.isNaN(value)).sort((a, b) => a.value - b.value);
       const [min, max] = [sorted[0], sorted.at(-1)];
       const extremes = min && max && `min ${min.text}, max ${max.text} at ${formatTime(max.time * 1_000)}`;
-      const text = joinParts([extremes, `values ${shown.join(' ')}`]);
+      const text = joinParts([
+        each.histograms !== undefined && 'counts of a histogram',
+        extremes,
+        `values ${shown.join(' ')}`,
+      ]);
       return { labels: readObject(each, 'metric'), rank: max?.value ?? Number.NaN, text };
     });
     const times = `from ${formatTime(start * 1_000)} to ${formatTime(end * 1_000)}`;
@@ -72,18 +75,25 @@ const STATES = ['firing', 'pending'];
 export const PROMETHEUS_RULES = defineNodeTool({
   label: 'METRICS',
   description: 'Lists alerting and recording rules with their expressions, firing ones first.',
-  arguments: z.strictObject({ name: z.string().max(200).optional().describe('Only rules whose name contains this.') }),
+  arguments: z.strictObject({ name: z.string().max(200).optional().describe('A name, or part of one.') }),
   run: async ({ name = '' }, { prometheus, signal }) => {
     if (prometheus === undefined) return NOT_SERVED;
-    const { data, warnings } = await prometheus.get('rules', {}, signal);
+    const read = async (parameters: Readonly<Record<string, string>>) => {
+      const { data, warnings } = await prometheus.get('rules', parameters, signal);
+      const all = readObjects(data, 'groups').flatMap((group) => readObjects(group, 'rules'));
+      return {
+        warnings,
+        rules: all.filter((rule) => readText(rule, 'name').toLowerCase().includes(name.toLowerCase())),
+      };
+    };
+    // All rules together can exceed the limit of a response, and the server selects only by whole names.
+    const named = name === '' ? undefined : await read({ 'rule_name[]': name });
+    const { rules, warnings } = named?.rules.length ? named : await read({});
     const rank = (rule: JsonObject) => {
       const at = STATES.indexOf(readText(rule, 'state'));
       return at >= 0 ? at : STATES.length + Number(readText(rule, 'lastError') === '');
     };
-    const rules = readObjects(data, 'groups')
-      .flatMap((group) => readObjects(group, 'rules'))
-      .filter((rule) => readText(rule, 'name').toLowerCase().includes(name.toLowerCase()))
-      .sort((a, b) => rank(a) - rank(b));
+    rules.sort((a, b) => rank(a) - rank(b));
     return { lines: [...formatWarnings(warnings), ...rules.flatMap(formatRule)] };
   },
 });
@@ -116,9 +126,10 @@ interface Sample {
   readonly text: string;
 }
 
-/** @param pair `[time, "value"]` */
+/** @param pair `[time, "value"]`, or a time and a native histogram, which is shown as its count */
 function toSample(pair: unknown): Sample {
-  const [time, given] = asList(pair);
+  const [time, sample] = asList(pair);
+  const given = isObject(sample) ? sample.count : sample;
   const value = Number(String(given).replace('Inf', 'Infinity'));
   // Times and counts keep all their digits.
   const rounded = Math.abs(value) >= 1_000 ? Math.round(value) : Number(value.toPrecision(4));
