@@ -4,7 +4,7 @@ import { MAX_RUNBOOK_CHARS } from '../../../agents/investigate/runbook.ts';
 import { MAX_ANSWER_CHARS } from '../../../agents/review/default-workflow/asking/consult.ts';
 import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/plan-round.ts';
 import { TAIL_LINES } from '../../../agents/runtime/tools/node/kube/logs/search.ts';
-import { MAX_PODS } from '../../../agents/runtime/tools/node/kube/logs/sources.ts';
+import { MAX_PODS, MAX_SURVEY_PODS, SURVEY_LINES } from '../../../agents/runtime/tools/node/kube/logs/sources.ts';
 import { MAX_SCHEMA_CHARS } from '../../../agents/runtime/tools/node/mcp-specs.ts';
 import { MAX_NODE_RESULT_CHARS } from '../../../agents/runtime/tools/node/node-tool.ts';
 import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus.ts';
@@ -70,6 +70,11 @@ export const ALERT_LIMITS: Limits = {
     ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
     ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
     ['Pods in one `kube_logs` call', count(MAX_PODS), 'The rest are skipped. Unhealthy Pods come first.'],
+    [
+      'Pods in a `kube_logs` call for a namespace',
+      count(MAX_SURVEY_PODS),
+      `The rest are skipped. Of each Pod, the last ${count(SURVEY_LINES, 'lines')} are read.`,
+    ],
     ['Searched part of one log', size(MAX_LOG_BYTES), `Of the rest, the last ${count(TAIL_LINES, 'lines')} are read.`],
     ['Response of Prometheus', count(MAX_PROMETHEUS_BYTES, 'bytes'), 'The call fails.'],
     ['Response of an MCP server', count(MAX_MCP_BYTES, 'bytes'), 'The call fails.'],

@@ -37,7 +37,7 @@ const WorkloadSchema = z.object({ resource: defineKindSchema(WORKLOAD_KINDS), na
 export const KUBE_LOGS = defineKubeTool({
   label: 'LOG',
   description:
-    'Searches whole logs of a pod, a workload or a selector. Without a pattern, shows the frequent, new and rare kinds of lines, and the last lines.',
+    'Searches logs of a pod, a workload, a selector, or else all workloads of the namespace. Without a pattern, shows the frequent, new and rare kinds of lines, and the last lines.',
   arguments: z.strictObject({
     namespace: NamespaceSchema,
     pod: NameSchema.optional(),
@@ -60,8 +60,8 @@ export const KUBE_LOGS = defineKubeTool({
   }),
   run: async (args, { cluster, signal, redact, now }) => {
     const { pod, selector, pattern, contains, exclude, context, lines, previous = false } = args;
-    if ([pod, args.workload, selector].filter(Boolean).length !== 1)
-      return { refusal: 'Set exactly one of pod, workload and selector.' };
+    if ([pod, args.workload, selector].filter(Boolean).length > 1)
+      return { refusal: 'Set at most one of pod, workload and selector.' };
     const workload = args.workload ? parseWorkload(args.workload) : undefined;
     if (args.workload && !workload)
       return {
@@ -77,7 +77,7 @@ export const KUBE_LOGS = defineKubeTool({
     );
     const isSearch = patterns.length > 0;
     const { sources, notes } = await findSources(
-      { ...args, workload, previous, readsAll: isSearch, now: now() },
+      { ...args, workload, previous, readsAll: isSearch, hasUntil: until !== Infinity, now: now() },
       cluster,
       signal,
     );

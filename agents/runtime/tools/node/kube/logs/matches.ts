@@ -15,7 +15,12 @@ export interface Match {
   count: number;
   last: number;
   readonly before: readonly Excerpt[];
-  readonly after: Excerpt[];
+  /** Frames of a long stack trace are missing. */
+  readonly after: NumberedExcerpt[];
+}
+
+interface NumberedExcerpt extends Excerpt {
+  readonly number: number;
 }
 
 /** Leaves space for the time and the source within a line of a result. */
@@ -26,7 +31,10 @@ const LEAD_CHARS = 150;
 const MAX_KEPT_LINES = 300;
 /** The context of a match extends to the end of its stack trace. */
 const TRACE_LINE = /^(?:\s|Caused by)/;
-const MAX_TRACE_LINES = 25;
+const MAX_TRACE_LINES = 2_000;
+const SHOWN_TRACE_LINES = 25;
+/** Python prints the innermost frames last. */
+const LAST_TRACE_LINES = 4;
 
 /** Keeps the first and the last matches of one log with the lines around them, in constant memory. */
 export class Matches {
@@ -72,12 +80,14 @@ export class Matches {
 
   #extendContext({ number, count, after }: Match, batch: readonly LogLine[]): void {
     for (;;) {
-      const line = batch[number + count + after.length - this.#lines];
+      const next = (after.at(-1)?.number ?? number + count - 1) + 1;
+      const line = batch[next - this.#lines];
       if (line === undefined) return;
       // Python names the exception in the line after the trace.
       const isTrace = this.#context > 0 && [line, after.at(-1)].some((each) => TRACE_LINE.test(each?.text ?? ''));
-      if (after.length >= Math.max(this.#context, isTrace ? MAX_TRACE_LINES : 0)) return;
-      after.push(toExcerpt(line, this.#source, 0));
+      if (next - number - count >= (isTrace ? MAX_TRACE_LINES : this.#context)) return;
+      if (after.length >= Math.max(this.#context, SHOWN_TRACE_LINES)) after.splice(findSpareLine(after), 1);
+      after.push({ ...toExcerpt(line, this.#source, 0), number: next });
     }
   }
 
@@ -103,6 +113,12 @@ export class Matches {
 interface Run extends Pick<Match, 'number' | 'count' | 'last'> {
   readonly line: LogLine;
   readonly index: number;
+}
+
+/** Returns the index of a frame that is not the first below an exception nor near the end, or -1 for the last line. */
+export function findSpareLine(lines: readonly LogLine[]): number {
+  const isFrame = (at: number) => /^\s/.test(lines[at]?.text ?? '');
+  return lines.slice(0, -LAST_TRACE_LINES).findLastIndex((_, at) => isFrame(at) && isFrame(at - 1));
 }
 
 /** @param index a position that must be visible */

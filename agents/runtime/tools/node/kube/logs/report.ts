@@ -5,7 +5,7 @@ import { MINUTE_MS } from '#protocols/time.ts';
 import { MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
 import { formatTime, joinParts, MAX_NODE_RESULT_CHARS } from '../../node-tool.ts';
 import { SEARCHED_LINE_CHARS } from './masked-lines.ts';
-import type { Excerpt, Match } from './matches.ts';
+import { type Excerpt, findSpareLine, type Match } from './matches.ts';
 import { describeFailure, type Findings, type SearchedLog } from './search.ts';
 import { MAX_SHAPES, type Shape } from './shapes.ts';
 
@@ -40,6 +40,7 @@ const MAX_RARE_COUNT = 9;
 const INLINE_TRACE = /\\n(?: |\\t)+(?:at|File) (?:[^"\\]|\\.)*/;
 const COMPARED_TRACE_CHARS = 120;
 const MAX_FAILURES = 3;
+const COUNTS_CHARS = 600;
 
 const GAP_REASONS = {
   'too-large': `the limit of ${MAX_LOG_BYTES / 2 ** 20} MiB`,
@@ -105,7 +106,8 @@ function showMatches(findings: Findings, options: ReportOptions, budget: number)
 
   const shapesBudget = budget * SHAPES_SHARE[isSearch ? 'search' : 'overview'];
   const overview = showShapes(shapes.list(), findSpan(logs), shapesBudget);
-  const space = budget - measure(overview.lines);
+  const counts = isSearch && logs.length > 1 ? [countByLog(logs)] : [];
+  const space = budget - measure([...counts, ...overview.lines]);
   const head = isSearch ? takeFitting(matches, Math.floor(limit / 2), space / 2, format) : [];
   const rest = (
     isSearch ? matches.slice(head.length) : matches.map((each) => omitShownTrace(each, overview.lines))
@@ -127,9 +129,20 @@ function showMatches(findings: Findings, options: ReportOptions, budget: number)
     shapes.uncounted > 0 && `${shapes.uncounted} ${noun} exceed the limit of ${MAX_SHAPES} shapes.`,
   ];
   return {
-    lines: [...overview.lines, ...entitle(`First ${noun}`, format(head)), ...entitle(`Last ${noun}`, format(tail))],
+    lines: [
+      ...counts,
+      ...overview.lines,
+      ...entitle(`First ${noun}`, format(head)),
+      ...entitle(`Last ${noun}`, format(tail)),
+    ],
     notes: [...counted, ...overview.notes, ...notes.filter((note) => note !== false)],
   };
+}
+
+function countByLog(logs: readonly SearchedLog[]): string {
+  const matched = logs.filter(({ matches }) => matches.count > 0).sort((a, b) => b.matches.count - a.matches.count);
+  const counts = matched.map(({ source, matches }) => `${source.name} ×${matches.count}`);
+  return truncate(`Matches in ${matched.length} of ${logs.length} logs: ${counts.join(', ')}`, COUNTS_CHARS);
 }
 
 /** Returns the most matches from the start that fit. */
@@ -152,7 +165,10 @@ function trim(match: Match, space: number, format: (some: readonly Match[]) => r
   const { before, after } = match;
   if (before.length + after.length === 0 || measure(format([match])) <= space) return match;
   return trim(
-    { ...match, ...(before.length > 0 ? { before: before.slice(1) } : { after: after.slice(0, -1) }) },
+    {
+      ...match,
+      ...(before.length > 0 ? { before: before.slice(1) } : { after: after.toSpliced(findSpareLine(after), 1) }),
+    },
     space,
     format,
   );
@@ -169,12 +185,17 @@ function formatMatches(matches: readonly Match[], hasContext: (match: Match) => 
     const next = matches.find((other, position) => position > at && other.line.source === line.source);
     const free = Math.max(0, number - (shownUpTo.get(line.source) ?? 0));
     const before = hasContext(match) ? match.before.slice(Math.max(0, match.before.length - free)) : [];
-    const after = hasContext(match) ? match.after.slice(0, next && Math.max(0, next.number - number - count)) : [];
+    const after = hasContext(match) ? match.after.filter((each) => each.number < (next?.number ?? Infinity)) : [];
     if (before.length > 0 && before.length < free && at > 0) lines.push('--');
     lines.push(...before.map((each) => formatLine(each)));
     lines.push(`${isMarked ? '> ' : ''}${formatLine(line, count)}`);
-    lines.push(...after.map((each) => formatLine(each)));
-    shownUpTo.set(line.source, number + count + after.length);
+    let end = number + count;
+    for (const each of after) {
+      if (each.number > end) lines.push(`[${plural(each.number - end, 'line')} omitted]`);
+      lines.push(formatLine(each));
+      end = each.number + 1;
+    }
+    shownUpTo.set(line.source, end);
   }
   return lines;
 }
@@ -248,7 +269,7 @@ function omitShownTrace(match: Match, shown: readonly string[]): Match {
 }
 
 function formatShape({ count, first, last, sources, example, isLoose }: Shape): string {
-  const where = sources.size > 1 ? `in ${sources.size} logs` : example.source;
+  const where = sources.size > 1 ? `in ${sources.size} logs, such as ${example.source}` : example.source;
   return joinParts([`×${count}`, formatSpan(first, last), where, isLoose && '(words vary)', example.text], ' ');
 }
 

@@ -305,7 +305,7 @@ test('kube_logs / rejects a pattern that would block the node, and invalid argum
     [{ exclude: '(' }, /exclude.*Unterminated group/],
     [{ since: 'yesterday' }, /an age like 15m/],
     [{ since: '1m', until: '2m' }, /before until/],
-    [{ selector: 'app=a' }, /exactly one/],
+    [{ selector: 'app=a' }, /at most one/],
     [{ pod: undefined, workload: 'secret/a' }, /KIND\/NAME/],
     [{ pod: undefined, workload: 'job/../secrets/a' }, /KIND\/NAME/],
   ];
@@ -344,4 +344,49 @@ test('kube_logs / says that a Pod without a node has no log, and reads the other
     requests.map(({ name }) => name),
     ['a'],
   );
+});
+
+test('kube_logs / a long trace keeps its causes and its end, and a long line its end', async () => {
+  const frames = (name: string) => times(60, (at) => `\tat ${name}.${'deep.'.repeat(30)}F${at}`);
+  const trace = [
+    'ERROR lost',
+    ...frames('web'),
+    'Caused by: Closed',
+    ...frames('pool'),
+    'Caused by: NoHost',
+    '\tat db',
+  ];
+  const once = listLines(await search(trace, { pattern: 'ERROR' }));
+  const omitted = once.flatMap((line) => /^\[(\d+) lines omitted\]$/.exec(line)?.[1] ?? []);
+  assert.equal(
+    omitted.reduce((sum, count) => sum + Number(count) - 1, once.length),
+    trace.length,
+  );
+  const often = listLines(await search(times(200, () => trace).flat(), { pattern: 'ERROR' }));
+  for (const lines of [once, often])
+    assert.match(lines.join('\n'), /web.*omitted\]\nCaused by: Closed\n\tat pool.*Caused by: NoHost\n\tat db/s);
+  assert.match(
+    await search([`ERROR ${'a '.repeat(400)}has expired`], { pattern: 'ERROR' }),
+    /ERROR a .*….*has expired/,
+  );
+});
+
+test('kube_logs / one call finds the workload that logs errors, among many replicas and old restarts', async () => {
+  const build = (workload: string, at: number, status: object = {}) => ({
+    ...buildPod('', status),
+    metadata: { name: `${workload}-${at}`, ownerReferences: [{ name: workload }] },
+  });
+  const old = { restartCount: 1, lastState: { terminated: { exitCode: 1, finishedAt: '2025-12-24T00:00:00Z' } } };
+  const serve: Parameters<typeof setUp>[1] = ({ name }) =>
+    stampLines(times(200, (at) => (name === 'pay-0' ? `error ${at}` : requestLine(at))));
+  const databases = times(70, (at) => build('db', at, old));
+  const many = setUp([...databases, ...times(40, (at) => build(spell(at), 0)), build('pay', 0)], serve);
+  assert.match(
+    await many.call({ pattern: 'error' }),
+    /last 1000 lines.*Only 60 of 111.*Matches in 1 of 60 logs: pay-0 ×200/s,
+  );
+  assert.ok(many.requests.every(({ query }) => query?.tailLines === '1000'));
+  const few = setUp([...databases, build('db', 70, { ready: false }), build('pay', 0)], serve);
+  assert.match(await few.call({ selector: 'team=a', pattern: 'error' }), /Matches in 1 of 10 logs: pay-0 ×200/);
+  assert.equal(few.requests[0]?.name, 'db-70');
 });
