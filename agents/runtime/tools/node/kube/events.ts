@@ -80,7 +80,7 @@ export function formatEvent(event: JsonObject): string {
 }
 
 /** Old and new writers of events use different fields. */
-function readTime(event: JsonObject): string {
+export function readTime(event: JsonObject): string {
   const paths = ['series.lastObservedTime', 'lastTimestamp', 'eventTime', 'metadata.creationTimestamp'];
   const time = paths.map((path) => readText(event, path)).find(Boolean) ?? '';
   return time.replace(/\.\d+/, '');

@@ -9,12 +9,12 @@ import { describeArgo } from './rollouts/argo.ts';
 import { compareObjects, findChanges } from './rollouts/changes.ts';
 import { describeConfigMaps } from './rollouts/config-maps.ts';
 import { describeFlux } from './rollouts/flux.ts';
-import { joinReports } from './rollouts/gitops.ts';
+import { joinReports, type Reading } from './rollouts/gitops.ts';
 import { listLatestRollouts } from './rollouts/latest.ts';
 import { completeOrigins, findOrigins, formatOrigins, hasCommit, listSteps, type Origins } from './rollouts/origins.ts';
 import { type Revision, WORKLOAD_KINDS } from './rollouts/revisions.ts';
-import type { Rollout } from './rollouts/rollout.ts';
-import { ARGO_ROLLOUTS, loadWorkload } from './rollouts/workload.ts';
+import type { Rollout, RolloutFields } from './rollouts/rollout.ts';
+import { ARGO_ROLLOUTS, type LoadedWorkload, loadWorkload } from './rollouts/workload.ts';
 import { formatImages } from './summaries/workloads.ts';
 import { loadSummarizer } from './summaries.ts';
 import { createValuePolicy, type ValuePolicy, WITHHELD_NOTE, withholdValues } from './withhold.ts';
@@ -38,42 +38,66 @@ export const KUBE_ROLLOUTS = defineKubeTool({
       return { lines, fields: {}, notes: [currentTime, ...notes] };
     }
     if (namespace === undefined) return { refusal: 'A name requires a namespace.' };
-    const { kind, workload, history, cut, unread } = await loadWorkload(given, { namespace, name }, reading);
-    const policy = createValuePolicy(cluster.showValues, kind, namespace);
-    const traced = history.map((revision, at) => {
-      const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
-      return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
-    });
-    const allOrigins = traced.map(({ origins }) => origins);
-    const revisions = traced.map((each) => ({ ...each, origins: completeOrigins(each.origins, allOrigins) }));
-    const [{ summarize }, argo, flux, configMaps] = await Promise.all([
-      loadSummarizer(kind, namespace, cluster, signal),
-      describeArgo(workload, reading),
-      describeFlux(workload, reading),
-      describeConfigMaps(
-        namespace,
-        revisions.map(({ template }) => template),
-        reading,
-      ),
+    const loaded = await loadWorkload(given, { namespace, name }, reading);
+    const [{ summarize }, { latest, older, fields, notes }] = await Promise.all([
+      loadSummarizer(loaded.kind, namespace, cluster, signal),
+      describeHistory(namespace, loaded, reading),
     ]);
-    const [newest = [], ...older] = revisions.map((each, at) => formatRevision(each, revisions[at + 1], policy));
-    const { lines: synced, ...syncs } = joinReports([argo, flux]);
-    const restored = kind === ARGO_ROLLOUTS ? listRestored(workload, revisions) : [];
-    // Older revisions come last, because the end of a long result is omitted.
-    const changes = [...newest, ...configMaps, ...synced, ...older.flat()];
     return {
-      lines: [...(unread ?? [summarize(workload, now()).text]), ...changes],
-      fields: revisions.length === 0 ? {} : { rollouts: listRollouts([...restored, ...revisions], policy), syncs },
-      notes: [
-        `${currentTime} After a rollback, a revision keeps its original creation time.`,
-        ...restored.map(({ number }) => `The newest revision was aborted or has no Pods. Revision ${number} runs.`),
-        ...describeCommits(revisions, synced.length > 1),
-        ...(changes.some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
-        ...(cut ? ['Not all revisions were read.'] : []),
-      ],
+      // Older revisions come last, because the end of a long result is omitted.
+      lines: [...(loaded.unread ?? [summarize(loaded.workload, now()).text]), ...latest, ...older],
+      fields: fields ?? {},
+      notes: [`${currentTime} After a rollback, a revision keeps its original creation time.`, ...notes],
     };
   },
 });
+
+export interface History {
+  /** The newest revision, its ConfigMaps, and the syncs of Argo CD or Flux. */
+  readonly latest: readonly string[];
+  readonly older: readonly string[];
+  readonly fields?: RolloutFields;
+  readonly notes: readonly string[];
+}
+
+export async function describeHistory(
+  namespace: string,
+  { kind, workload, history, cut }: LoadedWorkload,
+  reading: Reading,
+): Promise<History> {
+  const policy = createValuePolicy(reading.cluster.showValues, kind, namespace);
+  const traced = history.map((revision, at) => {
+    const described = [revision.template, revision.object, ...(at === 0 ? [workload] : [])];
+    return { ...revision, origins: findOrigins(withholdValues(revision.template, policy), described) };
+  });
+  const allOrigins = traced.map(({ origins }) => origins);
+  const revisions = traced.map((each) => ({ ...each, origins: completeOrigins(each.origins, allOrigins) }));
+  const [argo, flux, configMaps] = await Promise.all([
+    describeArgo(workload, reading),
+    describeFlux(workload, reading),
+    describeConfigMaps(
+      namespace,
+      revisions.map(({ template }) => template),
+      reading,
+    ),
+  ]);
+  const [newest = [], ...rest] = revisions.map((each, at) => formatRevision(each, revisions[at + 1], policy));
+  const { lines: synced, applied, pending } = joinReports([argo, flux]);
+  const restored = kind === ARGO_ROLLOUTS ? listRestored(workload, revisions) : [];
+  const [latest, older] = [[...newest, ...configMaps, ...synced], rest.flat()];
+  const rollouts = listRollouts([...restored, ...revisions], policy);
+  return {
+    latest,
+    older,
+    fields: revisions.length === 0 ? undefined : { rollouts, syncs: { applied, pending } },
+    notes: [
+      ...restored.map(({ number }) => `The newest revision was aborted or has no Pods. Revision ${number} runs.`),
+      ...describeCommits(revisions, synced.length > 1),
+      ...([...latest, ...older].some((line) => line.includes(WITHHELD)) ? [WITHHELD_NOTE] : []),
+      ...(cut ? ['Not all revisions were read.'] : []),
+    ],
+  };
+}
 
 /** An aborted Argo Rollout returns to its stable revision without giving it a new number. */
 function listRestored(rollout: JsonObject, [newest, ...older]: readonly TracedRevision[]): TracedRevision[] {

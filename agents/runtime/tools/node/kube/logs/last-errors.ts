@@ -12,6 +12,8 @@ export interface LastErrors {
   readonly lines: string[];
   /** Otherwise the lines are just the last ones. */
   readonly hasErrors: boolean;
+  /** The lines are of the run before the last restart. */
+  readonly previous?: boolean;
   /** Why the log could not be read. */
   readonly problem?: string;
 }
@@ -53,6 +55,7 @@ export async function readLastErrors(
     container,
     lines: shown.map(({ text }) => truncateMiddle(text.trim(), LINE_CHARS)),
     hasErrors: errors.length > 0,
+    previous: query.previous,
     problem: problem && truncate(parts.redact(problem), LINE_CHARS),
   };
 }

@@ -38,3 +38,4 @@ export type Syncs = z.infer<typeof SyncsSchema>;
 
 /** The fields of a result of `kube_rollouts`, newest first. A survey without a name examines no workload, and has none. */
 export const RolloutFieldsSchema = z.object({ rollouts: z.array(RolloutSchema), syncs: SyncsSchema.optional() });
+export type RolloutFields = z.infer<typeof RolloutFieldsSchema>;

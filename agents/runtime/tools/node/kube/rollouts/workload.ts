@@ -19,7 +19,7 @@ interface Place {
   readonly name: string;
 }
 
-interface LoadedWorkload {
+export interface LoadedWorkload {
   readonly kind: ClusterKind;
   readonly workload: JsonObject;
   /** Newest first. */

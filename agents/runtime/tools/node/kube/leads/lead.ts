@@ -1,0 +1,43 @@
+import * as z from 'zod';
+import { plural } from '#lib/plural.ts';
+
+/** Something abnormal in a cluster. Its texts are masked and bounded, but untrusted. */
+export const LeadSchema = z.object({
+  /** A weak lead is something that a healthy namespace may have too. */
+  isStrong: z.boolean(),
+  /** `Deployment shop/orders` */
+  object: z.string(),
+  /** One sentence that names the object. */
+  title: z.string(),
+  evidence: z.array(z.string()),
+  /** A kubectl command that only reads. */
+  command: z.string(),
+});
+export type Lead = z.infer<typeof LeadSchema>;
+
+export const LeadsSchema = z.object({
+  /** `the namespace shop` */
+  scope: z.string(),
+  /** The most likely cause first. */
+  leads: z.array(LeadSchema),
+  omitted: z.number(),
+  /** What could not be read, and why. */
+  unread: z.array(z.string()),
+  /** No Pods could be read, so the absence of leads means nothing. */
+  isBlind: z.boolean(),
+});
+export type Leads = z.infer<typeof LeadsSchema>;
+
+/** Returns the lines that a model reads. */
+export function formatLeads({ scope, leads, omitted, unread, isBlind }: Leads): string[] {
+  const hasStrong = leads.some(({ isStrong }) => isStrong);
+  return [
+    ...(hasStrong || isBlind ? [] : [`No strong lead was found in ${scope}.`]),
+    ...leads.flatMap(({ isStrong, title, evidence }, at) => [
+      `${at + 1}. ${isStrong ? '' : '(weak) '}${title}`,
+      ...evidence.map((line) => `  ${line}`),
+    ]),
+    ...(omitted > 0 ? [`${plural(omitted, 'less likely lead is', 'less likely leads are')} not shown.`] : []),
+    ...unread.map((line) => `Not read: ${line}`),
+  ];
+}
