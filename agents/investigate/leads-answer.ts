@@ -1,0 +1,39 @@
+import type { Answer, Finding } from '#protocols/work/result.ts';
+import { fitAnswer } from '#roles/policy/fit-answer.ts';
+import type { Lead, Leads } from '../runtime/tools/node/kube/leads/lead.ts';
+
+const MAX_COMMANDS = 3;
+
+/**
+ * Turns leads into the diagnosis for which no model was used. Its first sentence is shown alone.
+ * @param why opens the sentence that says so
+ */
+export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer {
+  const { scope, leads, omitted, unread, isBlind } = found;
+  const strong = leads.filter(({ isStrong }) => isStrong);
+  const nothing = isBlind
+    ? `No cause was found, because the Pods of ${scope} could not be read.`
+    : `No strong lead was found in ${scope}.`;
+  const summary = [
+    toSentence(strong[0]?.title ?? nothing),
+    `${why}, so this comes only from general checks of Kubernetes objects.`,
+    ...(unread.length > 0 ? [toSentence(`Not read: ${unread.map((each) => each.replace(/\.$/, '')).join('; ')}`)] : []),
+  ];
+  const commands = new Set((strong.length > 0 ? strong : leads).map(({ command }) => `Run \`${command}\`.`));
+  return fitAnswer({
+    summary: summary.join(' '),
+    findings: leads.map(toFinding),
+    recommendations: [...commands].slice(0, MAX_COMMANDS),
+    // The checks are sure of what they saw, but not that it explains the alert.
+    confidence: strong.length > 0 ? 0.5 : 0.1,
+    omitted,
+  });
+}
+
+function toFinding({ isStrong, title, evidence, object }: Lead): Finding {
+  return { severity: isStrong ? 'high' : 'low', title, detail: evidence.join('\n'), where: object };
+}
+
+function toSentence(text: string): string {
+  return text.endsWith('.') ? text : `${text}.`;
+}
