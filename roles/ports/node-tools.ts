@@ -28,7 +28,7 @@ function defineKind(apiVersion: string, plural: string, ...aliases: readonly str
   return { group, version, plural, aliases, isNamespaced: true };
 }
 
-/** Kinds that every cluster has, which are read without discovery. */
+/** Kinds that are read without discovery. Every cluster has them, except for those of the metrics API. */
 export const COMMON_KINDS = {
   pods: defineKind('v1', 'pods', 'pod'),
   services: defineKind('v1', 'services', 'service'),
@@ -60,6 +60,8 @@ export const COMMON_KINDS = {
     ...defineKind('rbac.authorization.k8s.io/v1', 'clusterrolebindings', 'clusterrolebinding'),
     isNamespaced: false,
   },
+  podmetrics: defineKind('metrics.k8s.io/v1beta1', 'pods', 'podmetrics'),
+  nodemetrics: { ...defineKind('metrics.k8s.io/v1beta1', 'nodes', 'nodemetrics'), isNamespaced: false },
 } as const;
 export type ClusterResource = keyof typeof COMMON_KINDS;
 

@@ -1,10 +1,14 @@
 import * as z from 'zod';
 import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
 import { compareText } from '#protocols/ids.ts';
-import { readNumber, readText } from '../fields.ts';
+import { readNumber, readObjects, readText } from '../fields.ts';
 import { formatTime, joinParts } from '../node-tool.ts';
 import { NameSchema, NamespaceSchema } from './arguments.ts';
 import { defineKubeTool } from './kube-tool.ts';
+import { listAll } from './list-all.ts';
+import { formatSome } from './render.ts';
+import { isPodHealthy } from './summaries/workloads.ts';
 
 export const KUBE_EVENTS = defineKubeTool({
   label: 'KUBERNETES',
@@ -15,19 +19,68 @@ export const KUBE_EVENTS = defineKubeTool({
   }),
   run: async ({ namespace, name = '' }, { cluster, signal, now }) => {
     // Warnings are read on their own, so that a flood of other events cannot hide them.
-    const lists = await Promise.all(
-      ['type=Warning', 'type!=Warning'].map((fieldSelector) =>
+    const [pods, ...lists] = await Promise.all([
+      listAll({ resource: 'pods', namespace }, cluster, signal),
+      ...['type=Warning', 'type!=Warning'].map((fieldSelector) =>
         cluster.list({ resource: 'events', namespace, fieldSelector }, signal),
       ),
+    ]);
+    const events = lists.flatMap(({ items }) => items).filter((event) => readAbout(event).startsWith(name));
+    const { past = [], current = [] } = Object.groupBy(events, createClassifier(pods, now()));
+    const pastLines = formatEvents(past);
+    const isFolded = name === '' && pastLines.length > MAX_PAST_LINES;
+    const { Warning: warnings = [], other = [] } = Object.groupBy(current, ({ type }) =>
+      type === 'Warning' ? type : 'other',
     );
-    const events = lists.flatMap(({ items }) => items);
-    const cut = lists.some((list) => list.cut) ? ['Not all events were read. Specify a namespace.'] : [];
     return {
-      lines: formatEvents(events.filter((event) => readText(event, 'involvedObject.name').startsWith(name))),
-      notes: [`The current time is ${formatTime(now())}.`, ...cut],
+      lines: [
+        ...formatEvents(warnings),
+        ...(isFolded ? foldByReason(past) : pastLines.map((line) => `(Pod is healthy or gone) ${line}`)),
+        ...formatEvents(other),
+      ],
+      notes: [
+        `The current time is ${formatTime(now())}.`,
+        isFolded && 'Events of Pods that are healthy or gone are folded. Pass a name to see them.',
+        lists.some(({ cut }) => cut) &&
+          `Not all events were read. ${namespace ? 'kube_describe reads those of one object' : 'Specify a namespace'}.`,
+      ].filter((note) => note !== false),
     };
   },
 });
+
+const MAX_PAST_LINES = 10;
+
+function readAbout(event: JsonObject): string {
+  return readText(event, 'involvedObject.name');
+}
+
+/** An event is past if its Pod is gone, or is healthy and has had no warning since it became ready. */
+function createClassifier(
+  pods: readonly JsonObject[] | undefined,
+  now: number,
+): (event: JsonObject) => 'past' | 'current' {
+  const identify = (object: JsonObject, path: string) =>
+    `${readText(object, `${path}.namespace`)}/${readText(object, `${path}.name`)}`;
+  const byName = new Map(pods?.map((pod) => [identify(pod, 'metadata'), pod]));
+  return (event) => {
+    if (pods === undefined || readText(event, 'involvedObject.kind') !== 'Pod') return 'current';
+    const pod = byName.get(identify(event, 'involvedObject'));
+    if (pod === undefined) return 'past';
+    const ready = readObjects(pod, 'status.conditions').find(({ type }) => type === 'Ready');
+    const isNewer = Date.parse(readTime(event)) > Date.parse(readText(ready, 'lastTransitionTime'));
+    return isPodHealthy(pod, now) && !(isNewer && event.type === 'Warning') ? 'past' : 'current';
+  };
+}
+
+/** Returns one line for each reason of a warning, and one for all other events. */
+function foldByReason(events: readonly JsonObject[]): string[] {
+  const groups = Map.groupBy(sortEvents(events), ({ type, reason }) => type === 'Warning' && reason);
+  return [...groups].map(([reason, group]) => {
+    const names = [...new Set(group.map(readAbout))];
+    const what = reason === false ? 'Normal events' : `Warnings ${reason}`;
+    return `${what} of ${plural(names.length, 'healthy or gone Pod')} (${formatSome(names, 3)}), the latest: ${formatEvent(group[0] ?? {})}`;
+  });
+}
 
 /** The steps of every start of a Pod. */
 const ROUTINE_REASONS = ['Scheduled', 'Pulled', 'Created', 'Started'];
@@ -36,9 +89,12 @@ const VARYING = /-[b-df-hj-np-tv-xz24-9]{5}(?![\w-])|^\(combined from similar ev
 
 /** Returns one line for each group of similar events about an object, warnings first, then the newest. */
 export function formatEvents(events: readonly JsonObject[]): string[] {
+  return [...Map.groupBy(sortEvents(events), toGroupKey).values()].map(formatGroup);
+}
+
+function sortEvents(events: readonly JsonObject[]): JsonObject[] {
   const rank = (event: JsonObject) => Number(event.type === 'Warning');
-  const sorted = events.toSorted((a, b) => rank(b) - rank(a) || compareText(readTime(b), readTime(a)));
-  return [...Map.groupBy(sorted, toGroupKey).values()].map(formatGroup);
+  return events.toSorted((a, b) => rank(b) - rank(a) || compareText(readTime(b), readTime(a)));
 }
 
 function isRoutine(event: JsonObject): boolean {

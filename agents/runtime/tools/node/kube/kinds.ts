@@ -20,6 +20,8 @@ export const CACHE_MS = 10 * MINUTE_MS;
 /** An unknown kind may have been installed since. */
 const CACHE_AFTER_MISS_MS = 2_000;
 const MAX_SUGGESTIONS = 40;
+/** The kind Endpoints is deprecated, and the role does not grant it. */
+const ENDPOINTS_NOTE = 'Endpoints are shown with their Service. The kind endpointslices has their addresses.';
 
 type Resolution = { readonly kind: ClusterKind; readonly note?: string } | { readonly refusal: string };
 
@@ -28,6 +30,8 @@ export async function resolveKind(given: string, cluster: ClusterReader, signal:
   const name = given.toLowerCase();
   if (namesSecrets(name)) return { refusal: 'Secrets are never read. Events of a Pod report a missing Secret or key.' };
   const [common] = findKinds(name, Object.values(COMMON_KINDS));
+  if (/^(?:ep|endpoints?)$/.test(name)) return { kind: COMMON_KINDS.services, note: ENDPOINTS_NOTE };
+  if (common?.group === 'metrics.k8s.io') return { kind: COMMON_KINDS[common.isNamespaced ? 'pods' : 'nodes'] };
   // Network plugins have policies of the same name, which only discovery reveals.
   if (common !== undefined && common !== COMMON_KINDS.networkpolicies) return { kind: common };
   let discovery = await cluster.discover(CACHE_MS, signal);

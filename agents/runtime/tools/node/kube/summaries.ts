@@ -1,8 +1,8 @@
 import type { JsonObject } from '#lib/json.ts';
-import { hasCode } from '#protocols/errors.ts';
 import { type ClusterKind, type ClusterReader, formatKind } from '#roles/ports/node-tools.ts';
 import { readObject, readText } from '../fields.ts';
 import { formatEvent } from './events.ts';
+import { listAll } from './list-all.ts';
 import { ACCESS_SUMMARIES } from './summaries/access.ts';
 import { CAPACITY_SUMMARIES } from './summaries/capacity.ts';
 import { NETWORK_SUMMARIES } from './summaries/network.ts';
@@ -58,10 +58,8 @@ export async function loadSummarizer(
   const readNamespace = (object: JsonObject) => readText(object, 'metadata.namespace');
   const lists = await Promise.all(
     related.map(async (resource) => {
-      const list = await cluster.list({ resource, namespace }, signal).catch((error: unknown) => {
-        if (!hasCode(error, 'tool-failed')) throw error;
-      });
-      return { resource, byNamespace: list && !list.cut ? Map.groupBy(list.items, readNamespace) : undefined };
+      const items = await listAll({ resource, namespace }, cluster, signal);
+      return { resource, byNamespace: items && Map.groupBy(items, readNamespace) };
     }),
   );
   const findRelated = (object: JsonObject) =>

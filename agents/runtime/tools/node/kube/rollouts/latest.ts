@@ -1,7 +1,7 @@
 import type { JsonObject } from '#lib/json.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
-import { readObjects, readText } from '../../fields.ts';
+import { readNumber, readObjects, readText } from '../../fields.ts';
 import { joinParts } from '../../node-tool.ts';
 import { formatImages } from '../summaries/workloads.ts';
 import { getRevisionKind, type Revision, toRevisions, type WorkloadKind } from './revisions.ts';
@@ -24,13 +24,16 @@ export async function listLatestRollouts(
       ),
     )
     .sort((a, b) => compareText(b.time, a.time));
+  const shown = rollouts.filter(({ isReady }, at) => at < MAX_LISTED_ROLLOUTS || !isReady);
   const notes = [
     'The latest rollout of each workload. Pass namespace, name and kind for the commits and changes of one.',
-    rollouts.length > MAX_LISTED_ROLLOUTS && `Only the newest ${MAX_LISTED_ROLLOUTS} of ${rollouts.length} are shown.`,
-    lists.some(({ cut }) => cut) && 'Not all revisions were read, so rollouts may be missing. Specify a namespace.',
+    shown.length < rollouts.length &&
+      `Of ${rollouts.length}, only the newest ${MAX_LISTED_ROLLOUTS} and the Deployments that are unready or scaled to 0 are shown.`,
+    lists.some(({ cut }) => cut) &&
+      `Not all revisions were read, so rollouts may be missing. Specify a ${namespace ? 'name' : 'namespace'}.`,
   ];
   return {
-    lines: rollouts.slice(0, MAX_LISTED_ROLLOUTS).map(({ text }) => text),
+    lines: shown.map(({ text }) => text),
     notes: notes.filter((note) => note !== false),
   };
 }
@@ -43,7 +46,10 @@ function nameOwner(revision: JsonObject, kind: WorkloadKind): string | undefined
   return owner && `${owner.kind} ${readText(revision, 'metadata.namespace')}/${owner.name}`;
 }
 
-function describeLatest(owner: string, revisions: readonly Revision[]): { time: string; text: string }[] {
+function describeLatest(
+  owner: string,
+  revisions: readonly Revision[],
+): { time: string; text: string; isReady: boolean }[] {
   const [newest, previous] = revisions;
   if (newest === undefined) return [];
   // A rollback reuses an old object, so only a lower bound of its time is known.
@@ -54,5 +60,8 @@ function describeLatest(owner: string, revisions: readonly Revision[]): { time: 
     newest.readiness,
     was === is ? `${is} (unchanged)` : joinParts([was && `was ${was}`, is], ', is '),
   ]);
-  return [{ time, text }];
+  const ready = readNumber(newest.object, 'status.readyReplicas');
+  // Only a ReplicaSet has the numbers of its Pods.
+  const isReady = newest.readiness === undefined || ready >= Math.max(1, readNumber(newest.object, 'spec.replicas'));
+  return [{ time, text, isReady }];
 }

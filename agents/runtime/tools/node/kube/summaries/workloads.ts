@@ -95,8 +95,12 @@ function summarizePod(pod: JsonObject, _related: Related, now: number): Summary 
     formatFields(pod, 'spec', 'nodeName'),
     formatHostAliases(pod),
   ]);
-  const isWell = isPodReady(pod) && !statuses.some((status) => hasRestartedLately(status, now));
-  return { text, isUnhealthy: phase !== 'Succeeded' && !isWell };
+  return { text, isUnhealthy: !isPodHealthy(pod, now) };
+}
+
+export function isPodHealthy(pod: JsonObject, now: number): boolean {
+  if (readText(pod, 'status.phase') === 'Succeeded') return true;
+  return isPodReady(pod) && !listContainerStatuses(pod).some((status) => hasRestartedLately(status, now));
 }
 
 function describeScheduling(pod: JsonObject): string {
