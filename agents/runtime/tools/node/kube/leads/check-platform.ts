@@ -3,8 +3,9 @@ import { plural } from '#lib/plural.ts';
 import { readObjects, readText } from '../../fields.ts';
 import { formatSome } from '../render.ts';
 import { listProblems, readName } from '../summaries/summary.ts';
+import { formatTotalUsage } from '../usage.ts';
 import { type Draft, formatSubject, toSubject } from './draft.ts';
-import { findCondition } from './health.ts';
+import { findCondition } from './pod-faults.ts';
 import type { Examined, Scene } from './scene.ts';
 
 const MAX_VOLUMES = 4;
@@ -34,6 +35,7 @@ function checkNodes({ inventory, workloads, names, isWholeCluster }: Scene): Dra
         suffering.length > 0 && `Pods on it fail, of ${formatWorkloads(suffering)}`,
         ...inventory.formatWarnings([subject]).map((line) => `event ${line}`),
         affects.length > suffering.length && `it runs ${formatWorkloads(affects)}`,
+        formatTotalUsage(node, inventory.nodeUsage),
         isReady && `Node ${subject.name} ${inventory.summarize('nodes', node).text}`,
       ],
       affects,
@@ -114,6 +116,8 @@ const SUMMARIZED = [
 /** Reports objects that `kube_list` marks. One is a cause if the alert, or the fault of a workload, names it. */
 function checkSummaries({ inventory, workloads, names }: Scene): Draft[] {
   const refused = workloads.filter(({ fault }) => fault?.stage === 'create');
+  // An autoscaler or an Ingress usually has the name of its workload.
+  const isAboutWorkload = workloads.some(({ name }) => names.includes(name));
   return SUMMARIZED.flatMap(([kind, resource, layer]) =>
     inventory.list(resource).flatMap((object): Draft | [] => {
       const subject = toSubject(kind, object);
@@ -125,7 +129,7 @@ function checkSummaries({ inventory, workloads, names }: Scene): Draft[] {
       if (!isUnhealthy && covers.length === 0) return [];
       return {
         subject,
-        isStrong: covers.length > 0 || names.includes(subject.name),
+        isStrong: covers.length > 0 || (names.includes(subject.name) && !isAboutWorkload),
         layer,
         state: covers.length > 0 ? `refuses the Pods of ${formatWorkloads(covers)}` : `has a problem: ${text}`,
         evidence: [

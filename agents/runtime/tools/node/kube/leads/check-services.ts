@@ -1,5 +1,5 @@
 import type { JsonObject } from '#lib/json.ts';
-import { readNumber, readObject, readPairs } from '../../fields.ts';
+import { readNumber, readObject, readObjects, readPairs } from '../../fields.ts';
 import { formatSome } from '../render.ts';
 import { listPortProblems } from '../summaries/network.ts';
 import { readName } from '../summaries/summary.ts';
@@ -33,7 +33,12 @@ export function checkServices(scene: Scene): Draft[] {
           .map((line) => `log of ${each.name}: ${line}`),
       ),
     ];
-    if (problems) return { ...draft, state: `does not reach its Pods: ${problems.join(', ')}`, evidence };
+    if (problems) {
+      const state = `does not reach its Pods: ${problems.join(', ')}`;
+      // Charts often add a port, such as that for metrics, to a Service whose Pods do not declare it.
+      const isPartial = problems.length < readObjects(service, 'spec.ports').length;
+      return { ...draft, state, evidence, ...(isPartial && { isStrong: false, layer: 'unused' }) };
+    }
     // A workload that cannot create its Pods has a lead of its own.
     if (behind.some(({ fault }) => fault !== undefined)) return [];
     const idle = behind.find(({ object, job }) => object && !job && readNumber(object, 'spec.replicas') === 0);

@@ -34,9 +34,15 @@ export interface LeadReading {
   readonly readsLogs: boolean;
 }
 
+export interface FoundLeads extends Leads {
+  /** What `kube_rollouts` returns for the workload of the first lead, and the name of that workload. */
+  readonly rollouts?: RolloutFields;
+  readonly rolledOut?: string;
+}
+
 /** Both count from the start. The lists end first, so that one slow kind leaves time for logs and rollouts. */
 const [LISTS_MS, TOTAL_MS] = [9_000, 14_000];
-export const MAX_LEAD_NAMESPACES = 5;
+const MAX_LEAD_NAMESPACES = 5;
 /** Fixed, so that the number of requests does not grow with the number of failures. */
 const [MAX_LOGS, MAX_ROLLOUTS] = [8, 3];
 const [MAX_UNREAD, MAX_UNREAD_CHARS] = [4, 220];
@@ -45,7 +51,7 @@ const [MAX_UNREAD, MAX_UNREAD_CHARS] = [4, 220];
  * Lists what is abnormal. A first pass over the objects chooses the workloads whose logs and rollouts are worth
  * reading, and a second one ranks all evidence. A refusal or an outage is reported in the result.
  */
-export async function findLeads(focus: Focus, reading: LeadReading): Promise<Leads & { rollouts?: RolloutFields }> {
+export async function findLeads(focus: Focus, reading: LeadReading): Promise<FoundLeads> {
   const { cluster, redact, signal, now } = reading;
   const { names = [], namespaces: wanted = [] } = focus;
   const endAfter = (ms: number) => AbortSignal.any([signal, AbortSignal.timeout(ms)]);
@@ -56,7 +62,9 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Lea
 
   const found = listWorkloads(inventory);
   const named = new Set(findNamed(found, names));
-  const workloads = found.map((each) => ({ ...each, ...assessHealth(each, inventory), isNamed: named.has(each) }));
+  const workloads = found.map(
+    (each): Examined => ({ ...each, ...assessHealth(each, inventory), isNamed: named.has(each) }),
+  );
   const scene = { inventory, workloads, names, isWholeCluster: namespaces.length === 0 };
   const suspects = chooseSuspects(scene);
   const timed = { ...reading, signal: deadline };
@@ -78,6 +86,7 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Lea
     unread: unread.map((line) => fitLine(line, redact, MAX_UNREAD_CHARS)),
     isBlind: !inventory.hasRead('pods'),
     rollouts: first?.rollout?.fields,
+    rolledOut: first?.rollout && first.name,
   };
 }
 
@@ -104,7 +113,8 @@ function chooseSuspects(scene: Scene): Examined[] {
 
 async function addLog(workload: Examined, reading: LeadReading, gaps: Gaps): Promise<void> {
   const pod = workload.failing[0] ?? workload.pods[0];
-  if (pod === undefined) return;
+  // A Pod that was evicted or has not started has no log.
+  if (pod === undefined || (workload.fault && !['run', 'memory'].includes(workload.fault.stage))) return;
   const subject = `the log of ${workload.name}`;
   workload.log = await gaps.read(subject, reading.signal, readLastErrors(pod, reading));
   if (workload.log?.problem) gaps.add(subject, workload.log.problem);

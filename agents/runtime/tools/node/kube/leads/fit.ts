@@ -1,3 +1,4 @@
+import { sumBy } from '#lib/sum.ts';
 import { truncateMiddle } from '#lib/truncate.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { maskText } from '../../node-tool.ts';
@@ -6,34 +7,39 @@ import type { Lead } from './lead.ts';
 
 /** Less than 2 000 tokens, together with the list of what was not read. */
 const MAX_CHARS = 4_800;
-const [FIRST_CHARS, STRONG_CHARS, WEAK_CHARS] = [2_600, 1_100, 700];
-const MAX_LINE_CHARS = 450;
-const [MAX_LEADS, MAX_WEAK_BESIDE_STRONG] = [5, 1];
+const [MAX_LEADS, MAX_WEAK_LEADS] = [8, 3];
+const [MAX_LINE_CHARS, MAX_LATER_TITLE_CHARS] = [450, 280];
+/** The most evidence of one lead. */
+const [FIRST_CHARS, STRONG_CHARS, WEAK_CHARS] = [2_400, 900, 450];
+/** Without a model, leads are posted as they are, and logs name customers. */
+const MAIL_ADDRESS = /[\w.+-]{1,64}@[a-z\d-]+(?:\.[a-z\d-]+)*\.[a-z]{2,}\b/gi;
 
-/** Masks the first drafts, and keeps as much of their evidence as fits. */
+/** Masks the first drafts. Each keeps its title, and the earlier ones as much of their evidence as fits. */
 export function fitLeads(drafts: readonly Draft[], redact: Redact): Lead[] {
   const strong = drafts.filter(({ isStrong }) => isStrong).length;
-  const leads: Lead[] = [];
-  let remaining = MAX_CHARS;
-  for (const draft of drafts.slice(0, Math.min(MAX_LEADS, strong > 0 ? strong + MAX_WEAK_BESIDE_STRONG : MAX_LEADS))) {
-    const object = fitLine(formatSubject(draft.subject), redact);
-    const title = fitLine(`${object} ${draft.state}`, redact).replace(/\.*$/, '.');
-    if (title.length > remaining) break;
-    const share = leads.length === 0 ? FIRST_CHARS : draft.isStrong ? STRONG_CHARS : WEAK_CHARS;
-    const floor = Math.max(0, remaining - share);
-    remaining -= title.length;
+  const titled = drafts.slice(0, Math.min(MAX_LEADS, strong + MAX_WEAK_LEADS)).map((draft, at) => {
+    const text = `${formatSubject(draft.subject)} ${draft.state}`;
+    return { draft, title: fitLine(text, redact, at === 0 ? MAX_LINE_CHARS : MAX_LATER_TITLE_CHARS) };
+  });
+  let remaining = MAX_CHARS - sumBy(titled, ({ title }) => title.length);
+  return titled.map(({ draft, title }, at) => {
+    const floor = Math.max(0, remaining - (at === 0 ? FIRST_CHARS : draft.isStrong ? STRONG_CHARS : WEAK_CHARS));
+    const lines = new Set(draft.evidence.flatMap((line) => (line ? fitLine(line, redact) : [])));
     const evidence: string[] = [];
-    for (const line of new Set(draft.evidence.flatMap((each) => (each ? fitLine(each, redact) : [])))) {
+    for (const line of lines) {
       if (remaining - line.length < floor) continue;
       remaining -= line.length;
       evidence.push(line);
     }
-    leads.push({ isStrong: draft.isStrong, object, title, evidence, command: fitLine(formatCommand(draft), redact) });
-  }
-  return leads;
+    const [object = '', command = ''] = [formatSubject(draft.subject), formatCommand(draft)].map((text) =>
+      maskText(text, redact),
+    );
+    return { isStrong: draft.isStrong, object, title: title.replace(/\.*$/, '.'), evidence, command };
+  });
 }
 
 /** Messages of Kubernetes end with their cause, so the middle is omitted. */
 export function fitLine(text: string, redact: Redact, maxChars = MAX_LINE_CHARS): string {
-  return truncateMiddle(maskText(text, redact).trimEnd().replaceAll('\n', ' ⏎ '), maxChars);
+  const masked = maskText(text, redact).replace(MAIL_ADDRESS, '[address]');
+  return truncateMiddle(masked.trimEnd().replaceAll('\n', ' ⏎ '), maxChars);
 }

@@ -5,6 +5,7 @@ import { readText } from '../../fields.ts';
 import { formatEvents, readTime } from '../events.ts';
 import type { Related, Summary } from '../summaries/summary.ts';
 import { SUMMARIES } from '../summaries.ts';
+import { loadUsage, type Usage } from '../usage.ts';
 import { formatSubject, removeHash, type Subject } from './draft.ts';
 import type { Gaps } from './gaps.ts';
 
@@ -18,6 +19,7 @@ const RESOURCES = [
   'cronjobs',
   'services',
   'ingresses',
+  'networkpolicies',
   'horizontalpodautoscalers',
   'persistentvolumeclaims',
   'resourcequotas',
@@ -30,6 +32,8 @@ export type Resource = (typeof RESOURCES)[number];
 /** The objects of some namespaces or of the whole cluster, from one list of each kind. */
 export class Inventory {
   readonly now: number;
+  podUsage: Usage = { items: [] };
+  nodeUsage: Usage = { items: [] };
   readonly #objects = new Map<Resource, Map<string, JsonObject[]>>();
   /** As `pods shop`. An empty namespace stands for all. */
   readonly #complete = new Set<string>();
@@ -55,7 +59,16 @@ export class Inventory {
       const items = lists.flatMap((list) => list ?? []);
       if (lists.some(Boolean)) this.#objects.set(resource, Map.groupBy(items, readNamespace));
     };
-    await Promise.all(RESOURCES.map(loadKind));
+    // Many clusters have no metrics API, so its absence is no gap.
+    const loadUsages = async () => {
+      const scopes = namespaces.length > 0 ? namespaces : [undefined];
+      const [nodes, ...pods] = await Promise.all([
+        loadUsage(undefined, cluster, signal, 'nodemetrics'),
+        ...scopes.map((namespace) => loadUsage(namespace, cluster, signal)),
+      ]);
+      [this.nodeUsage, this.podUsage] = [nodes, { items: pods.flatMap(({ items }) => items) }];
+    };
+    await Promise.all([...RESOURCES.map(loadKind), gaps.read('metrics', signal, loadUsages())]);
     this.#warnings = Map.groupBy(this.list('events'), (event) => formatSubject(readSubject(event)));
   }
 

@@ -14,6 +14,8 @@ export function rankDrafts(drafts: readonly Draft[], { workloads, names, isWhole
   const isNarrow = isWholeCluster && drafts.some(isRelated);
   const rows = drafts
     .filter(({ subject }) => !covered.has(formatSubject(subject)))
+    // Many healthy programs log errors.
+    .filter((draft) => draft.isStrong || draft.layer !== 'program' || strong.length === 0 || isRelated(draft))
     .map((draft) => {
       const isStrong = draft.isStrong && (!isNarrow || isRelated(draft));
       const isSymptom = draft.layer === 'program' && affected.has(formatSubject(draft.subject));

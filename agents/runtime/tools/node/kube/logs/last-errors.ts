@@ -1,7 +1,8 @@
 import type { JsonObject } from '#lib/json.ts';
 import { truncate, truncateMiddle } from '#lib/truncate.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { readText } from '../../fields.ts';
-import { chooseContainer, hasFailedRecently, hasLog, toLogQuery } from './containers.ts';
+import { chooseContainer, hasFailedRecently, hasLog, isFailing, toLogQuery } from './containers.ts';
 import type { Excerpt } from './matches.ts';
 import { describeFailure, LogSearch, type SearchParts } from './search.ts';
 import { Shapes } from './shapes.ts';
@@ -19,6 +20,8 @@ export interface LastErrors {
 }
 
 const READ_LINES = 300;
+/** Of a healthy container, older errors are over. */
+const RECENT_MS = 15 * MINUTE_MS;
 const MAX_ERRORS = 5;
 const LAST_LINES = 3;
 const LINE_CHARS = 300;
@@ -42,7 +45,8 @@ export async function readLastErrors(
   const container = chosen?.name ?? '';
   if (chosen?.status === undefined || !hasLog(chosen, false)) return { container, lines: [], hasErrors: false };
   const query = toLogQuery(chosen, readText(pod, 'metadata.namespace'), hasFailedRecently(chosen, now));
-  const search = new LogSearch({ patterns: [], since: 0, until: Infinity, context: 0 }, parts);
+  const since = isFailing(chosen, now) ? 0 : (now - RECENT_MS) * 1000;
+  const search = new LogSearch({ patterns: [], since, until: Infinity, context: 0 }, parts);
   const log = await search.read({ name: container, query: { ...query, tailLines: READ_LINES } });
   const lines = log.matches
     .list()
