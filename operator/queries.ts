@@ -1,5 +1,6 @@
 import { findNewestCampaign } from '#agents/automate/campaigns/lookup.ts';
 import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
+import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { loadEventJudgements } from '#agents/review/queries/judgements.ts';
 import type { Distributions, MindosStatus } from '#protocols/api/mindos.ts';
 import type { OfflineHolder } from '#protocols/api/offline-holder.ts';
@@ -151,6 +152,7 @@ export class Queries {
         this.describeWait(task, history.event) ?? describeQueue?.(task, history.event?.subject ?? ''),
       findOfflineHolder: this.findOfflineHolder,
       isCancelled: (task) => isCancelled(eventId, task, this.#parts.tables),
+      findInterim: (task) => getInterimResult(eventId, task, this.#parts.tables)?.result,
       awaited,
       trees: await loadAskedTrees(history, this.#parts),
       contextFull: await loadContextFull(history, this.#parts.tables),

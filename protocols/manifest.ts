@@ -7,6 +7,7 @@ import { PROPOSAL_OUTPUTS } from './work/proposal.ts';
 
 /** Tools that reach beyond the repository (docs/cluster-tools.md). `mcp` stands for those of all MCP servers. */
 const NODE_TOOL_NAMES = [
+  'kube_leads',
   'kube_list',
   'kube_describe',
   'kube_events',
@@ -22,6 +23,15 @@ export type NodeToolName = (typeof NODE_TOOL_NAMES)[number];
 
 export function isNodeTool(tool: string): tool is NodeToolName {
   return NODE_TOOL_NAMES.some((name) => name === tool);
+}
+
+/** `kube_leads` shows nothing that these tools do not, except log lines, which also require `kube_logs`. */
+const LEAD_SOURCES = ['kube_list', 'kube_describe', 'kube_events', 'kube_rollouts'] as const;
+
+/** Adds the tools that a list grants without naming them. */
+export function withImpliedTools(tools: readonly ToolName[]): readonly ToolName[] {
+  const impliesLeads = !tools.includes('kube_leads') && LEAD_SOURCES.every((tool) => tools.includes(tool));
+  return impliesLeads ? ['kube_leads', ...tools] : tools;
 }
 
 /** Tools that read the repositories in `alerts.repositories`. Only the investigation of an alert gets them. */

@@ -8,8 +8,8 @@ import { listAlertClusters } from '#roles/policy/alerts.ts';
 import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
 import { createStepContext } from '../context/task/step-context.ts';
 import { getDocumentChars } from '../review/default-workflow/prompt.ts';
-import type { AnalysisState } from '../review/default-workflow/state.ts';
 import { measureContext } from '../runtime/loop/think.ts';
+import type { LeadsState } from './first-leads.ts';
 import { type IncidentSummary, MAX_INCIDENT_CHARS, summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { describeLastDeployment, LastDeploymentSchema } from './last-deployment.ts';
 import type { InvestigatorParts } from './parts.ts';
@@ -24,7 +24,7 @@ const BriefSchema = LastDeploymentSchema.extend({
 type Brief = z.infer<typeof BriefSchema>;
 
 const BriefedSchema = z.object({ brief: BriefSchema });
-export type BriefedState = AnalysisState & { readonly brief?: Brief };
+export type BriefedState = LeadsState & { readonly brief?: Brief };
 
 const INCIDENT_REQUEST =
   'The first sentence of your summary is shown beside all alerts of your task. If their causes differ, or you could not check some, say so in that sentence, and name the workloads.';
@@ -44,7 +44,7 @@ export function withBrief(loop: Workflow<BriefedState>, parts: InvestigatorParts
       const result = await step({ ...state, brief }, addToContext(context, clusters, brief));
       // If the server had a smaller context window than expected, the list of alerts may have been truncated.
       const examined = (state.promptLimit === undefined && brief.examined) || [];
-      if ('end' in result) return { ...result, end: { ...addToAnalysis(result.end, brief), examined } };
+      if ('end' in result) return { ...result, end: { examined, ...addToAnalysis(result.end, brief) } };
       return 'to' in result ? { ...result, state: { ...result.state, brief } } : result;
     };
     return [name, briefed] as const;
@@ -67,7 +67,7 @@ async function loadBrief(context: TaskContext, clusters: readonly string[], part
   return { ...deployment, runbook, incident: summary?.text, examined: summary?.examined };
 }
 
-/** The prompt must not truncate the list of alerts, which shares its space with the runbook. */
+/** The prompt must not truncate the list of alerts, which shares its space with the leads and the runbook. */
 export async function summarizeForPrompt(
   context: TaskContext,
   parts: InvestigatorParts,
@@ -77,7 +77,9 @@ export async function summarizeForPrompt(
   if (!getGeneralAnswerer(step.manifest).usesTools) return summarizeIncident(context, parts);
   if (parts.model === undefined) return undefined;
   const { tokens } = await measureContext(step, parts.model);
-  const maxChars = Math.floor(getDocumentChars(tokens) * (hasRunbook ? 0.35 : 0.75));
+  const all = getDocumentChars(tokens);
+  const leads = Math.min(context.documents?.[0]?.text.length ?? 0, all / (hasRunbook ? 3 : 2));
+  const maxChars = Math.floor((all - leads) * (hasRunbook ? 0.35 : 0.75));
   return summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
 }
 
@@ -90,6 +92,7 @@ function addToContext(context: TaskContext, clusters: readonly string[], brief: 
     ...(cameBefore && { cameBefore }),
   };
   const documents = [
+    ...(context.documents ?? []),
     ...(incident ? [toIncidentDocument(incident, INCIDENT_REQUEST)] : []),
     ...(runbook ? [toRunbookDocument(runbook)] : []),
   ];

@@ -24,7 +24,7 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
   const { think } = loop.steps;
   if (think === undefined) return loop;
   const thinkAndJudge: typeof think = async (before: CodeState & BriefedState, context) => {
-    const seenChanges = updateSeenChanges(before, before.brief ?? {});
+    const seenChanges = updateSeenChanges(before, before.brief ?? {}, before.leads);
     const state = { ...before, seenChanges };
     return amendAnalysis(await think(state, context), async ({ claim, ...analysis }) => {
       if (!getAnswerer(analysis).judges) return analysis;

@@ -12,6 +12,7 @@ import {
   listFiringIds,
   listStartedAlerts,
   rankSeverity,
+  readAlertLabels,
 } from '#roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
@@ -19,6 +20,7 @@ import { getRow } from '#roles/replica/tables/rows.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
+import { type Labels, toLabels } from './incidents/keys.ts';
 import { listTellingLabels } from './incidents/labels.ts';
 import { getAlertDecision, loadIncident } from './incidents/queries.ts';
 
@@ -64,6 +66,7 @@ interface Entry {
 interface DescribedAlert extends Pick<Alert, 'unlisted'> {
   readonly title: string;
   readonly labels: readonly string[];
+  readonly allLabels: Labels;
   readonly text: string;
 }
 
@@ -87,6 +90,17 @@ export async function summarizeIncident(
       return { text, isPartial, examined: shown.filter((each) => each.isAssigned).map((each) => each.eventId) };
     if (count === 1) return { text: truncateAtLine(texts.at(-1) ?? '', maxChars), examined: [], isPartial: true };
   }
+}
+
+/** Returns the labels of each alert that the task is to explain. A replayed reminder starts none, and stands for its group. */
+export async function loadTaskAlerts(
+  task: Task,
+  parts: SummaryParts,
+): Promise<{ readonly eventId: EventId; readonly labels: Labels }[]> {
+  const alerts = (await loadEntries(task, parts))
+    .filter(({ isAssigned }) => isAssigned)
+    .flatMap(({ eventId, alerts }) => alerts.map(({ allLabels }) => ({ eventId, labels: allLabels })));
+  return alerts.length > 0 ? alerts : [{ eventId: task.event.id, labels: readAlertLabels(task.event) }];
 }
 
 export function toIncidentDocument(text: string, request: string): PromptDocument {
@@ -130,10 +144,12 @@ async function loadEvent(id: EventId, parts: EventHistoryParts): Promise<MeshEve
 function describeAlerts(alerts: readonly Alert[], event: MeshEvent, { tables, redact }: SummaryParts): Entry['alerts'] {
   const clean = (text: string) => redact(cleanPlain(text).value).replaceAll(/\s+/g, ' ');
   const firing = listFiringIds(getRow(tables, 'alert_groups', event.subject)?.alerts);
-  return alerts.map(({ id, labels, severity, startsAt, unlisted, text = '' }) => {
+  return alerts.map((alert) => {
+    const { id, labels, severity, startsAt, unlisted, text = '' } = alert;
     const isFiring = firing?.some((each) => id === undefined || each === id) ?? true;
     return {
       unlisted,
+      allLabels: toLabels(alert, event),
       title: clean(
         `${labels.alertname}, ${severity}, ${isFiring ? 'firing' : 'ended'}${unlisted ? `, ${plural(unlisted, 'unlisted alert')}` : ''}`,
       ),

@@ -1,3 +1,4 @@
+import { asObject } from '#lib/json.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { AlertCause } from '#protocols/work/incomplete.ts';
@@ -9,24 +10,24 @@ import type { Workflow } from '#roles/general/workflow/workflow.ts';
 import { listAlertClusters } from '#roles/policy/alerts.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { createStepContext } from '../context/task/step-context.ts';
-import type { AnalysisState } from '../review/default-workflow/state.ts';
 import { createDefaultWorkflow } from '../review/default-workflow/workflow.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
-import { listCallResults } from '../runtime/loop/transcript.ts';
+import { type CallResult, listCallResults } from '../runtime/loop/transcript.ts';
 import { amendAnalysis } from './amend-analysis.ts';
 import { withBrief } from './brief.ts';
 import { withChangeVerdict } from './change-verdict.ts';
 import { withCodeAccess } from './code/access.ts';
+import { answerWithLeads, type LeadsState, withLeads } from './first-leads.ts';
 import { openAlertIssue } from './issue.ts';
 import type { InvestigatorParts } from './parts.ts';
 
 /**
- * Extends the default workflow with what code determines: the brief, the verdict on changes, and what the answer
+ * Extends the default workflow with what code determines: the leads, the brief, the verdict on changes, and what the answer
  * could not cover. The answer is checkpointed before the issue is opened, so a crash repeats no model call.
  */
 export function createInvestigator(parts: InvestigatorParts): AgentHandler {
-  const reading = withCodeAccess(withTextOnlyMark(createDefaultWorkflow(parts)), parts);
-  const loop = withBrief(withChangeVerdict(reading, parts), parts);
+  const reading = withCodeAccess(withEvidence(createDefaultWorkflow(parts)), parts);
+  const loop = withLeads(withBrief(withChangeVerdict(reading, parts), parts), parts);
   return async (runner, context, session) => {
     const answered = await runner.run(loop, context, session);
     if (isWait(answered)) return answered;
@@ -77,27 +78,29 @@ function markPartial(cause: AlertCause, problem?: string): Incomplete {
   return { state: 'partial', cause, problem };
 }
 
-/** Marks an answer that no tool result supports, so that it does not look like an investigation. */
-function withTextOnlyMark(loop: Workflow<AnalysisState>): Workflow<AnalysisState> {
+/**
+ * Answers with the leads if no model did. Marks a model's answer that neither leads nor tool results support, so that it
+ * does not look like an investigation.
+ */
+function withEvidence(loop: Workflow<LeadsState>): Workflow<LeadsState> {
   const { think } = loop.steps;
   if (think === undefined) return loop;
-  const mark = (analysis: Analysis): Analysis =>
-    getAnswerer(analysis).judges
-      ? { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') }
-      : analysis;
-  const thinkAndMark: typeof think = async (transcript, context) => {
-    const result = await think(transcript, context);
-    return hasEvidence(transcript) ? result : amendAnalysis(result, mark);
-  };
+  const thinkAndMark: typeof think = async (state, context) =>
+    amendAnalysis(await think(state, context), (analysis) => {
+      if (!getAnswerer(analysis).judges) return state.leads ? answerWithLeads(analysis, state.leads) : analysis;
+      return hasEvidence(state)
+        ? analysis
+        : { ...analysis, incomplete: analysis.incomplete ?? markPartial('text-only') };
+    });
   return { ...loop, steps: { ...loop.steps, think: thinkAndMark } };
 }
 
 const OBSERVING_TOOL = /^(?:kube_|prometheus_|mcp__)/;
 
-function hasEvidence({ messages }: AnalysisState): boolean {
-  return listCallResults(messages).some(
-    ({ call, result }) => OBSERVING_TOOL.test(call.name) && !isFailedResult(result),
-  );
+function hasEvidence({ messages, leads }: LeadsState): boolean {
+  const isObservation = ({ call, result }: CallResult) =>
+    OBSERVING_TOOL.test(call.name) && !isFailedResult(result) && asObject(result.fields).isBlind !== true;
+  return leads?.isBlind === false || listCallResults(messages).some(isObservation);
 }
 
 /** Comes after the next step, and before the model's other recommendations. */

@@ -2,9 +2,11 @@ import * as z from 'zod';
 import type { CodeRead } from '#protocols/work/code-read.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
+import { LeadFieldsSchema } from '../runtime/tools/node/kube/leads.ts';
 import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import type { CodeState } from './code/access.ts';
 import { isTagOf, readPrefix, readVersion } from './code/tags.ts';
+import type { FirstLeads } from './first-leads.ts';
 import type { LastDeployment } from './last-deployment.ts';
 import { parseDeployment, parseRollouts } from './legacy.ts';
 
@@ -30,18 +32,24 @@ const DEPLOYMENT_TOOLS: ReadonlySet<string> = new Set(['kube_rollouts', 'kube_de
 export function updateSeenChanges(
   { messages, codeRead = [], seenChanges: before }: CodeState & { readonly seenChanges?: SeenChanges },
   { cameBefore = '', deployments = parseDeployment(cameBefore) }: LastDeployment,
+  firstLeads?: FirstLeads,
 ): SeenChanges {
   const results = listCallResults(messages);
   const done = results.filter(({ result }) => !isFailedResult(result));
   const reports = done.filter(({ call }) => DEPLOYMENT_TOOLS.has(call.name)).map(({ result }) => result.text);
   const [workloads, syncs] = [{ ...before?.workloads }, { ...before?.syncs }];
-  for (const {
-    call,
-    result: { text, fields },
-  } of done.filter(({ call }) => call.name === 'kube_rollouts')) {
-    const read = RolloutFieldsSchema.safeParse(fields ?? { rollouts: parseRollouts(text) }).data;
-    if (read) workloads[call.arguments] = read.rollouts;
-    if (read?.syncs) syncs[call.arguments] = read.syncs;
+  const note = (key: string, fields: unknown) => {
+    const read = RolloutFieldsSchema.safeParse(fields).data;
+    if (read) workloads[key] = read.rollouts;
+    if (read?.syncs) syncs[key] = read.syncs;
+  };
+  // Only the fields of leads count, because their text quotes logs.
+  const noteLeads = (leads?: z.infer<typeof LeadFieldsSchema>) =>
+    note(JSON.stringify({ name: leads?.leads[0]?.object.split('/').at(-1) }), leads?.rollouts);
+  noteLeads(firstLeads);
+  for (const { call, result } of done) {
+    if (call.name === 'kube_leads') noteLeads(LeadFieldsSchema.safeParse(result.fields).data);
+    if (call.name === 'kube_rollouts') note(call.arguments, result.fields ?? { rollouts: parseRollouts(result.text) });
   }
   const applied = Object.values(syncs).flatMap((each) => each.applied);
   const pending = Object.values(syncs).flatMap((each) => each.pending);

@@ -31,6 +31,7 @@ export interface ExplainFacts {
   /** Says which nodes a task waits for, if all that can do it are down, or which task it is queued behind. */
   readonly describeWait?: (task: Task) => string | undefined;
   readonly findOfflineHolder?: (task: Task) => TaskView['offline'];
+  readonly findInterim?: (task: Task) => TaskView['interim'];
   readonly isCancelled?: (task: Task) => boolean;
   /** Tasks that wait for a person. */
   readonly awaited?: ReadonlyMap<SlotId, NonNullable<TaskView['awaits']>>;
@@ -164,6 +165,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     putOffUntil: postponedUntil,
     waitsFor: waits,
     offline: facts.findOfflineHolder?.(task),
+    interim: facts.findInterim?.(task),
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),
     ...(dead && { dead: dead.dropped ? `${dead.reason} (dropped)` : dead.reason }),

@@ -459,6 +459,8 @@ const TaskViewSchema = z.object({
   tree: AskedTreeSchema.optional(),
   /** Absent unless the model's context window limited the task. */
   contextFull: ContextFullSchema.optional(),
+  /** The leads of an investigation that has no result. */
+  interim: ResultSchema.optional(),
   result: ResultSchema.optional(),
   doneAt: z.int().optional(),
   /** Peer id of the node that signed the result. */

@@ -27,8 +27,8 @@ const REVIEW_TOOLS: readonly ToolName[] = [
   'grep',
   'line_history',
 ];
-/** MCP servers can write, so a general must ask for them. */
-const CLUSTER_TOOLS = TOOL_NAMES.filter((tool) => isNodeTool(tool) && tool !== 'mcp');
+/** MCP servers can write, so a general must ask for them. The others imply `kube_leads`. */
+const CLUSTER_TOOLS = TOOL_NAMES.filter((tool) => isNodeTool(tool) && tool !== 'mcp' && tool !== 'kube_leads');
 
 /** That of the general-purpose general. */
 export const DEFAULT_DEFINED_BUDGET = { turns: 8, tokens: 300_000, seconds: 1_800 } as const;

@@ -54,6 +54,7 @@ const ALERT_CAUSES = {
   uncovered: 'the alert also fired in a cluster where no agent was available',
   'no-tools': 'mindmesh has no tools to inspect the cluster or metrics',
   'text-only': 'the model got no cluster data or metrics from its tools, so it used only the alert’s text',
+  pending: 'the model has not answered yet',
 } as const;
 /** Why a general's issue may not be up to date. */
 const PROPOSAL_CAUSES = {

@@ -206,6 +206,8 @@ export const ResultSchema = z.object({
   codeFrom: z.array(z.string()).optional(),
   /** Of an investigation: the notifications of its incident that the model was to explain. compat: 0.2.0 omits this. */
   examined: z.array(z.string()).optional(),
+  /** Of an investigation: no model answered, so the answer is the leads that the node found in the cluster. */
+  isFromLeads: z.literal(true).optional(),
   /** Set if the general's output is `chat`, with its display name. */
   chat: z.object({ title: z.string() }).optional(),
   /** Of the explanation of a CI failure: the commit, digests of its runs that had failed, and its pull request. */

@@ -26,6 +26,7 @@ export const TOOL_ACCESS: Readonly<Record<ToolName, 'read' | 'write'>> = {
   list_issues: 'read',
   list_pulls: 'read',
   list_commits: 'read',
+  kube_leads: 'read',
   kube_list: 'read',
   kube_describe: 'read',
   kube_events: 'read',

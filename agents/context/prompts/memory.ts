@@ -28,6 +28,7 @@ export interface CurrentTask {
 export interface EarlierAnswer {
   readonly line: Row<'events'>;
   readonly slot: SlotId;
+  readonly isFromLeads?: true;
   readonly answer: Answer;
   readonly engine: Result['engine'];
   readonly codeFrom?: Result['codeFrom'];
@@ -43,8 +44,10 @@ const MAX_SUMMARY_CHARS = 1_000;
  */
 export async function loadMemory(task: CurrentTask, parts: EventHistoryParts): Promise<readonly MemoryEntry[]> {
   const entries: MemoryEntry[] = [];
-  for await (const { line, answer, engine } of readEarlierAnswers(task, parts)) {
+  for await (const { line, answer, engine, isFromLeads } of readEarlierAnswers(task, parts)) {
     if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;
+    // The model gets current leads, and must be free to repeat them.
+    if (isFromLeads) continue;
     // A note that the task was skipped is no answer.
     if (!getAnswerer({ engine }).judges && answer.findings.length === 0) continue;
     const { eventId, kind, at } = line;
@@ -86,8 +89,8 @@ export async function* readEarlierAnswers(task: CurrentTask, parts: EventHistory
       // An answer to another org is encrypted.
       if (record.type !== 'done' || record.result.sealed !== undefined) continue;
       if (generalOfSlot(record.slot) !== general) continue;
-      const { answer, engine, codeFrom, explained } = record.result;
-      yield { line, slot: record.slot, answer, engine, codeFrom, explained };
+      const { answer, engine, codeFrom, explained, isFromLeads } = record.result;
+      yield { line, slot: record.slot, answer, engine, codeFrom, explained, isFromLeads };
     }
   }
 }

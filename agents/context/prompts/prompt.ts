@@ -3,7 +3,7 @@ import { truncate } from '#lib/truncate.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { findGeneralKind, hasTrait, UNROUTED_GENERAL } from '#protocols/generals.ts';
 import { computeDigest } from '#protocols/ids.ts';
-import type { Manifest } from '#protocols/manifest.ts';
+import { isCodeTool, type Manifest } from '#protocols/manifest.ts';
 import type { NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
@@ -167,6 +167,7 @@ export function buildPromptContext(
     tools: tools.join(', '),
     files: tools.includes('read_file'),
     kubernetes: tools.some((tool) => tool.startsWith('kube_')),
+    code: tools.some(isCodeTool),
     metrics: tools.some((tool) => tool.startsWith('prometheus_')),
     diff: hasDiff,
     command: findUsedCommand(general.name, event, options) ?? '',

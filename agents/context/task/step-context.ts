@@ -1,6 +1,13 @@
 import type { MeshEvent, Trust } from '#protocols/events/event.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
-import { isCodeTool, isNodeTool, isSubjectTool, type Manifest, type ToolName } from '#protocols/manifest.ts';
+import {
+  isCodeTool,
+  isNodeTool,
+  isSubjectTool,
+  type Manifest,
+  type ToolName,
+  withImpliedTools,
+} from '#protocols/manifest.ts';
 import { isProposalOutput } from '#protocols/work/proposal.ts';
 import type { ReviewNote } from '#protocols/work/result.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -55,11 +62,16 @@ export function createStepContext<P extends AgentParts>(context: TaskContext, pa
     );
   const paths = { ...gate, gateAt, namingPatterns, markExemptions };
   const node = mayUseNodeTools(event)
-    ? { ...parts.nodeTools, history: parts, now: () => parts.runtime.wall() }
+    ? {
+        ...parts.nodeTools,
+        history: parts,
+        now: () => parts.runtime.wall(),
+        readsLogs: manifest.tools.includes('kube_logs'),
+      }
     : undefined;
   const toolContext = { ...location, ...paths, labels: manifest.labels, by, redact, search, node, code };
   // A caller on a connection waits for a single answer, so there are no tools.
-  const tools = assignment === undefined ? [] : allowedTools(trust, manifest.tools);
+  const tools = assignment === undefined ? [] : allowedTools(trust, withImpliedTools(manifest.tools));
   return {
     task: context,
     manifest,
@@ -181,6 +193,7 @@ function isServed(tool: ToolName, { forge, search, git, effects, nodeTools }: Ag
     case 'grep':
     case 'line_history':
       return git !== undefined;
+    case 'kube_leads':
     case 'kube_list':
     case 'kube_describe':
     case 'kube_events':

@@ -24,6 +24,8 @@ export interface NodeAccess extends NodeTools {
   readonly history: EventHistoryParts;
   /** Wall-clock milliseconds. */
   readonly now: () => number;
+  /** Whether the general may use `kube_logs`, and so get log lines from other tools. Default: false. */
+  readonly readsLogs?: boolean;
 }
 
 /** What the tools of one task may read and write: the repository of the event, and only with `node` or `code` anything else. */

@@ -18,7 +18,7 @@ export const LINKS = ['name', 'workload', 'node', 'namespace'] as const;
 /** `alert` and `resolved` stand for all labels of an alert, except those that differ between the Pods of a workload. */
 export type KeyKind = 'cluster' | (typeof LINKS)[number] | 'alert' | 'resolved';
 
-type Labels = ReadonlyMap<string, readonly string[]>;
+export type Labels = ReadonlyMap<string, readonly string[]>;
 
 /** Keeps the record small. */
 const MAX_LINKS = 120;
@@ -53,7 +53,7 @@ export function listHashes({ keys }: { readonly keys: readonly string[] }, kind:
   return keys.filter((key) => isKind(key, kind)).map((key) => key.slice(kind.length + 1));
 }
 
-function toLabels({ id, labels }: Alert, event: MeshEvent): Labels {
+export function toLabels({ id, labels }: Alert, event: MeshEvent): Labels {
   const differing = id === undefined ? [...readAlertLabels(event)].filter(([name]) => !LINK_LABELS.includes(name)) : [];
   return new Map([...Object.entries(labels).map(([name, value]) => [name, [value]] as const), ...differing]);
 }
@@ -105,10 +105,20 @@ function readOwn(labels: Labels, name: string): readonly string[] {
   return labels.get(`exported_${name}`) ?? labels.get(name) ?? [];
 }
 
-function listNamespaces(labels: Labels): readonly string[] {
+export function listNamespaces(labels: Labels): readonly string[] {
   const sources = labels.get('pod') ?? labels.get('service') ?? [];
   const isExporters = sources.some(isExporter) && !OBJECT_LABELS.some((name) => labels.has(name));
   return labels.get('exported_namespace') ?? (isExporters ? [] : (labels.get('namespace') ?? []));
+}
+
+/** Returns the names of the Kubernetes objects that an alert may be about. */
+export function listObjectNames(labels: Labels): readonly string[] {
+  return [
+    ...listWorkloads(labels),
+    ...OBJECT_LABELS.flatMap((name) => labels.get(name) ?? []),
+    ...readOwn(labels, 'pod').filter((pod) => !isExporter(pod)),
+    ...listNodes(labels),
+  ];
 }
 
 function listWorkloads(labels: Labels): readonly string[] {

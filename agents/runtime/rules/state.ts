@@ -1,5 +1,6 @@
 import { plural } from '#lib/plural.ts';
 import type { Association, MeshEvent, Severity } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { formatList, type Signal, signal } from './signal.ts';
 
 const NEWCOMERS: ReadonlySet<Association> = new Set<Association>(['FIRST_TIMER', 'FIRST_TIME_CONTRIBUTOR', 'NONE']);
@@ -22,7 +23,15 @@ export function detectStateSignals(event: MeshEvent): Signal[] {
   ];
 }
 
-function detectActorSignals({ actor, actortype, authorassociation, hops, data, repository }: MeshEvent): Signal[] {
+function detectActorSignals({
+  type,
+  actor,
+  actortype,
+  authorassociation,
+  hops,
+  data,
+  repository,
+}: MeshEvent): Signal[] {
   const signals: Signal[] = [];
   // An event from another org has no repository here, and says nothing about its author.
   const hasRepository = repository !== '';
@@ -34,7 +43,9 @@ function detectActorSignals({ actor, actortype, authorassociation, hops, data, r
   if (hasRepository && from !== undefined && from !== repository) {
     signals.push(signal('fork', 'low', 'The change comes from a fork', `From ${from} to ${repository}.`, 'head'));
   }
-  if (actortype === 'bot') signals.push(signal('bot', 'info', 'Triggered by a bot', `The actor is ${actor}.`, 'actor'));
+  // Every alert comes from a program.
+  if (actortype === 'bot' && !isMonitoringAlert({ type }))
+    signals.push(signal('bot', 'info', 'Triggered by a bot', `The actor is ${actor}.`, 'actor'));
   if (hops > 0) {
     const detail = `${plural(hops, 'automated step')} after the last action of a person.`;
     signals.push(signal('automated', hops > 1 ? 'medium' : 'low', 'Triggered by automation', detail, 'hops'));

@@ -1,11 +1,12 @@
 import * as z from 'zod';
+import { omitNulls } from '#protocols/omit-nulls.ts';
 import { ALL_CLUSTERS, MAX_QUESTION_CHARS } from '#protocols/work/question.ts';
 import type { ToolCall } from '#roles/ports/models/model.ts';
 import { defineTool } from './tool.ts';
 
 /** Models send null or an empty string for an omitted argument. */
 function optionalName(description: string) {
-  return z.string().max(100).nullish().describe(description);
+  return z.string().max(100).optional().describe(description);
 }
 
 const ArgumentsSchema = z.object({
@@ -43,5 +44,5 @@ export function isAskCall({ name }: ToolCall): boolean {
 /** Undefined for a call that the tool refuses. */
 export function parseAskCall(call: ToolCall): AskArguments | undefined {
   const isValid = isAskCall(call) && ASK_GENERAL.check(call.arguments).ok;
-  return isValid ? ArgumentsSchema.parse(JSON.parse(call.arguments)) : undefined;
+  return isValid ? ArgumentsSchema.parse(omitNulls(JSON.parse(call.arguments), ArgumentsSchema)) : undefined;
 }

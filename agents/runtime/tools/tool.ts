@@ -70,6 +70,7 @@ export function defineTool<A, C = ToolContext>({
 
 /** Specs are sent in every turn, so they omit the limits that no sensible call reaches. These are still enforced. */
 function dropSafetyLimits({ jsonSchema }: { readonly jsonSchema: z.core.JSONSchema.BaseSchema }): void {
+  delete jsonSchema.pattern;
   if ((jsonSchema.maxLength ?? 0) >= 500) delete jsonSchema.maxLength;
   if ((jsonSchema.maximum ?? 0) >= 1_000_000) delete jsonSchema.maximum;
 }

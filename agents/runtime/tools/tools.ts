@@ -10,6 +10,7 @@ import { LIST_PATHS } from './files/list-paths.ts';
 import { READ_DIFF } from './files/read-diff.ts';
 import { READ_FILE } from './files/read-file.ts';
 import { KUBE_EVENTS } from './node/kube/events.ts';
+import { KUBE_LEADS } from './node/kube/leads.ts';
 import { KUBE_LOGS } from './node/kube/logs.ts';
 import { KUBE_DESCRIBE, KUBE_LIST } from './node/kube/objects.ts';
 import { KUBE_ROLLOUTS } from './node/kube/rollouts.ts';
@@ -37,6 +38,7 @@ export const TOOLS: Readonly<Record<BuiltInToolName, Tool>> = {
   list_issues: LIST_ISSUES,
   list_pulls: LIST_PULLS,
   list_commits: LIST_COMMITS,
+  kube_leads: KUBE_LEADS,
   kube_list: KUBE_LIST,
   kube_describe: KUBE_DESCRIBE,
   kube_events: KUBE_EVENTS,

@@ -1,3 +1,4 @@
+import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { describeLimit, REPETITION } from '#protocols/display/alert-text.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
@@ -41,13 +42,41 @@ function getModelResult({ done }: Task): Result | undefined {
   return isAnswered ? result : undefined;
 }
 
-/** Prefers a complete investigation, then the most confident. One for another cluster than the alert's does not count. */
-function pickDiagnosis({ tasks }: EventHistory, cluster: string | undefined): Result | undefined {
-  const rank = ({ incomplete, answer }: Result) => (incomplete === undefined ? 2 : 0) + answer.confidence;
+/** A model that answers within this time spares the channel a second message. */
+const INTERIM_DELAY_MS = MINUTE_MS;
+
+/** Returns the leads of a task without a result, and the wall-clock time from which the channel shows them. */
+export function findInterim(
+  eventId: EventId,
+  task: Task,
+  { tables }: MessageScope,
+): { readonly result: Result; readonly dueAt: number } | undefined {
+  const interim = isInvestigation(task) ? getInterimResult(eventId, task, tables) : undefined;
+  const hasFailed = task.attempts.some(({ failed }) => failed !== undefined);
+  return interim && { result: interim.result, dueAt: interim.at + (hasFailed ? 0 : INTERIM_DELAY_MS) };
+}
+
+function getLeadsResult(eventId: EventId, task: Task, scope: MessageScope): Result | undefined {
+  const interim = findInterim(eventId, task, scope);
+  const result = interim && interim.dueAt <= scope.now ? interim.result : task.done?.result;
+  return result?.isFromLeads ? result : undefined;
+}
+
+/**
+ * Prefers a model's complete investigation, then strong leads, then the most confident. One for another cluster than
+ * the alert's does not count.
+ */
+function pickDiagnosis(
+  { eventId, tasks }: EventHistory,
+  cluster: string | undefined,
+  scope: MessageScope,
+): Result | undefined {
+  const rank = ({ incomplete, answer, isFromLeads }: Result) =>
+    isFromLeads ? 2 * answer.confidence : (incomplete === undefined ? 2 : 0) + answer.confidence;
   const isElsewhere = (task: Task) => cluster !== undefined && (task.cluster ?? cluster) !== cluster;
   const results = tasks
     .filter((task) => isInvestigation(task) && !isElsewhere(task))
-    .flatMap((task) => getModelResult(task) ?? []);
+    .flatMap((task) => getModelResult(task) ?? getLeadsResult(eventId, task, scope) ?? []);
   return results.sort((a, b) => rank(b) - rank(a))[0];
 }
 
@@ -69,15 +98,17 @@ export class Investigations {
     if (!this.#scope.channel.results.includes(row.kind)) return undefined;
     for (const replay of replays.toReversed()) {
       const history = await this.load(replay.eventId);
-      const result = pickDiagnosis(history, cluster);
-      const original = result && history.event && (await findNotification(history.event, this.#scope));
+      const result = pickDiagnosis(history, cluster, this.#scope);
+      // Leads must not displace a model's diagnosis of the original.
+      if (result === undefined || result.isFromLeads) continue;
+      const original = history.event && (await findNotification(history.event, this.#scope));
       if (original?.id === eventId) return { result };
     }
     const skip = (reason: string) => ({ skipped: { reason, eventId } });
     if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
     if (decision?.reason === 'repeated') return skip(REPETITION);
     const history = await this.load(decision?.coveredBy ?? eventId);
-    const result = pickDiagnosis(history, cluster);
+    const result = pickDiagnosis(history, cluster, this.#scope);
     if (result !== undefined) {
       // Several alerts of one notification may not all fit into the prompt either.
       const isWhole = history.eventId === eventId && (alerts.length === 1 || result.examined === undefined);

@@ -4,6 +4,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import type { AlertPlan } from '#protocols/records/alert-decision.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { isInTask, listStartedAlerts } from '#roles/policy/alerts.ts';
 import { takesChatOf } from '#roles/policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '#roles/policy/same-act.ts';
@@ -13,7 +14,7 @@ import { isEnded } from '#roles/replica/tables/event-history.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { AffectedThreads } from '../alerts/affected-threads.ts';
 import { findAffectedThreads, listTaskAlerts } from '../alerts/affected-threads.ts';
-import { findLateTime, isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
+import { findInterim, findLateTime, isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
 import { findNotification } from '../alerts/notifications.ts';
 import { type DueMessages, getMessageRow, LOOKBACK_MS, type Message, type MessageScope } from '../message.ts';
 import { buildLimitNotice } from '../messages/alert-notice.ts';
@@ -49,8 +50,12 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
     ...unanswered.messages,
     ...(scope.channel.waiting ? await listOpenRequests(event, tasks, scope) : []),
   ];
-  const lateMs = (findLateTime(history) ?? 0) - scope.now;
-  return { ...announcements, ...(lateMs > 0 && { nextDueMs: lateMs }), ...unanswered, messages };
+  const times = [findLateTime(history), ...tasks.map((task) => findInterim(event.id, task, scope)?.dueAt)];
+  const [nextDueMs] = times
+    .map((at = 0) => at - scope.now)
+    .filter((ms) => ms > 0)
+    .sort((a, b) => a - b);
+  return { ...announcements, ...(nextDueMs && { nextDueMs }), ...unanswered, messages };
 }
 
 async function listAnnouncements(
@@ -64,7 +69,8 @@ async function listAnnouncements(
   if (notification !== undefined)
     return findAffectedThreads(
       notification.id,
-      tasks.some(isEnded) || listLimitedPlans(event, scope).length > 0,
+      tasks.some((task) => isEnded(task) || findInterim(event.id, task, scope) !== undefined) ||
+        listLimitedPlans(event, scope).length > 0,
       scope,
     );
   // Replays and retries are not announced.
@@ -116,17 +122,21 @@ async function listTaskMessages(task: Task, context: TaskContext, scope: Message
   const isForChat = done?.result.chat !== undefined && takesChatOf(task.general, channel.schedules);
   const wantsResult = (isForChat || hasResults({ eventId: event.id, kind: event.kind }, channel)) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
-  if (done !== undefined) {
-    const { passed, leftOut, cluster } = done.result;
-    if (!wantsResult || done.at < since || passed !== undefined || leftOut !== undefined) return [];
+  const report = (result: Result, at: number, name: string): Message[] => {
+    const { passed, leftOut, cluster } = result;
+    if (!wantsResult || at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
     const ranking = isInvestigation(task) ? pickRanking(rankings, cluster) : undefined;
     // Otherwise a reply would seem to be about the first alert of its thread.
     const isClear = root?.eventId === event.id && listStartedAlerts(event).length === 1;
-    const notice = buildResultNotice(event, done.result, ranking, isClear ? undefined : alerts);
-    return [{ ...place, name: `${channel.name} result ${slot}`, notice: withDetails(notice, event.id, dashboardUrl) }];
-  }
-  if (state !== 'dead' || dead === undefined || dead.dropped || dead.at < since) return [];
+    const notice = buildResultNotice(event, result, ranking, isClear ? undefined : alerts);
+    return [{ ...place, name: `${channel.name} ${name} ${slot}`, notice: withDetails(notice, event.id, dashboardUrl) }];
+  };
+  if (done !== undefined) return report(done.result, done.at, 'result');
+  const interim = findInterim(event.id, task, scope);
+  if (state !== 'dead')
+    return interim && interim.dueAt <= scope.now ? report(interim.result, interim.dueAt, 'leads') : [];
+  if (dead === undefined || dead.dropped || dead.at < since) return [];
   // Cancelled work is dead for a moment before it is dropped.
   const isCancelled = getRow(tables, 'session_orders', tableKey(event.id, slot))?.newest?.order === 'cancel';
   if (isCancelled || (!wantsResult && !channel.waiting)) return [];

@@ -1,4 +1,5 @@
 import { isRowSubject } from '#agents/automate/campaigns/lookup.ts';
+import { INTERIM_ACTION } from '#agents/investigate/interim-result.ts';
 import { findGeneralKind } from '#protocols/generals.ts';
 import { type EventId, EventIdSchema, generalOfSlot, type SlotId } from '#protocols/ids.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
@@ -40,6 +41,11 @@ export function findAffectedEventId(
       const isWanted = line !== undefined && (hasResults(line, channel) || mayHaveChatOutput(line, channel, tables));
       return isWanted ? record.eventId : undefined;
     }
+    // The leads of an investigation are posted if its model fails or takes long.
+    case 'action':
+      return record.actionType === INTERIM_ACTION.type ? record.eventId : undefined;
+    case 'failed':
+      return isAlertNotification(record.eventId) ? record.eventId : undefined;
     case 'dead':
       return record.eventId;
     case 'approval-asked':

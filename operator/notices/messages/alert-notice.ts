@@ -196,12 +196,16 @@ export function buildLimitNotice(
 }
 
 /** The first sentence of an investigation, and its verdict on the changes before the alert. */
-export function formatDiagnosis({ answer, incomplete, change }: Result): string {
+export function formatDiagnosis({ answer, incomplete, change, isFromLeads }: Result): string {
   const isUnconfirmed = change?.verdict === 'unconfirmed';
   // Such a summary starts with a paragraph for the verdict.
   const text = isUnconfirmed ? answer.summary.replace(/^.*\n\n/, '') : answer.summary;
   const sentence = takeFirstSentence(maskSecrets(text)).replaceAll(/\s+/g, ' ');
-  const label = incomplete === undefined ? 'Diagnosis' : 'Partial diagnosis';
+  const label = isFromLeads
+    ? 'Diagnosis without a model'
+    : incomplete === undefined
+      ? 'Diagnosis'
+      : 'Partial diagnosis';
   const diagnosis = shorten(sentence, MAX_DIAGNOSIS_CHARACTERS);
   const verdict =
     change === undefined || change.verdict === 'unexamined'

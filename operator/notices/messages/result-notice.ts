@@ -43,7 +43,7 @@ export function buildResultNotice(
   const about = alert ? [`${formatAlert(alert)}${other || isShared ? ' and others' : ''}`] : [];
   const title = formatTitle(event, result, alert?.name);
   // In place of a model that failed, fixed rules only repeat the alert.
-  if (isFiringAlert(event) && !getAnswerer(result).judges && result.incomplete !== undefined)
+  if (isFiringAlert(event) && !getAnswerer(result).judges && !result.isFromLeads && result.incomplete !== undefined)
     return { title, text: [...about, ...shortfall].join('\n'), colour: COLOURS.grey, ...linkTo(event) };
   // Those of a review are on its pull request.
   const caveats = result.review === undefined ? (result.caveats ?? []) : [];
@@ -84,9 +84,10 @@ const NAMES_CLUSTER = /(?<![\w/-])clusters?(?![\w/-])|^(?:in|on) \S+[,:]|--(?:co
  * answer may come from another cluster than the alert's, and the trail may have led to a general that was asked.
  */
 function formatStep(step: string, { data }: MeshEvent, result: Result): string {
-  const { general, cluster, incomplete, lentBy, childTokens, change } = result;
+  const { general, cluster, incomplete, lentBy, childTokens, change, isFromLeads } = result;
   const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
-  const isLocal = isInvestigation && incomplete === undefined && lentBy === undefined && childTokens === undefined;
+  const isLocal =
+    isInvestigation && (isFromLeads || incomplete === undefined) && lentBy === undefined && childTokens === undefined;
   const needsCluster = step.includes('kubectl ') && !NAMES_CLUSTER.test(step);
   // The step may be to revert what the model blamed.
   const next = change?.verdict === 'unconfirmed' || change?.suspect?.caveat ? 'Next (unconfirmed)' : 'Next';
@@ -98,10 +99,10 @@ function formatRanking({ answer }: Result): string {
   return `Priority: ${shorten(answer.summary.replace(/^Priority: /, ''), MAX_RANKING_CHARACTERS)}`;
 }
 
-/** A rule-based result is never presented as a model's (W9). */
+/** A rule-based result is never presented as a model's (W9). The summary of leads says so itself. */
 export function describeShortfall({ incomplete, ...by }: Result): readonly string[] {
   if (incomplete === undefined)
-    return getAnswerer(by).judges ? [] : ['Only fixed rules were applied; no model was used.'];
+    return getAnswerer(by).judges || by.isFromLeads ? [] : ['Only fixed rules were applied; no model was used.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
 }
 

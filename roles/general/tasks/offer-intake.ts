@@ -1,7 +1,9 @@
 import { hasCode } from '#protocols/errors.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { CircuitStatus, NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
+import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { AppliedGenerals } from '../offers/applied-generals.ts';
 import { type AdmissionState, admit } from './admission.ts';
@@ -13,7 +15,7 @@ import { Screening, type ScreeningParts } from './screening.ts';
 import type { TaskStats } from './stats.ts';
 
 export interface OfferIntakeOptions {
-  readonly self: Pick<NodeCard, 'cluster'>;
+  readonly self: Pick<NodeCard, 'cluster' | 'tools'>;
   /** The list may change. */
   readonly generals: readonly OfferedGeneral[];
 }
@@ -100,7 +102,9 @@ export class OfferIntake {
     const { begun, spent } = await inbox.loadAttempts(offer);
     const attempts = { begun: Math.max(begun, offer.attempts), spent };
     // No await between reading the state and reserving capacity.
-    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, { ...this.#admissionState(offer), isExempt });
+    const state = this.#admissionState(offer);
+    const circuit = attempts.begun === 0 && this.#findsLeads(offer, state) ? undefined : state.circuit;
+    const reply = this.#parts.applied?.decline(offer) ?? admit(offer, { ...state, circuit, isExempt });
     return reply.type === 'accept' ? this.#accept(from, offer, attempts, isExempt) : reply;
   }
 
@@ -130,6 +134,12 @@ export class OfferIntake {
     const general = this.#findGeneral(task.general);
     const { service = 'endpoint' } = this.#parts.breaker.statusOf(task.general) ?? {};
     return this.phase === 'open' && service === 'endpoint' && this.#screening.isExempt(task, general);
+  }
+
+  /** An investigation starts once even while the model is down, because its leads need none (W15). */
+  #findsLeads({ general, event }: Offer, { circuit }: AdmissionState): boolean {
+    const hasCluster = this.#options.self.tools?.includes('kubernetes') === true;
+    return circuit?.away === 'model' && hasCluster && hasTrait(general, 'investigates-alerts') && isFiringAlert(event);
   }
 
   #admissionState({ general, event }: Offer): AdmissionState {

@@ -1,5 +1,5 @@
 import { truncate } from '#lib/truncate.ts';
-import { computeDigest } from '#protocols/ids.ts';
+import { computeDigest, type TaskId } from '#protocols/ids.ts';
 import { ACTION_PAYLOAD_BYTES, type ActionRecord } from '#protocols/records/agent-records.ts';
 import type { NewRecord } from '#protocols/records/record.ts';
 import { type Redact, redactJson } from '../../text/secrets/redact.ts';
@@ -20,19 +20,23 @@ export function buildActionRecord(
   const { assignment, event, general } = context;
   if (assignment === undefined) return undefined;
   const { eventId, slot } = assignment;
-  const { type, name, payload } = action;
+  const { type, payload } = action;
   return {
     at: Math.max(0, Math.round(at)),
     type: 'action',
     eventId,
     slot,
-    actionId: `act-${computeDigest([eventId, slot, type, name], 20)}`,
+    actionId: deriveTaskActionId(assignment, action),
     conversationId: event.subject,
     agentType: general.name,
     actionType: type,
     payload: fitPayload(redactJson(payload, redact)),
     actor: event.actor,
   };
+}
+
+export function deriveTaskActionId({ eventId, slot }: TaskId, { type, name }: Omit<AuditedAction, 'payload'>): string {
+  return `act-${computeDigest([eventId, slot, type, name], 20)}`;
 }
 
 /** Truncates strings progressively until the payload fits its record. */

@@ -33,6 +33,7 @@ export const StoredAnalysisSchema: z.ZodType<Analysis> = ResultSchema.pick({
   change: true,
   codeFrom: true,
   examined: true,
+  isFromLeads: true,
   proposal: true,
   notes: true,
   usage: true,

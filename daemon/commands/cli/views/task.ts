@@ -53,6 +53,7 @@ export function renderTask(task: TaskView, names: Names, display: Display): stri
     ...outlookLines(task, display),
     ...contextLines(task, display),
     ...(task.result === undefined ? [] : resultLines(task.result, display)),
+    ...interimLines(task, display),
     ...(task.tree === undefined ? [] : listTreeLines(task.tree, display, textWidth(display))),
   ];
   const body = [
@@ -153,6 +154,11 @@ function offerLines({ offers, acceptedBy }: TaskView, names: Names, { wide, now 
   );
 }
 
+function interimLines({ interim }: TaskView, display: Display): string[] {
+  if (interim === undefined) return [];
+  return ['leads, until a model answers:', ...answerLines(interim.answer, display, textWidth(display))];
+}
+
 function resultLines(result: Result, display: Display): string[] {
   const { answer, lentBy } = result;
   const usage = lentBy?.usage ?? result.usage;
@@ -160,7 +166,8 @@ function resultLines(result: Result, display: Display): string[] {
   const model = `model ${result.model ?? ''}`.trim();
   const agent = result.agent && `the coding agent ${result.agent}${result.model === undefined ? '' : `, ${model},`}`;
   const service = result.endpoint && `the service ${result.endpoint}`;
-  const engine = agent ?? service ?? (getAnswerer(result).judges ? model : 'the fixed rules');
+  const rules = result.isFromLeads ? 'the leads' : 'the fixed rules';
+  const engine = agent ?? service ?? (getAnswerer(result).judges ? model : rules);
   const cost = [
     `in ${formatElapsed(result.durationMs)}`,
     ...(usage.promptTokens + usage.completionTokens === 0

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { INTERIM_ACTION } from '../../../../agents/investigate/interim-result.ts';
 import { deriveMessageKey } from '../../../../operator/notices/message.ts';
 import { Notices } from '../../../../operator/notices/notices.ts';
 import { NoticeSchema } from '../../../../protocols/effects/notice.ts';
@@ -13,12 +14,13 @@ import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { buildCronEventId } from '../../../../protocols/work/cron.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
+import { deriveTaskActionId } from '../../../../roles/general/workflow/actions.ts';
 import { FLAP_WINDOW_MS } from '../../../../roles/policy/alerts.ts';
 import { rendezvousOwner } from '../../../../roles/policy/rendezvous.ts';
 import { buildOrderRecords } from '../../../../roles/policy/session-order.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import type { NoticeChannel } from '../../../../roles/ports/notice-channel.ts';
-import { approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
+import { actionRecord, approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { type Door, OutsideWorld } from '../../../fakes/effect-world.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
@@ -607,4 +609,25 @@ test('notices / a copy that a limit on reading has hidden is removed after the l
   assert.equal(scene.titles().length, 2);
   await scene.runtime.advance(5 * MINUTE_MS);
   assert.deepEqual(scene.titles(), ['- Of a lost node']);
+});
+
+test('notices / leads are posted after a minute without an answer, and never for a model that is faster', async () => {
+  const scene = await startScene();
+  await scene.boot();
+  const payload = { ...records.resultOf('The Pods crash.'), ...PARTIAL, isFromLeads: true, general: TRIAGE[0] };
+  const investigate = async (alertname: string) => {
+    const task = { ...(await scene.notify(scene.group.fire({ alertname }), [TRIAGE])), slot: buildSlotId(...TRIAGE) };
+    const actionId = deriveTaskActionId(task, INTERIM_ACTION);
+    await scene.write(actionRecord(1, { ...task, actionId, actionType: INTERIM_ACTION.type, payload }));
+    await scene.runtime.advance(MINUTE_MS / 2);
+    return task;
+  };
+  const listLeads = () => scene.notices().filter(({ text }) => text.includes('The Pods crash.'));
+  await scene.answer(await investigate('Fast'), TRIAGE, 'The disk is full.');
+  await investigate('Slow');
+  assert.deepEqual(listLeads(), []);
+  await scene.runtime.advance(MINUTE_MS);
+  const [root, reply, ...others] = listLeads();
+  assert.match(root?.text ?? '', /^Diagnosis without a model: The Pods crash\./);
+  assert.deepEqual([reply?.title.endsWith('on Slow'), others], [true, []]);
 });

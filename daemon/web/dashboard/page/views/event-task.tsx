@@ -32,6 +32,7 @@ interface EventTaskProps {
 /** One task of an event: its candidates, who accepted it, and its outcome. */
 export function EventTask({ eventId, task, names }: EventTaskProps) {
   const { slot, state, rule, attempts, run, effects, result, dead, fix, waitsFor, awaits } = task;
+  const shown = result ?? task.interim;
   const nodeName = (peer: string) => names[peer] ?? `…${peer.slice(-8)}`;
   return (
     <section class="card">
@@ -90,7 +91,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
           </li>
         )}
       </ul>
-      {result && <TaskResult result={result} />}
+      {shown && <TaskResult result={shown} />}
       {task.tree && <AskedQuestions tree={task.tree} />}
       {effects && <Effects effects={effects} />}
       <details>
@@ -120,7 +121,8 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
 function TaskResult({ result }: { readonly result: Result }) {
   const { answer, model, agent, endpoint, durationMs, degraded, lentBy, incomplete } = result;
   const service = endpoint && `the service ${endpoint}`;
-  const engineName = agent ?? service ?? model ?? (getAnswerer(result).judges ? 'a model' : 'offline rules');
+  const rules = result.isFromLeads ? 'the leads' : 'offline rules';
+  const engineName = agent ?? service ?? model ?? (getAnswerer(result).judges ? 'a model' : rules);
   return (
     <div class="answer">
       {incomplete && (
@@ -149,7 +151,8 @@ function TaskResult({ result }: { readonly result: Result }) {
         {result.passed === undefined || getAnswerer(result).judges
           ? `Answered by ${engineName}`
           : 'Skipped without a model call'}
-        {lentBy && ` of the partner ${lentBy.org}`} in {formatElapsed(durationMs)}
+        {lentBy && ` of the partner ${lentBy.org}`}
+        {incomplete?.cause !== 'pending' && ` in ${formatElapsed(durationMs)}`}
         {degraded && ` (${degraded})`}
         {result.definitions && <Text>{`, with the instructions of ${formatSetStamp(result.definitions)}`}</Text>}
       </p>
