@@ -43,7 +43,10 @@ export function buildApp(app: string, { replicas = 1, env = {}, container, statu
   const spec = { nodeName: 'one', containers, ...more.spec };
   const isReady = status === undefined && container?.ready !== false;
   const pod = {
-    metadata: { labels: { app, 'pod-template-hash': 'x' }, ownerReferences: [{ kind: 'ReplicaSet', name: `${app}-x` }] },
+    metadata: {
+      labels: { app, 'pod-template-hash': 'x' },
+      ownerReferences: [{ kind: 'ReplicaSet', name: `${app}-x` }],
+    },
     spec,
     status: status ?? {
       phase: 'Running',
@@ -55,7 +58,9 @@ export function buildApp(app: string, { replicas = 1, env = {}, container, statu
       spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
       status: { readyReplicas: isReady ? replicas : 0 },
     }),
-    buildItem('services', app, { spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }], ...more.service } }),
+    buildItem('services', app, {
+      spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }], ...more.service },
+    }),
     ...Array.from({ length: replicas }, (_, at) => buildItem('pods', `${app}-x-${at}`, pod)),
   ];
 }

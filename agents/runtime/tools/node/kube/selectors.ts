@@ -1,4 +1,4 @@
-import type { JsonObject } from '#lib/json.ts';
+import { asObject, type JsonObject } from '#lib/json.ts';
 import { readObject, readObjects, readPairs, readText, readTexts } from '../fields.ts';
 import { joinParts } from '../node-tool.ts';
 
@@ -29,7 +29,8 @@ export function selectObjects(objects: readonly JsonObject[], selector: JsonObje
     })),
   ];
   return objects.filter((object) => {
-    const labels = readObject(object, 'metadata.labels');
+    // This runs for each pair of a Service and a Pod.
+    const labels = asObject(asObject(object.metadata).labels);
     return requirements.every(({ key, operator, values }) =>
       operator === 'In' || operator === 'NotIn'
         ? values.includes(labels[key]) === (operator === 'In')

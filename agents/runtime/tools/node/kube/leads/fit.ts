@@ -6,8 +6,9 @@ import { type Draft, formatCommand, formatSubject } from './draft.ts';
 import type { Lead } from './lead.ts';
 
 /** Less than 2 000 tokens, together with the list of what was not read. */
-const MAX_CHARS = 4_800;
-const [MAX_LEADS, MAX_WEAK_LEADS] = [8, 3];
+export const MAX_CHARS = 4_800;
+export const MAX_LEADS = 8;
+const MAX_WEAK_LEADS = 3;
 const [MAX_LINE_CHARS, MAX_LATER_TITLE_CHARS] = [450, 280];
 /** The most evidence of one lead. */
 const [FIRST_CHARS, STRONG_CHARS, WEAK_CHARS] = [2_400, 900, 450];

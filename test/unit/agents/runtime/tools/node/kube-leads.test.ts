@@ -111,7 +111,10 @@ test('leads / a mismatch is strong only if a recent error supports it', async ()
   const web = buildApp('web', { env: { DB_ADDR: 'db:80' } });
   const mismatches = [
     [buildApp('db', { replicas: 0 }), /^Deployment shop\/db is scaled to 0/],
-    [buildApp('db', { service: { ports: [{ port: 80, targetPort: 81 }] } }), /^Service shop\/db .* 81 \(declared: 8080/],
+    [
+      buildApp('db', { service: { ports: [{ port: 80, targetPort: 81 }] } }),
+      /^Service shop\/db .* 81 \(declared: 8080/,
+    ],
     [buildApp('db', { service: { ports: [{ port: 5, targetPort: 8080 }] } }), /DB_ADDR .* none of its ports \(5\)/],
     [[], /DB_ADDR .* names no Service/],
   ] as const;
@@ -141,7 +144,9 @@ test('leads / no withheld value and no secret of a log appears', async () => {
   const token = 'ghp_0123456789abcdefghijABCDEFGHIJ012345';
   const env = { LOGIN: 'admin:12345', DB_URL: 'postgres://ada:marmalade@gone:5432/x' };
   const livenessProbe = { exec: { command: ['check', '--password=marmalade'] } };
-  const containers = [{ name: 'app', livenessProbe, env: Object.entries(env).map(([name, value]) => ({ name, value })) }];
+  const containers = [
+    { name: 'app', livenessProbe, env: Object.entries(env).map(([name, value]) => ({ name, value })) },
+  ];
   const items = [...buildApp('orders', { ...CRASH, spec: { containers } }), ...buildApp('admin')];
   const { text } = await runLeads(items, { logs: { orders: `ERROR gone rejected ${token}` } });
   assert.match(text, /variable LOGIN/);
