@@ -45,7 +45,7 @@ export function updateSeenChanges(
   };
   // Only the fields of leads count, because their text quotes logs.
   const noteLeads = (leads?: z.infer<typeof LeadFieldsSchema>) =>
-    note(JSON.stringify({ name: leads?.leads[0]?.object.split('/').at(-1) }), leads?.rollouts);
+    note(JSON.stringify({ name: leads?.rolledOut }), leads?.rollouts);
   noteLeads(firstLeads);
   for (const { call, result } of done) {
     if (call.name === 'kube_leads') noteLeads(LeadFieldsSchema.safeParse(result.fields).data);

@@ -8,8 +8,11 @@ import { RolloutFieldsSchema } from './rollouts/rollout.ts';
 
 export const MAX_FOCUS = { namespaces: MAX_LEAD_NAMESPACES, names: 50 } as const;
 
-/** The fields of a result of `kube_leads`. `rollouts` are those of the first lead's object. */
-export const LeadFieldsSchema = LeadsSchema.extend({ rollouts: RolloutFieldsSchema.optional() });
+/** The fields of a result of `kube_leads`. `rollouts` are those of the workload `rolledOut`. */
+export const LeadFieldsSchema = LeadsSchema.extend({
+  rollouts: RolloutFieldsSchema.optional(),
+  rolledOut: z.string().optional(),
+});
 
 export const KUBE_LEADS = defineKubeTool({
   label: 'KUBERNETES',

@@ -42,7 +42,7 @@ export interface FoundLeads extends Leads {
 
 /** Both count from the start. The lists end first, so that one slow kind leaves time for logs and rollouts. */
 export const [LISTS_MS, TOTAL_MS] = [9_000, 14_000];
-const MAX_LEAD_NAMESPACES = 5;
+export const MAX_LEAD_NAMESPACES = 5;
 /** Fixed, so that the number of requests does not grow with the number of failures. */
 export const [MAX_LOGS, MAX_ROLLOUTS] = [8, 3];
 const [MAX_UNREAD, MAX_UNREAD_CHARS] = [4, 220];
