@@ -10,13 +10,15 @@ import { type Compiled, cacheFile, readCache, writeCache } from './code-cache.ts
 /** What CommonJS expects, and an `import()` for files outside the bundle: a script with cached code has none. */
 const HEAD = '(function (exports, require, module, __filename, __dirname, __import) {';
 
+/** Success, a finding, an incomplete result. A mistyped command leaves no file. */
+const RESULT_CODES = [0, 1, 6];
+
 /** @param require of a file in app/ @param build changes with the contents of any chunk */
 export function runMain(require: NodeJS.Require, entry: string, build: string): void {
   const command = process.argv[2]?.replaceAll(/[^a-z]/g, '') || 'help';
   const chunks = new Chunks(require, dirname(entry), cacheFile(build, command));
   subscribe(STARTED_CHANNEL, () => chunks.save());
-  // A mistyped command leaves no file.
-  process.once('exit', (code) => code === 0 && chunks.save());
+  process.once('exit', (code) => RESULT_CODES.includes(code) && chunks.save());
   chunks.load(entry);
 }
 
