@@ -5,7 +5,7 @@ export const KUBERNETES_ERRORS = {
     retryable: false,
     http: 500,
     text: 'no Kubernetes cluster is configured: {problem}',
-    fix: 'Give the Pod a service account with a token. Outside a cluster, set KUBECONFIG to a file that works with kubectl.',
+    fix: 'Set KUBECONFIG to a file that works with kubectl and has a current context. In a cluster, give the Pod a service account with a token.',
   },
   'cluster-unavailable': {
     retryable: true,

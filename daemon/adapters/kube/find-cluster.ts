@@ -10,15 +10,24 @@ const CONTENT = /^[ \t]*[^\s#]/m;
 
 /**
  * Finds the cluster as kubectl does: from KUBECONFIG, from ~/.kube/config, or from the service account of this Pod.
+ * @param context replaces the current context
  * @throws MeshError `cluster-unknown`
  */
-export function findCluster(paths = process.env.KUBECONFIG): KubeConfig {
+export function findCluster(paths = process.env.KUBECONFIG, context?: string): KubeConfig {
   const config = new KubeConfig();
   try {
     if (paths) config.loadFromOptions(mergeFiles(paths.split(delimiter)));
     else config.loadFromDefault();
   } catch (cause) {
-    throw new MeshError('cluster-unknown', { problem: errorMessage(cause) }, { cause });
+    // After its first line, a syntax error quotes the file, which holds credentials.
+    throw new MeshError('cluster-unknown', { problem: errorMessage(cause).replace(/\n.*/s, '') }, { cause });
+  }
+  const names = config.getContexts().flatMap(({ name }) => (name === FALLBACK_CONTEXT ? [] : name));
+  if (context !== undefined && names.length > 0) {
+    const fix = `Set --context to one of: ${names.join(', ')}.`;
+    if (!names.includes(context))
+      throw new MeshError('cluster-unknown', { problem: `the kubeconfig has no context ${context}` }, { fix });
+    config.setCurrentContext(context);
   }
   if (config.getCurrentContext() === FALLBACK_CONTEXT || config.getCurrentCluster() === null) {
     throw new MeshError('cluster-unknown', {

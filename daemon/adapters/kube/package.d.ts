@@ -1,5 +1,7 @@
 /** The parts of @kubernetes/client-node 2.0.2 that mindmesh uses. */
 export declare class KubeConfig {
+  /** Starts credential plugins. The package declares it as private. */
+  readonly execAuth: { execFn: (command: string, args: string[] | undefined, options: object) => unknown };
   loadFromDefault(): void;
   loadFromString(config: string): void;
   loadFromFile(path: string): void;
@@ -11,8 +13,10 @@ export declare class KubeConfig {
   }): void;
   getClusters(): readonly object[];
   getUsers(): readonly object[];
-  getContexts(): readonly object[];
+  getContexts(): readonly { readonly name: string }[];
+  getContextObject(name: string): { readonly namespace?: string } | null;
   getCurrentContext(): string;
+  setCurrentContext(name: string): void;
   getCurrentCluster(): { readonly server: string } | null;
   /**
    * Adds the credentials of the configured user and a dispatcher that trusts the cluster's certificate, a new one each

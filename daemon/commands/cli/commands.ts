@@ -2,6 +2,7 @@ import type { Command, HelpTopic } from './command.ts';
 import { ASK_COMMANDS } from './commands/ask/commands.ts';
 import { BACKTEST_COMMANDS } from './commands/backtest/commands.ts';
 import { DEFINITION_COMMANDS } from './commands/definitions/commands.ts';
+import { DIAGNOSE_COMMANDS } from './commands/diagnose/commands.ts';
 import { AGENTS_COMMANDS } from './commands/generals/commands.ts';
 import { INIT_COMMANDS } from './commands/init/commands.ts';
 import { MAINTENANCE_COMMANDS } from './commands/maintenance/commands.ts';
@@ -17,7 +18,14 @@ export const TOPICS: readonly HelpTopic[] = [
   { title: 'Events and tasks', table: WORK_COMMANDS },
   {
     title: 'Generals',
-    table: [...REVIEW_COMMANDS, ...BACKTEST_COMMANDS, ...ASK_COMMANDS, ...AGENTS_COMMANDS, ...DEFINITION_COMMANDS],
+    table: [
+      ...REVIEW_COMMANDS,
+      ...BACKTEST_COMMANDS,
+      ...DIAGNOSE_COMMANDS,
+      ...ASK_COMMANDS,
+      ...AGENTS_COMMANDS,
+      ...DEFINITION_COMMANDS,
+    ],
   },
   { title: 'Coding agents', table: RUNS_COMMANDS },
   { title: 'Supervision and access', table: PEOPLE_COMMANDS },

@@ -2,7 +2,7 @@ import { ERRORS, type ErrorCode } from '#protocols/errors.ts';
 
 /** Exit codes of all commands. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, notFound: 3, notAllowed: 4, daemonDown: 5 } as const;
-/** Additional codes of `review`, `ask` and `init`. A shell reports 130 for a process that Ctrl-C ended. */
+/** Additional codes of `review`, `diagnose`, `ask` and `init`. A shell reports 130 for a process that Ctrl-C ended. */
 export const REVIEW_EXIT = { incomplete: 6, interrupted: 130 } as const;
 
 const USAGE_CODES: ReadonlySet<string> = new Set<ErrorCode>([

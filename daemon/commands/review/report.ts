@@ -17,6 +17,9 @@ import type { GeneralOutcome } from './generals.ts';
 export const NO_MODEL_NOTE =
   'No model was used, so only fixed rules checked the change. For a full review, set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY.';
 
+export const MODEL_FIX =
+  'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
+
 export const INTERRUPTED_NOTE =
   'The review was interrupted: its findings were not verified against the code, and nothing was posted.';
 

@@ -44,6 +44,7 @@ import {
   INTERRUPTED_NOTE,
   listCheckNotes,
   listContextLimits,
+  MODEL_FIX,
   NO_MODEL_NOTE,
   sumUsage,
   toGeneralReview,
@@ -66,9 +67,6 @@ export interface ReviewOptions {
 }
 
 const UNLISTED_NOTE = 'The changed files could not be listed. Run the command again, or review fewer commits.';
-
-const MODEL_FIX =
-  'Set OPENAI_API_KEY, or AI_MODEL_PROVIDER=anthropic and ANTHROPIC_API_KEY. An empty variable counts as unset. To use the model of a node, pass its mindmesh.yaml with --config FILE.';
 
 interface Reviewed {
   readonly view: LocalReviewView;

@@ -111,6 +111,7 @@ export const LAYER_RULES: LayerRules = {
     { path: 'daemon/node/', ...COMPOSITION },
     { path: 'daemon/commands/offline/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     { path: 'daemon/commands/review/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
+    { path: 'daemon/commands/diagnose/', ...COMPOSITION },
     { path: 'daemon/commands/backtest/', ...COMPOSITION, imports: [...COMPOSITION.imports, 'package.json'] },
     // Custom templates are tried out before a node uses them, and Markdown generals are loaded with them.
     {
@@ -145,6 +146,7 @@ export const LAYER_RULES: LayerRules = {
     ]),
     command('commands/node/mcp.ts', ['daemon/adapters/mcp/']),
     command('commands/review/', ['daemon/commands/review/review.ts', 'daemon/commands/review/proof/check-tests.ts']),
+    command('commands/diagnose/', ['daemon/commands/diagnose/diagnose.ts']),
     command('commands/backtest/', ['daemon/commands/backtest/backtest.ts']),
     command('commands/init/', [
       'roles/ports/',

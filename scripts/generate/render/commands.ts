@@ -22,8 +22,9 @@ const EXIT_MEANINGS: Readonly<Record<string, string>> = {
   notFound: 'The event, run or other object was not found.',
   notAllowed: 'The token was rejected, or you do not have permission.',
   daemonDown: 'The node is not running or is unreachable.',
-  incomplete: 'A review or backtest is incomplete, a review could not be posted, or a question was not answered.',
-  interrupted: 'You interrupted `review`, `backtest` or `init` with Ctrl-C.',
+  incomplete:
+    'A review, backtest or diagnosis is incomplete, a review could not be posted, or a question was not answered.',
+  interrupted: 'You interrupted `review`, `backtest`, `diagnose` or `init` with Ctrl-C.',
 } satisfies Record<keyof typeof EXIT_CODES, string>;
 
 const INTRODUCTION = `# Commands

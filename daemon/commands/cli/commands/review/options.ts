@@ -3,6 +3,11 @@ import type { Option } from '../../command.ts';
 
 /** Options of the commands that review without a node. */
 
+export const MODEL_OPTIONS: readonly Option[] = [
+  { name: 'model', type: 'text', value: 'NAME', help: 'model name' },
+  { name: 'model-url', type: 'text', value: 'URL', help: 'URL of an OpenAI-compatible server' },
+];
+
 export const REVIEWER_OPTIONS: readonly Option[] = [
   {
     name: 'reviewers',
@@ -18,8 +23,7 @@ export const REVIEWER_OPTIONS: readonly Option[] = [
     help: 'general to review with',
     fallback: 'the generals that review a new pull request',
   },
-  { name: 'model', type: 'text', value: 'NAME', help: 'model name' },
-  { name: 'model-url', type: 'text', value: 'URL', help: 'URL of an OpenAI-compatible server' },
+  ...MODEL_OPTIONS,
 ];
 
 export const REVIEW_CONFIG: Option = {

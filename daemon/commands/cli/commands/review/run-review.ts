@@ -66,7 +66,7 @@ function chooseConfigFile(args: Args, { env, cwd }: Terminal): string {
   if (named !== undefined) return named;
   const folder = listCheckoutFolders(cwd).find((each) => existsSync(join(each, CONFIG_FILE)));
   if (folder === undefined) return devNull;
-  const problem = `this ${folder === cwd ? 'directory' : 'checkout'} contains a ${CONFIG_FILE}, which a review loads only if you pass it explicitly`;
+  const problem = `this ${folder === cwd ? 'directory' : 'checkout'} contains a ${CONFIG_FILE}, which this command loads only if you pass it explicitly`;
   const fix = `If you trust it, add --config ${relative(cwd, join(folder, CONFIG_FILE))}. Otherwise add --config ${devNull}.`;
   throw new MeshError('usage', { problem }, { fix });
 }

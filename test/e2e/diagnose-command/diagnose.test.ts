@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { blocksOf, missingLines } from '../../host/readme-text.ts';
+import { readPage } from '../../journeys/manual.ts';
+import { ANSWER, startRig } from './rig.ts';
+
+test('diagnose / it prints what the README shows, only reads, and asks no model although a key is set', async (t) => {
+  const rig = await startRig(t);
+  const { code, out } = await rig.diagnose('-n', 'shop');
+  const transcript = blocksOf(readPage('README.md')).transcripts.find((each) => each.includes('mindmesh diagnose'));
+  assert.match(out, /^strong .*orders/m);
+  assert.deepEqual(missingLines(transcript?.replace(/^\$ .*/, '') ?? 'no transcript', out), []);
+  assert.deepEqual(
+    [code, rig.model.requests, rig.api.requests.filter((each) => !each.startsWith('GET '))],
+    [1, [], []],
+  );
+});
+
+test('diagnose / --explain names the model, and prints its diagnosis below the leads', async (t) => {
+  const log = 'error: no such host \u001b]0;owned\u0007 password=hunter2hunter2';
+  const calls = [{ name: 'kube_logs', arguments: JSON.stringify({ namespace: 'shop', pod: 'orders-6d5f7-0' }) }];
+  const value = { ...ANSWER, recommendations: ['Create \u001b[2Jthe Service postgres.'] };
+  const rig = await startRig(t, { log, mind: ({ isToldResults }) => (isToldResults ? { value } : { calls }) });
+  const { code, out, err } = await rig.diagnose('deploy/orders', '--explain');
+  assert.match(err, /^Sending cluster data to \S+ at 127\.0\.0\.1:\d+/m);
+  assert.match(
+    out,
+    /^strong .*^Diagnosis\n {2}orders cannot resolve postgres\..*the Service postgres.*^Cost: .*2 calls/ms,
+  );
+  const prompt = rig.asked.at(-1)?.text ?? '';
+  assert.match(prompt, /no such host/);
+  for (const hidden of ['\u001b', '\u0007', 'hunter2']) assert.ok(!`${out}${err}${prompt}`.includes(hidden), hidden);
+  assert.equal(code, 1);
+});
