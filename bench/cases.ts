@@ -2,6 +2,7 @@ import { runAgents } from './agents/agents.ts';
 import { runBacklog } from './backlog/backlog.ts';
 import { runCatchUp } from './catch-up/catch-up.ts';
 import { runDashboard } from './dashboard/dashboard.ts';
+import { runDiagnose } from './diagnose.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
 import { runFanOut } from './fan-out/fan-out.ts';
 import { runFilters } from './filters/filters.ts';
@@ -91,6 +92,10 @@ export const CASES = {
   logs: {
     about: 'a search of a long Pod log, beside grep: processor time and memory',
     run: ({ events, ...options }) => runLogs({ ...options, events: events || 500_000 }),
+  },
+  diagnose: {
+    about: '`mindmesh diagnose` without a model for 50 and 1 000 Pods, beside a bare start of Node',
+    run: (options) => runDiagnose(options),
   },
   footprint: {
     about: 'start, rejoin after a kill, `mindmesh status` and memory of the released bundle',

@@ -1,5 +1,6 @@
 import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
+import type { DiagnoseReport } from '../diagnose.ts';
 import type { FiltersReport } from '../filters/filters.ts';
 import type { SearchReport } from '../filters/search.ts';
 import type { FootprintReport } from '../footprint.ts';
@@ -158,6 +159,15 @@ export function logsSection({ lines, logs, heapMib }: LogsReport): string {
   return `processor time of one call of \`kube_logs\` that reads ${number(lines)} lines over HTTP, without TLS, from another process. \`grep -iE\` searches the same file, and masks nothing. After garbage collection, a call holds at most ${number(heapMib.tenth)} MiB of heap in the first tenth of the JSON log, and ${number(heapMib.all)} MiB in all of it.
 
 ${table(['log', 'MiB', 'with a pattern, s', '÷ grep', 'grouped by shape, s'], rows)}`;
+}
+
+export function diagnoseSection({ runs, nodeMs, levels }: DiagnoseReport): string {
+  const rows = levels.map(({ pods, failing, requests, ms, byNode }) =>
+    [pods, failing, requests, ms, byNode].map(number),
+  );
+  return `the whole process \`mindmesh diagnose\` of the released bundle, with a warm code cache. A stand-in API server on the same machine responds without TLS; a real one adds its latency. Medians of ${runs} runs. Node alone starts and exits in ${number(nodeMs)} ms.
+
+${table(['Pods', 'failing', 'requests', 'ms', '÷ start of Node'], rows)}`;
 }
 
 export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs }: SearchReport): string {

@@ -13,6 +13,7 @@ import {
 import {
   catchUpSection,
   dashboardSection,
+  diagnoseSection,
   filtersSection,
   footprintSection,
   ingestSection,
@@ -66,6 +67,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('filters', 'Filters', kept.filters, inDetails(filtersSection)),
     section('search', 'Search and overview', kept.search, inManual(searchSection)),
     section('logs', 'Log search', kept.logs, inDetails(logsSection)),
+    section('diagnose', 'Diagnose without a model', kept.diagnose, inManual(diagnoseSection)),
     section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)
