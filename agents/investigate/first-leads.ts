@@ -81,8 +81,12 @@ async function readLeads(
   const focus = toFocus(alerts.map(({ labels }) => labels));
   const calls = [{ id: 'leads', name: 'kube_leads', arguments: JSON.stringify(focus) }];
   const asking = appendMessages(EMPTY_TRANSCRIPT, { role: 'assistant', text: '', calls });
-  const acted = await act(asking, grantTools(['kube_leads'], step), step);
-  if (isWait(acted)) return undefined;
+  const acted = await act(asking, grantTools(['kube_leads'], step), step).catch((error: unknown) => {
+    // The model can still investigate with its other tools.
+    if (context.signal.aborted) throw error;
+    parts.runtime.log.warn({ eventId: context.event.id, error }, 'cannot read the leads; continuing without them');
+  });
+  if (!acted || isWait(acted)) return undefined;
   const fields = LeadFieldsSchema.safeParse(acted.results[0]?.fields).data;
   if (fields === undefined) return undefined;
   const origin = `cluster ${cluster} at ${formatTime(parts.runtime.wall())}`;

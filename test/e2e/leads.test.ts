@@ -99,4 +99,9 @@ test('e2e / leads / are the diagnosis while the model is down, until it answers 
     answered.map(({ body }) => JSON.stringify(body).includes(CRASH_LINE)),
     [true, true],
   );
+  const calls = (await client.audit({ limit: 20 })).filter(({ action }) => action === 'tool');
+  assert.deepEqual(
+    calls.map(({ payload }) => Object(payload).tool),
+    ['kube_leads', 'kube_leads'],
+  );
 });

@@ -146,7 +146,8 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
     it(`cluster / incidents / ${service}: tools bring the evidence, within the budget, and the notice names it`, async () => {
       const about = `"service": "${service}"`;
       assert.match(joinToolResults(models.near, about), EVIDENCE[service]);
-      assert.doesNotMatch(listRequests(models.near, about).map(readPrompts).join(), EVIDENCE[service]);
+      const prompts = listRequests(models.near, about).map(readPrompts).join();
+      assert.doesNotMatch(prompts.replaceAll(/<<<LEADS (\w+)[\s\S]*?LEADS \1>>>/g, ''), EVIDENCE[service]);
       const triages = stories.flatMap(({ tasks }) => tasks).filter(({ general }) => general === 'triage-general');
       const results = triages.flatMap(({ result }) => result ?? []);
       const [result, ...others] = results.filter(({ answer }) => answer.recommendations[0] === `Look at ${service}.`);

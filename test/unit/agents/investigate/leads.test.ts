@@ -6,8 +6,10 @@ import { KubeClusterReader } from '../../../../daemon/adapters/kube/cluster-read
 import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { ToolName } from '../../../../protocols/manifest.ts';
+import { OPERATOR_QUESTION_TYPE } from '../../../../protocols/node-tools.ts';
 import { rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { cardOf } from '../../../fakes/cards.ts';
+import { meshEvent } from '../../../fakes/events.ts';
 import { type BootOptions, type GeneralNode, until } from '../../../fakes/general-node.ts';
 import { ANSWER, ScriptedModel } from '../../../fakes/scripted-model.ts';
 import { alertEvent } from '../../../support/alerting/alert-event.ts';
@@ -108,6 +110,22 @@ for (const { tools, shows } of GRANTS) {
     assert.equal(leads === undefined ? 'nothing' : leads.includes(CRASH_LINE) ? 'logs' : 'objects', shows);
   });
 }
+
+test('leads / the model is asked even if reading them ends with an unexpected error', async () => {
+  const cluster = new KubeClusterReader({ namespaces: [] }, { connect: () => Promise.reject(new TypeError('a bug')) });
+  const node = await boot({ model: new ScriptedModel(SAID), nodeTools: { cluster } });
+  const { engine, incomplete } = await answerAlert(node, alertEvent([ORDERS]));
+  assert.deepEqual([engine, incomplete?.cause], ['model', 'text-only']);
+});
+
+test('leads / a question gets them by calling the tool', async () => {
+  const call = { id: 'one', name: 'kube_leads', arguments: '{"namespaces":["shop"]}' };
+  const model = new ScriptedModel({ text: '', calls: [call] }, SAID);
+  const data = { question: { text: 'What is wrong in the shop?' } };
+  const event = meshEvent({ type: OPERATOR_QUESTION_TYPE, kind: 'question', repository: '', data });
+  await answerAlert(await boot({ model }), event);
+  assert.match(model.requests[1]?.messages.at(-1)?.text ?? '', /<<<KUBERNETES \w+\n1\. Deployment shop\/orders/);
+});
 
 test('leads / they are read once, also across a restart', async () => {
   const [event, before, model] = [alertEvent([ORDERS]), new ScriptedModel('hang'), new ScriptedModel(SAID)];

@@ -23,6 +23,13 @@ for (const { id, by, said } of BY) {
   });
 }
 
+test('cli / explain / an investigation without a result shows its leads', () => {
+  const [{ result = assert.fail(), ...task } = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
+  const interim = { ...result, answer: { ...result.answer, summary: 'The Pods crash.' } };
+  const text = renderTask({ ...task, interim }, {}, { paint: PLAIN, wide: false, width: undefined, now: NOW });
+  assert.match(text, /leads, until a model answers:\n +The Pods crash\./);
+});
+
 test('cli / explain / what is wrong with the settings of a repository stands beside the answer', () => {
   const [task = assert.fail('no task')] = EXPLAIN_MODEL.tasks;
   const notes = ['.mindmesh.yaml:2: reviews.drafts: must be on or off, not text'];
