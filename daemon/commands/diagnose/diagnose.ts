@@ -80,13 +80,15 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   await options.onLeads(view);
   if (config === undefined) return view;
   const { investigate } = await import('./investigate.ts');
-  return { ...view, ...(await investigate(view, target, { config, cluster, redact, signal, onProgress })) };
+  const { diagnosis, ...rest } = await investigate(view, target, { config, cluster, redact, signal, onProgress });
+  const recommendations = diagnosis?.recommendations.map((text) => aimCommand(text, request)) ?? [];
+  return { ...view, ...rest, diagnosis: diagnosis && { ...diagnosis, recommendations } };
 }
 
 /** A pasted command must reach the cluster that was read, which may not be the current one. */
 function aimCommand(command: string, { kubeconfig, context }: DiagnoseRequest): string {
   const flags = Object.entries(omitUndefined({ kubeconfig, context })).flatMap(([name, value]) => [`--${name}`, value]);
-  return command.replace(/^kubectl\b/, () => joinShellWords(['kubectl', ...flags]));
+  return command.replace(/(?<=^|`)kubectl(?= )/g, () => joinShellWords(['kubectl', ...flags]));
 }
 
 /** The default fixes are for the operator of a node. */
