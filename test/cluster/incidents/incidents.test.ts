@@ -170,6 +170,17 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
     });
   }
 
+  // The cause of `orders` is in another cluster. The new Pod of `checkout` is so young that it counts as starting.
+  for (const service of SERVICES.filter((each) => each !== 'orders' && each !== 'checkout')) {
+    it(`cluster / incidents / ${service}: the first lead of the first request has the evidence`, () => {
+      const prompts = listRequests(models.near, `"service": "${service}"`).map(readPrompts);
+      const prompt = prompts.find((each) => each.startsWith('You are triage-general')) ?? '';
+      const [, first = ''] = /<<<LEADS \w+[\s\S]*?^1\. (.*(?:\n {2}.*)*)/m.exec(prompt) ?? [];
+      assert.match(first, new RegExp(`^.*${near.name}/${service}\\b`));
+      assert.match(first, EVIDENCE[service]);
+    });
+  }
+
   it('cluster / incidents / the notice about the rollout names its deployment, and blames no merge', async () => {
     const { text } = await awaitNotice('checkout');
     assert.match(text, new RegExp(`Last deployment: acme/shop at ${release.sha.slice(0, 10)}`));
@@ -183,6 +194,7 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
     const carriers = results.filter(({ text }) => EVIDENCE.orders.test(text)).map(({ name }) => name);
     assert.deepEqual([...new Set(carriers)], ['ask_general']);
     assert.ok(results.some(({ name, text }) => name === 'kube_list' && /forbidden|may not/i.test(text)));
+    assert.doesNotMatch(listRequests(models.near, '"service": "orders"').map(readPrompts).join(), EVIDENCE.orders);
     assert.match(joinToolResults(models.far, 'service ledger'), EVIDENCE.orders);
   });
 
