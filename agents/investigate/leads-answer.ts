@@ -14,18 +14,21 @@ export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer 
   const nothing = isBlind
     ? `No cause was found, because the Pods of ${scope} could not be read.`
     : `No strong lead was found in ${scope}.`;
+  // A weak lead comes before strong ones only if it is about the alert's own workload, and they are not.
+  const first = strong.length > 0 ? leads[0] : undefined;
   const summary = [
-    toSentence(strong[0]?.title ?? nothing),
+    toSentence(first?.title ?? nothing),
+    ...(first?.isStrong === false ? [`Perhaps unrelated: ${strong[0]?.title}`] : []),
     `${why}, so this comes only from general checks of Kubernetes objects.`,
     ...(unread.length > 0 ? [toSentence(`Not read: ${unread.map((each) => each.replace(/\.$/, '')).join('; ')}`)] : []),
   ];
-  const commands = new Set((strong.length > 0 ? strong : leads).map(({ command }) => `Run \`${command}\`.`));
+  const commands = new Set((first ? [first, ...strong] : leads).map(({ command }) => `Run \`${command}\`.`));
   return fitAnswer({
     summary: summary.join(' '),
     findings: leads.map(toFinding),
     recommendations: [...commands].slice(0, MAX_COMMANDS),
     // The checks are sure of what they saw, but not that it explains the alert.
-    confidence: strong.length > 0 ? 0.5 : 0.1,
+    confidence: first?.isStrong ? 0.5 : 0.1,
     omitted,
   });
 }

@@ -34,6 +34,7 @@ export interface DiagnoseOptions {
   readonly onLeads: (view: DiagnosisView) => Promise<void>;
 }
 
+const MAX_LEADS = 100;
 /** Includes the time of a credential plugin. */
 const CONNECT_TIMEOUT_MS = 15_000;
 
@@ -68,7 +69,14 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
     namespaces: target.namespace === undefined ? undefined : [target.namespace],
     names: target.workload && [target.workload.name],
   };
-  const found = await findLeads(focus, { cluster, redact, signal, now: Date.now(), readsLogs: true });
+  const found = await findLeads(focus, {
+    cluster,
+    redact,
+    signal,
+    now: Date.now(),
+    readsLogs: true,
+    maxLeads: MAX_LEADS,
+  });
   signal.throwIfAborted();
   if (found.isBlind) throw withOwnFix(late(found.unread.join('; ')), request);
   const unread = [...target.unread, ...found.unread];

@@ -62,6 +62,8 @@ export async function findTarget(request: TargetRequest, client: KubeClient, sig
   // The Pods of a node are in every namespace.
   if (label !== undefined)
     return { namespace: label === 'node' ? undefined : namespace, workload: { label, name }, unread: [] };
+  if (kinds.every(({ resource }) => resource === 'nodes') && found[0] === false)
+    throw new MeshError('not-found', { what: 'node', id: name }, { fix: 'List the nodes with `kubectl get nodes`.' });
   const forbidden = kinds.filter((_, at) => found[at] === undefined).map(({ resource }) => resource);
   const hint = forbidden.length > 0 ? ` You may not read ${forbidden.join(', ')}.` : '';
   const fix = `Check the name with \`kubectl get all -n ${namespace}\`, or pass another namespace with -n.${hint}`;

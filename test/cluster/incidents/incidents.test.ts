@@ -170,8 +170,8 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
     });
   }
 
-  // The cause of `orders` is in another cluster. The new Pod of `checkout` is so young that it counts as starting.
-  for (const service of SERVICES.filter((each) => each !== 'orders' && each !== 'checkout')) {
+  // The cause of `orders` is in another cluster.
+  for (const service of SERVICES.filter((each) => each !== 'orders')) {
     it(`cluster / incidents / ${service}: the first lead of the first request has the evidence`, () => {
       const prompts = listRequests(models.near, `"service": "${service}"`).map(readPrompts);
       const prompt = prompts.find((each) => each.startsWith('You are triage-general')) ?? '';

@@ -4,6 +4,7 @@ import { joinParts } from '../../node-tool.ts';
 import { formatAddress } from '../addresses.ts';
 import { selectObjects } from '../selectors.ts';
 import { readName } from '../summaries/summary.ts';
+import { isPodReady } from '../summaries/workloads.ts';
 import { listNearLimits } from '../usage.ts';
 import { type Draft, toSubject } from './draft.ts';
 import { listOwners } from './health.ts';
@@ -40,7 +41,9 @@ function judge(workload: Examined, { inventory }: Scene): Finding | undefined {
   if (fault) {
     const layer = job ? 'job' : fault.stage === 'run' ? 'program' : 'pod';
     const text = joinParts([fault.text, fault.isSymptom && error && `it ${error}`], '; ');
-    return { isStrong: !fault.isMild || (isNamed && job !== undefined), layer, state: joinParts([state, text], ': ') };
+    // An alert confirms that a Pod which looks new or finished is in trouble, but not one that has recovered.
+    const isConfirmed = isNamed && !workload.failing.some(isPodReady);
+    return { isStrong: !fault.isMild || isConfirmed, layer, state: joinParts([state, text], ': ') };
   }
   const [use] = pods.flatMap((pod) => listNearLimits(pod, inventory.podUsage));
   if (use || error) return { isStrong: false, layer: 'program', state: `${state}, but ${use ?? error}` };

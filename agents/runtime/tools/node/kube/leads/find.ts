@@ -2,6 +2,7 @@ import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { readText } from '../../fields.ts';
 import { readLastErrors } from '../logs/last-errors.ts';
+import { formatSome } from '../render.ts';
 import { WORKLOAD_KINDS } from '../rollouts/revisions.ts';
 import type { RolloutFields } from '../rollouts/rollout.ts';
 import { loadWorkload } from '../rollouts/workload.ts';
@@ -32,6 +33,8 @@ export interface LeadReading {
   readonly signal: AbortSignal;
   readonly now: number;
   readonly readsLogs: boolean;
+  /** Default: as many as suit a prompt. */
+  readonly maxLeads?: number;
 }
 
 export interface FoundLeads extends Leads {
@@ -74,13 +77,11 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
   ]);
 
   const drafts = runChecks(scene);
-  const leads = fitLeads(drafts, redact);
+  const leads = fitLeads(drafts, redact, reading.maxLeads);
   const first = workloads.find((each) => formatSubject(each) === leads[0]?.object);
   const unread = gaps.list().slice(0, MAX_UNREAD);
   return {
-    scope: scene.isWholeCluster
-      ? 'the cluster'
-      : `the namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`,
+    scope: describeScope(namespaces, names),
     leads,
     omitted: drafts.length - leads.length,
     unread: unread.map((line) => fitLine(line, redact, MAX_UNREAD_CHARS)),
@@ -88,6 +89,12 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
     rollouts: first?.rollout?.fields,
     rolledOut: first?.rollout && first.name,
   };
+}
+
+/** In the whole cluster, only what concerns the names can be a strong lead. */
+function describeScope(namespaces: readonly string[], names: readonly string[]): string {
+  if (namespaces.length > 0) return `the namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`;
+  return names.length > 0 ? `the cluster for ${formatSome(names, 3)}` : 'the cluster';
 }
 
 function runChecks(scene: Scene): Draft[] {

@@ -16,13 +16,13 @@ const [FIRST_CHARS, STRONG_CHARS, WEAK_CHARS] = [2_400, 900, 450];
 const MAIL_ADDRESS = /[\w.+-]{1,64}@[a-z\d-]+(?:\.[a-z\d-]+)*\.[a-z]{2,}\b/gi;
 
 /** Masks the first drafts. Each keeps its title, and the earlier ones as much of their evidence as fits. */
-export function fitLeads(drafts: readonly Draft[], redact: Redact): Lead[] {
+export function fitLeads(drafts: readonly Draft[], redact: Redact, maxLeads = MAX_LEADS): Lead[] {
   const strong = drafts.filter(({ isStrong }) => isStrong).length;
-  const titled = drafts.slice(0, Math.min(MAX_LEADS, strong + MAX_WEAK_LEADS)).map((draft, at) => {
+  const titled = drafts.slice(0, Math.min(maxLeads, strong + MAX_WEAK_LEADS)).map((draft, at) => {
     const text = `${formatSubject(draft.subject)} ${draft.state}`;
     return { draft, title: fitLine(text, redact, at === 0 ? MAX_LINE_CHARS : MAX_LATER_TITLE_CHARS) };
   });
-  let remaining = MAX_CHARS - sumBy(titled, ({ title }) => title.length);
+  let remaining = (MAX_CHARS * maxLeads) / MAX_LEADS - sumBy(titled, ({ title }) => title.length);
   return titled.map(({ draft, title }, at) => {
     const floor = Math.max(0, remaining - (at === 0 ? FIRST_CHARS : draft.isStrong ? STRONG_CHARS : WEAK_CHARS));
     const lines = new Set(draft.evidence.flatMap((line) => (line ? fitLine(line, redact) : [])));

@@ -1,7 +1,7 @@
 import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
 import { DAY_MS } from '#protocols/time.ts';
-import { readNumber, readText } from '../../fields.ts';
+import { readNumber, readObjects, readText } from '../../fields.ts';
 import { readTime } from '../events.ts';
 import { formatReason } from '../summaries/summary.ts';
 import { isPodReady } from '../summaries/workloads.ts';
@@ -34,6 +34,9 @@ export function assessHealth(workload: Workload, inventory: Inventory): Health {
   const active = pods.filter(
     (pod) => !ENDED.includes(readText(pod, 'status.phase')) && readText(pod, 'metadata.deletionTimestamp') === '',
   );
+  // Such as the Pod of a finished `kubectl run`.
+  if (workload.kind === 'Pod' && pods.some((pod) => ENDED.includes(readText(pod, 'status.phase'))))
+    return { state: 'has ended', isDown: false, failing, fault: worst && { ...worst, isMild: true } };
   const [ready = 0, wanted = 0] = object
     ? COUNTS[workload.kind === 'DaemonSet' ? 'daemons' : 'replicas'].map((path) => readNumber(object, path))
     : [active.filter(isPodReady).length, active.length];
@@ -62,8 +65,12 @@ function assessJob(workload: Workload, pods: Pick<Health, 'failing' | 'fault'>, 
   if (complete) return { state: `succeeded${name}`, isDown: false, failing: [] };
   if (!failed) return { state: job ? `has not finished${name}` : 'has no Job', isDown: false, ...pods };
   const fault: Fault = pods.fault ?? { stage: 'run', text: formatReason(failed) };
-  // Nothing replaces a failed Job that has no CronJob.
-  const isMild = kind === 'Job' && getAge(failed, 'lastTransitionTime', inventory.now) > DAY_MS;
+  // Nothing deletes a failed Job that has no CronJob, not even when a later attempt succeeds.
+  const age = getAge(failed, 'lastTransitionTime', inventory.now);
+  const isLaterSuccess = (each: JsonObject) =>
+    readObjects(each, 'metadata.ownerReferences').length === 0 &&
+    getAge(findCondition(each, 'Complete', 'True'), 'lastTransitionTime', inventory.now) <= age;
+  const isMild = kind === 'Job' && (age > DAY_MS || inventory.list('jobs', workload.namespace).some(isLaterSuccess));
   return {
     ...pods,
     state: `failed${name} (${readText(failed, 'reason')})`,

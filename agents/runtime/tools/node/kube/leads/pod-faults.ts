@@ -44,7 +44,10 @@ export function findPodFault(pod: JsonObject, isOfJob: boolean, inventory: Inven
   if (readText(pod, 'spec.nodeName') === '' && statuses.length === 0) {
     const message = readText(findCondition(pod, 'PodScheduled', 'False'), 'message') || warning;
     if (message)
-      return { stage: 'schedule', text: `a Pod is not scheduled: ${message.replace(/ preemption: .*/s, '')}` };
+      return {
+        stage: 'schedule',
+        text: `a Pod is not scheduled: ${message.replace(/ (?:no new claims to deallocate, )?preemption: .*/s, '')}`,
+      };
     return age < SCHEDULING_MS ? undefined : { stage: 'ignored', text: 'no scheduler has processed a Pod' };
   }
   const waiting = statuses.find((status) => !ROUTINE_WAITS.includes(readText(status, 'state.waiting.reason')));

@@ -1,4 +1,5 @@
 import type { JsonObject } from '#lib/json.ts';
+import { readText } from '../../fields.ts';
 import type { LastErrors } from '../logs/last-errors.ts';
 import type { History } from '../rollouts.ts';
 import { readName } from '../summaries/summary.ts';
@@ -26,13 +27,17 @@ export function listErrors({ log }: Examined): readonly string[] {
   return log?.hasErrors ? log.lines : [];
 }
 
-/** Returns the workloads that have the address of a Service in a variable or in an error. */
 export function listCallers(service: JsonObject, { workloads }: Scene): Examined[] {
-  return workloads.filter(
-    (each) =>
-      !each.services.includes(service) &&
-      (each.addresses.some((address) => address.service === service) || mentions(listErrors(each), readName(service))),
-  );
+  return workloads.filter((each) => !each.services.includes(service) && calls(each, service));
+}
+
+/** Whether a workload has the address of a Service in a variable or in an error. */
+export function calls(workload: Examined, service: JsonObject): boolean {
+  if (workload.addresses.some((address) => address.service === service)) return true;
+  const errors = listErrors(workload);
+  if (errors.length === 0) return false;
+  const hosts = [readName(service), readText(service, 'spec.clusterIP')].filter((host) => host && host !== 'None');
+  return hosts.some((host) => mentions(errors, host));
 }
 
 export function mentions(lines: readonly string[], word: string): boolean {

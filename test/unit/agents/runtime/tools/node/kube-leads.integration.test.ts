@@ -14,7 +14,7 @@ test('leads / an API server that hangs costs at most 15 seconds, and only what i
     runLeads(items, { hanging: (resource) => ['events', 'logs'].includes(resource) }),
   ]);
   assert.equal(all.isBlind, true);
-  assert.match(all.text, /^Not read: pods, .*\(Kubernetes did not respond in time\)$/);
+  assert.match(all.text, /^Not read: pods, .* more \(Kubernetes did not respond in time\)$/);
   assert.deepEqual(some.strong, ['Deployment shop/orders']);
   assert.deepEqual(some.unread, ['events, the log of orders (Kubernetes did not respond in time)']);
 });

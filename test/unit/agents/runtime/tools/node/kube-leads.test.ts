@@ -40,6 +40,9 @@ test('leads / what healthy namespaces have is no strong lead, also for a named w
     buildJob('backup-1', 120, 'Failed', 'backup'),
     buildJob('backup-2', 60, 'Complete', 'backup'),
     buildJob('import', 10_000, 'Failed'),
+    buildJob('migrate-1', 5, 'Failed'),
+    buildJob('migrate-2', 3, 'Complete'),
+    buildItem('pods', 'debug', { status: { phase: 'Failed', conditions: [{ lastTransitionTime: ago(1) }] } }),
     buildNode('one'),
     buildNode('elsewhere', 'Unknown'),
   ];
@@ -105,6 +108,16 @@ test('leads / a dependency that is down comes before its caller, unless the call
   };
   assert.deepEqual(await run(buildCrash()), ['db', 'web', 'other']);
   assert.deepEqual(await run(buildCrash('OOMKilled')), ['web', 'db', 'other']);
+});
+
+test('leads / the errors of the named workload come before a failure that nothing connects to it', async () => {
+  const run = async (env: Record<string, string>) => {
+    const items = [...buildApp('db', CRASH), ...buildApp('web', { env }), ...buildApp('api', { env: { DB: 'db:80' } })];
+    const { leads } = await runLeads(items, { names: ['web'], logs: { web: 'ERROR 500 POST /pay' } });
+    return leads.map(({ object }) => object.split('/')[1]);
+  };
+  assert.deepEqual(await run({}), ['web', 'db']);
+  assert.deepEqual(await run({ API_URL: 'http://api' }), ['db', 'web']);
 });
 
 test('leads / a mismatch is strong only if a recent error supports it', async () => {
