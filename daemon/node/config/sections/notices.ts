@@ -3,6 +3,7 @@ import { KindSchema } from '#protocols/events/event.ts';
 import { MatchersSchema } from '#protocols/settings/matchers.ts';
 import { RESTRICTIONS } from '#protocols/settings/off.ts';
 import { listOf } from '#protocols/settings/type-hints.ts';
+import { THREAD_COMMANDS } from '#protocols/work/thread-command.ts';
 import { SecretRefSchema, secretFile, secretFromEnv } from '../secret.ts';
 import type { Section } from '../section.ts';
 import { asText, webUrl } from '../values.ts';
@@ -55,6 +56,11 @@ const ChannelSchema = z
       .default([])
       .describe(
         'Ids of the Slack members and user groups who may ask questions in this channel, by mentioning the app. They can read whatever your generals can. Requires `slack.appToken`.',
+      ),
+    commands: listOf(z.enum(THREAD_COMMANDS))
+      .default(['investigate'])
+      .describe(
+        'Commands that the askers may use in the thread of an alert. `revert` opens a pull request, and `issue` opens an issue.',
       ),
   })
   .refine(
