@@ -1,3 +1,4 @@
+import { AskingGate } from '#operator/asking/mentions/gate.ts';
 import { MentionIntake } from '#operator/asking/mentions/intake.ts';
 import { MentionListener } from '#operator/asking/mentions/listener.ts';
 import { CHECK_TIMEOUT_MS, CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
@@ -27,11 +28,15 @@ export async function composeMentions(config: Config, core: Core, ingest: Ingest
   // Loaded on demand, because few nodes need them.
   const { SlackMentions } = await import('../adapters/chat/slack/mentions.ts');
   const { checkSlackApp } = await import('../adapters/chat/slack/setup.ts');
+  const { SlackChannels } = await import('../adapters/chat/slack/channels.ts');
+  const { Slack } = await import('../adapters/chat/slack/slack.ts');
+  const directory = new SlackChannels(new Slack({ baseUrl, token }, runtime));
   const chat = new SlackMentions({ baseUrl, token, appToken }, runtime);
   const channels = listAskingChannels(config);
+  const gate = new AskingGate(channels, { chat, directory, runtime });
   const intake = new MentionIntake(
-    { self: card, channels, clusterLabel: config.alerts.clusterLabel },
-    { journal: replica, tables: store.tables, roster, runtime, redact, chat, ingest },
+    { self: card, clusterLabel: config.alerts.clusterLabel },
+    { journal: replica, tables: store.tables, roster, runtime, redact, chat, gate, ingest },
   );
   const listener = new MentionListener(card.peer, { chat, intake, roster, runtime });
   const describe = () => {
@@ -49,7 +54,7 @@ export async function composeMentions(config: Config, core: Core, ingest: Ingest
     if (missing !== '')
       throw new CheckFailure(`the Slack app is missing scopes: ${missing}`, 'Grant them, and reinstall the app.');
     for (const { channel, askers } of channels) {
-      await chat.resolveChannel(channel, signal);
+      await directory.resolve(channel, signal);
       // Nobody has this id, so every group is looked up.
       await chat.isAmong('', askers, signal);
     }

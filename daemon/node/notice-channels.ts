@@ -1,4 +1,4 @@
-import type { AskingChannel } from '#operator/asking/mentions/intake.ts';
+import type { AskingChannel } from '#operator/asking/mentions/gate.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { NoticeChannel } from '#roles/ports/notice-channel.ts';

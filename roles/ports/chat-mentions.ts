@@ -30,8 +30,6 @@ export interface MentionHandlers {
 export interface ChatMentions {
   /** Holds one connection. Resolves when the service asks for a new one or the signal aborts, and rejects if it is lost. */
   listen(handlers: MentionHandlers, signal: AbortSignal): Promise<void>;
-  /** Returns the id of a channel that is given by its id or name. */
-  resolveChannel(channel: string, signal: AbortSignal): Promise<string>;
   /** Whether the user has one of these ids, or is in a group that has. */
   isAmong(user: string, ids: readonly string[], signal: AbortSignal): Promise<boolean>;
   /** Returns a name for the records, which includes the id. Never throws. */

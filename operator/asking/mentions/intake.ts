@@ -1,6 +1,6 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
 import { getOrCreate } from '#lib/get-or-create.ts';
-import { errorMessage, hasCode, MeshError, restoreError } from '#protocols/errors.ts';
+import { errorMessage, hasCode, restoreError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { computeDigest, type EventId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
@@ -18,24 +18,17 @@ import { recordOperatorAction } from '../../people/operator-actions.ts';
 import { type AskParts, createQuestionEvent } from '../ask.ts';
 import { digestHalf, fitQuotes } from '../conversation.ts';
 import { parseAddress, resolveWaiting } from './address.ts';
+import type { AskingGate, Refusal } from './gate.ts';
 import { loadThread } from './thread.ts';
-
-/** An entry of `notices.channels` in which somebody may ask. */
-export interface AskingChannel {
-  readonly entry: string;
-  /** Its id or name. */
-  readonly channel: string;
-  readonly askers: readonly string[];
-}
 
 export interface IntakeOptions {
   readonly self: NodeCard;
-  readonly channels: readonly AskingChannel[];
   readonly clusterLabel?: string;
 }
 
 export interface IntakeParts extends AskParts {
   readonly chat: ChatMentions;
+  readonly gate: Pick<AskingGate, 'authorise'>;
   readonly ingest: Pick<Ingest, 'admit'>;
   readonly redact: Redact;
   readonly runtime: Runtime;
@@ -47,12 +40,6 @@ export const MAX_MENTION_AGE_MS = DAY_MS;
 /** Slack repeats a mention that is not acknowledged within three seconds. */
 export const THREAD_READ_MS = 2_000;
 const MAX_REMEMBERED_HINTS = 1_000;
-
-/** Why a mention is no question. `isLasting`: it applies to the person's next mentions too, so it is said only once. */
-interface Refusal {
-  readonly hint: string;
-  readonly isLasting?: true;
-}
 
 /** Turns the mentions of listed people into operators' questions (T15). */
 export class MentionIntake {
@@ -102,7 +89,7 @@ export class MentionIntake {
   ): Promise<MeshEvent | Refusal> {
     const { self, clusterLabel } = this.#options;
     const { chat, runtime, redact } = this.#parts;
-    const allowed = await this.#authorise(mention, signal);
+    const allowed = await this.#parts.gate.authorise(mention, signal);
     if ('hint' in allowed) return allowed;
     const named = parseAddress(mention.text);
     if (named.question === '' || named.question.length > MAX_QUESTION_CHARS)
@@ -140,27 +127,6 @@ export class MentionIntake {
       recent.delete(id);
       return { hint: `${errorMessage(error)}. Edit your message to ask again.` };
     }
-  }
-
-  /** @throws MeshError if Slack cannot say now whether the person may ask */
-  async #authorise({ channel, user, isShared }: Mention, signal: AbortSignal): Promise<AskingChannel | Refusal> {
-    if (isShared)
-      return {
-        hint: 'mindmesh takes no questions in a channel that is shared with another organisation.',
-        isLasting: true,
-      };
-    const { chat, runtime } = this.#parts;
-    for (const each of this.#options.channels) {
-      try {
-        const isHere = (await chat.resolveChannel(each.channel, signal)) === channel;
-        if (isHere && (await chat.isAmong(user, each.askers, signal))) return each;
-      } catch (error) {
-        if (!(error instanceof MeshError) || error.retryable) throw error;
-        runtime.log.warn({ channel: each.channel, problem: error.message, fix: error.fix }, 'cannot check who may ask');
-      }
-    }
-    const hint = `You may not ask mindmesh in this channel. Whoever runs it can add your member id, ${user}, to the channel’s askers.`;
-    return { hint, isLasting: true };
   }
 
   #listRecent(channel: string): Map<EventId, number> {

@@ -5,7 +5,6 @@ import { MeshError } from '#protocols/errors.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { ChatMentions, Mention, MentionHandlers, ThreadMessage } from '#roles/ports/chat-mentions.ts';
 import type { Secret } from '../../../node/config/secret.ts';
-import { SlackChannels } from './channels.ts';
 import { MAX_PAGE_SIZE, PageSchema, readPages } from './pages.ts';
 import { requestSocketUrl } from './setup.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
@@ -41,7 +40,6 @@ export class SlackMentions implements ChatMentions {
   readonly #bot: Slack;
   readonly #app: Slack;
   readonly #clock: Clock;
-  readonly #channels: SlackChannels;
   readonly #names = new BoundedMap<string, string>(MAX_CACHED_NAMES);
   readonly #groups = new Map<string, { readonly users: readonly string[]; readonly until: number }>();
   readonly #lookups = new SingleFlight<z.infer<typeof MembersSchema>>();
@@ -50,7 +48,6 @@ export class SlackMentions implements ChatMentions {
     this.#bot = new Slack(options, clock);
     this.#app = new Slack({ ...options, token: appToken }, clock);
     this.#clock = clock;
-    this.#channels = new SlackChannels(this.#bot);
   }
 
   async listen({ onConnected, onMention }: MentionHandlers, signal: AbortSignal): Promise<void> {
@@ -64,10 +61,6 @@ export class SlackMentions implements ChatMentions {
       await onMention({ channel, id, root, at: toTime(id), user, text, isShared });
     };
     return holdSocket(url, { onConnected, onPayload }, signal);
-  }
-
-  resolveChannel(channel: string, signal: AbortSignal): Promise<string> {
-    return this.#channels.resolve(channel, signal);
   }
 
   async isAmong(user: string, ids: readonly string[], signal: AbortSignal): Promise<boolean> {
