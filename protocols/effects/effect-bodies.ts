@@ -162,8 +162,11 @@ const CommitBodySchema = CommitHeaderSchema.extend({
 }).refine(({ merged, files }) => merged !== undefined || files.length > 0, { error: 'changes nothing' });
 export type CommitBody = z.input<typeof CommitBodySchema>;
 
-/** A commit that reverts another one, file by file. Rejected if a file has changed since. */
-const RevertSchema = CommitHeaderSchema.extend({ commit: ShaSchema });
+/**
+ * A commit that reverts `before..commit`, file by file. Rejected if a file has changed since. `before` is by default the
+ * first parent of `commit`.
+ */
+const RevertSchema = CommitHeaderSchema.extend({ commit: ShaSchema, before: ShaSchema.optional() });
 
 /**
  * Sets a branch to an existing commit (`sha`), to a new one (`commit`), or to one that reverts another (`revert`).

@@ -55,6 +55,7 @@ export class MemoryForge implements Forge {
       base: { ref: 'main', sha: 'a'.repeat(40) },
       head: { ref: 'work', sha: 'b'.repeat(40), repository },
       url: `https://github.com/${repository}/pull/${number}`,
+      ...this.#content.pulls?.find((pull) => pull.merged && pull.number === number),
       ...this.#content.pullRequest,
     };
   }
@@ -120,6 +121,7 @@ export class MemoryForge implements Forge {
   }
 
   names: NonNullable<Forge['names']> = async ({ repository }) => ({ repository, defaultBranch: 'main' });
+  baseBeforeMerge = async () => 'a'.repeat(40);
   tip = async () => 'b'.repeat(40);
 }
 

@@ -14,6 +14,7 @@ import type { StepContext } from '../../context/task/step-context.ts';
 import { buildExplanationOutputs } from '../../runtime/outputs/explanation.ts';
 import { createSignature, hasFindingAtLeast, type Output, type PlannedEffect } from '../../runtime/outputs/output.ts';
 import { OUTPUT_BUILDERS, PULL_OUTPUT_BUILDERS } from '../../runtime/outputs/outputs.ts';
+import { revertFailedDeployment } from '../../runtime/outputs/release/outputs.ts';
 import { loadPublishedAnswers, withoutRepeats } from '../../runtime/outputs/repeated-findings.ts';
 import { buildReplyOutputs } from '../../runtime/outputs/reply.ts';
 import { minSeverityOf, withOpenFindings, withoutRemarked } from '../note.ts';
@@ -109,12 +110,10 @@ function canPublish({ task, parts }: StepContext): boolean {
   return task.assignment !== undefined && parts.effects !== undefined && task.event.hops + 1 <= MAX_HOPS;
 }
 
-/**
- * Whether a plan must be checkpointed. A commit depends on the state of its branch at planning time: a second plan
- * would produce another commit.
- */
-export function needsCheckpoint(plan: readonly PlannedEffect[]): boolean {
-  return plan.some(({ kind }) => kind === 'branch');
+/** Follows the plan and is no part of it, because a revert depends on the current state of its branch. */
+export async function proposeRevert(step: StepContext): Promise<void> {
+  if (canPublish(step) && allowedOutput(step.trust, step.manifest.output) === 'release-note')
+    await revertFailedDeployment(step);
 }
 
 /**
@@ -151,6 +150,7 @@ export async function performPlan(
 
 /** A revert or a merge is optional: if files changed since, or the branch is protected, people do it. */
 function isOptional({ kind }: PlannedEffect, error: unknown): error is MeshError {
+  // compat: 0.5.0 stored the effects of a revert in the plan of a checkpoint.
   return (
     (kind === 'branch' || kind === 'pull-request' || kind === 'merge') && error instanceof MeshError && !error.retryable
   );

@@ -66,6 +66,7 @@ function joinForges(of: Select<Forge>): Required<Forge> {
     history: async (at, signal) => of(at.repository).history?.(at, signal) ?? [],
     compare: async (at, signal) => of(at.repository).compare(at, signal),
     pullRequestsOf: async (at, signal) => of(at.repository).pullRequestsOf(at, signal),
+    baseBeforeMerge: async (at, signal) => of(at.repository).baseBeforeMerge?.(at, signal),
     openPullRequest: async (at, signal) => of(at.repository).openPullRequest(at, signal),
     file: async (at, signal) => of(at.repository).file(at, signal),
     paths: async (at, signal) => of(at.repository).paths(at, signal),

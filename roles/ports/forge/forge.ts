@@ -26,6 +26,11 @@ export interface Forge {
   compare(query: CompareQuery, signal: AbortSignal): Promise<Comparison>;
   /** Returns the pull requests associated with a commit. */
   pullRequestsOf(query: { repository: string; sha: string }, signal: AbortSignal): Promise<Listing<ForgePullRequest>>;
+  /**
+   * Returns the commit of the base branch that the commits of a merged pull request follow, for every merge method.
+   * Returns undefined if they cannot be told from the work of others.
+   */
+  baseBeforeMerge?(pull: ForgePullRequest, signal: AbortSignal): Promise<string | undefined>;
   /** Returns the open pull request from one branch of the repository to another. There is at most one. */
   openPullRequest(
     query: { repository: string; head: string; base: string },

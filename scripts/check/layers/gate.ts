@@ -60,6 +60,7 @@ const UNGATED: Readonly<Record<string, string>> = {
   'agents/runs/handlers/generation.ts': 'uses only paths',
   'agents/runs/handlers/verify-run.ts': 'compares files before and after a run',
   'agents/runs/hidden-files.ts': 'reads the marks of generated files',
+  'agents/runtime/outputs/release/revert-change.ts': 'uses only paths',
   'agents/runtime/rules/offline-answer.ts': 'runs the fixed rules, which must see committed keys',
   'agents/runtime/tools/code-search.ts': 'builds an index of readable, masked files',
   'daemon/adapters/': 'implements the ports',

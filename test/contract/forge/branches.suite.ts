@@ -162,7 +162,7 @@ export function branchesSuite(lab: ForgeLab): void {
     assert.deepEqual(late, {
       outcome: 'conflict',
       problem: `${one} was modified by a later commit`,
-      fix: `Revert the commit ${commit} manually.`,
+      fix: 'Revert it manually.',
     });
   });
 

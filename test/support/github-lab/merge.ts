@@ -1,4 +1,5 @@
 import { ACCOUNTS } from './accounts.ts';
+import type { BareRepository } from './bare-repository.ts';
 import { personOf } from './git-objects.ts';
 import type { Mergeability } from './mergeability.ts';
 import type { LabParts } from './proxy.ts';
@@ -78,15 +79,28 @@ async function updateBranch(lab: LabParts, pulls: Pulls, ask: Ask): Promise<Answ
 async function commitOf(lab: LabParts, ask: Ask, { head, base }: Shas, subject: string): Promise<string> {
   const of = lab.repository(ask.repository);
   const method = ask.body.merge_method ?? 'merge';
-  if (method !== 'merge' && method !== 'squash') throw new LabProblem(501, 'The lab merges by merge and squash');
   const tree = await of.text(['merge-tree', '--write-tree', base, head]).catch(() => {
     throw new LabProblem(405, 'Pull Request is not mergeable');
   });
   const { name, email } = personOf(writerOf(ask));
   const who = { GIT_AUTHOR_NAME: name, GIT_AUTHOR_EMAIL: email, GIT_COMMITTER_NAME: name, GIT_COMMITTER_EMAIL: email };
+  if (method === 'rebase') return rebase(of, { head, base }, who);
   const message = [textOf(ask.body.commit_title) || subject, textOf(ask.body.commit_message)]
     .filter(Boolean)
     .join('\n\n');
   const parents = method === 'merge' ? ['-p', base, '-p', head] : ['-p', base];
   return of.text(['commit-tree', tree, ...parents, '-m', message], { env: who });
+}
+
+/** GitHub always writes new commits, which keep their authors and messages. The lab requires a linear branch. */
+async function rebase(of: BareRepository, { head, base }: Shas, committer: Record<string, string>): Promise<string> {
+  let tip = base;
+  for (const sha of (await of.text(['rev-list', '--reverse', head, `^${base}`])).split('\n')) {
+    const fields = await of.text(['log', '-1', '--format=%an%x00%ae%x00%aI%x00%B', sha]);
+    const [name = '', email = '', date = '', message = ''] = fields.split('\0');
+    const env = { ...committer, GIT_AUTHOR_NAME: name, GIT_AUTHOR_EMAIL: email, GIT_AUTHOR_DATE: date };
+    const tree = await of.text(['merge-tree', '--write-tree', base, sha]);
+    tip = await of.text(['commit-tree', tree, '-p', tip, '-m', message], { env });
+  }
+  return tip;
 }

@@ -134,7 +134,10 @@ export class Person {
   }
 
   /** @returns the sha of the commit on the base branch */
-  async merge(number: number, how: { merge_method?: 'merge' | 'squash'; sha?: string } = {}): Promise<string> {
+  async merge(
+    number: number,
+    how: { merge_method?: 'merge' | 'squash' | 'rebase'; sha?: string } = {},
+  ): Promise<string> {
     const route = 'PUT /repos/{owner}/{repo}/pulls/{pull_number}/merge';
     return textOf((await this.request(route, { pull_number: number, ...how })).sha);
   }

@@ -7,8 +7,7 @@ import { formatFollowUp } from '../../../agents/develop/product-owner/follow-pro
 import { formatIssue } from '../../../agents/investigate/issue-text.ts';
 import { formatExplanation } from '../../../agents/runtime/outputs/explanation.ts';
 import { formatDeploymentNotice } from '../../../agents/runtime/outputs/release/deployment-notice.ts';
-import { planRevertEffects } from '../../../agents/runtime/outputs/release/revert.ts';
-import type { PullRequestBody } from '../../../protocols/effects/effect-bodies.ts';
+import { formatRevert } from '../../../agents/runtime/outputs/release/revert-change.ts';
 import type { Analysis } from '../../../roles/general/workflow/analysis.ts';
 import { issueEvent } from '../../fakes/events.ts';
 import { FAULT, HEADS } from '../../fakes/reviews.ts';
@@ -53,8 +52,8 @@ test('posts / CI, deployments and alerts', () => {
   };
   const deployment = { environment: 'production', sha: HEADS[0], ref: 'main', url: 'https://ci.example/7' } as never;
   const deployed = (state: string) => formatDeploymentNotice({ ...Object(deployment), state }, redact);
-  const decision = { revert: { repository: 'acme/app', number: 7, base: { ref: 'main' } }, commit: HEADS[0] };
-  const revert = planRevertEffects({ decision, deployment } as never, redact).at(-1)?.body as PullRequestBody;
+  const about = { reason: '1111111 failed its health check in production.', warnings: [], isPrivate: true };
+  const revert = formatRevert({ name: '#7', title: 'Cache prices' }, about, redact);
   const issue = (analysis: Analysis) => {
     const step = { task: { event: ALERT }, toolContext: { redact }, parts: { self: { cluster: 'prod' } } };
     const { title, text } = formatIssue(analysis, 'acme/app', step as never);

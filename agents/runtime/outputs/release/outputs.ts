@@ -9,14 +9,15 @@ import { createSignature, hasFindingAtLeast, type Output } from '../output.ts';
 import { classifyDeployment, type Deployment, formatDeploymentNotice } from './deployment-notice.ts';
 import { findBreakingChanges } from './notes.ts';
 import { findPreviousOutcome } from './previous-deployment.ts';
-import { decideRevert, planRevertEffects } from './revert.ts';
+import { decideRevert } from './revert.ts';
+import { canRevert, revertChange } from './revert-change.ts';
 
 /** A deployment may contain many changes; only this many pull requests are notified. */
 const MAX_NOTIFIED_PULLS = 10;
 /** GitHub reports `production: false` for such names unless the deployer sets it, so either one counts. */
 const PRODUCTION = /^prod(?:uction)?$/i;
 
-/** Reports the breaking changes of a merge and the outcome of a deployment, and proposes to revert a failed one. */
+/** Reports the breaking changes of a merge and the outcome of a deployment. */
 export async function buildReleaseOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
   const { event } = step.task;
   const { deployment, check, pullRequest } = event.data;
@@ -38,30 +39,34 @@ async function buildDeploymentOutputs(
   const notice = formatDeploymentNotice(deployment, step.toolContext.redact);
   if (notice === undefined) return [];
   const pulls = (await listPullRequests(deployment.sha, step)).filter(({ merged }) => merged);
-  const notices = pulls.slice(0, MAX_NOTIFIED_PULLS).map((pull) => buildNotice(pull, notice, analysis, step));
-  return [...notices, ...(await buildRevertOutputs(deployment, pulls, step))];
+  return pulls.slice(0, MAX_NOTIFIED_PULLS).map((pull) => buildNotice(pull, notice, analysis, step));
 }
 
-async function buildRevertOutputs(deployment: Deployment, pulls: readonly ForgePullRequest[], step: StepContext) {
+/** Opens a pull request that reverts the change whose deployment failed, if the event reports one. */
+export async function revertFailedDeployment(step: StepContext): Promise<void> {
   const { task, parts, toolContext } = step;
-  const { effects, forge } = parts;
-  const canRevert = effects?.serves('branch') === true && effects.serves('pull-request');
-  if (classifyDeployment(deployment) !== 'failed' || !canRevert || forge === undefined) return [];
+  const { event, assignment } = task;
+  const { deployment } = event.data;
+  const { effects, forge, redact } = parts;
+  if (deployment === undefined || classifyDeployment(deployment) !== 'failed') return;
+  if (!canRevert(effects) || forge === undefined || assignment === undefined) return;
   const { environment, production = PRODUCTION.test(environment) } = deployment;
   // Only production deployments are reverted.
   const environments = production ? [environment] : [];
-  const before = await findPreviousOutcome(task.event, parts);
+  const before = await findPreviousOutcome(event, parts);
+  const pulls = await listPullRequests(deployment.sha, step);
   const decision = decideRevert({ deployment, pulls, before, environments });
-  if ('leave' in decision) return [];
-  const parent = await forge.tip(
-    { repository: toolContext.repository, branch: decision.revert.base.ref },
-    toolContext.signal,
+  if ('leave' in decision) return;
+  const { repository, signal } = toolContext;
+  const reason = `${deployment.sha.slice(0, 7)} failed its health check in ${environment}.`;
+  const origin = { eventId: assignment.eventId, slot: assignment.slot, hops: event.hops + 1 };
+  const email = parts.addressesOf?.(repository).commitEmail('mindmesh');
+  const outcome = await revertChange(
+    { repository, change: { pullRequest: decision.revert.number }, reason, isReasonPublic: true, at: event.time },
+    { forge, effects, origin, email, redact, signal },
   );
-  if (parent === undefined) return [];
-  const email = parts.addressesOf?.(toolContext.repository).commitEmail('mindmesh');
-  const author = { name: 'mindmesh', email: email ?? 'mindmesh@mindmesh.invalid' };
-  const planned = planRevertEffects({ decision, deployment, parent, at: task.event.time, author }, parts.redact);
-  return planned.map(({ name, ...intent }): Output => ({ name, intent }));
+  if ('refusal' in outcome)
+    parts.runtime.log.warn({ eventId: event.id, problem: outcome.refusal }, 'cannot revert a failed deployment');
 }
 
 /** Comments only on breaking changes and a model's findings. The release notes are in the result (`withReleaseNotes`). */

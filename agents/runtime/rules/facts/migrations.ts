@@ -30,7 +30,7 @@ export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   return [...losses, { kind: 'test', severity: 'low', title, detail, where: first.path, line }];
 };
 
-function isMigration({ path, status }: ChangedFile): boolean {
+export function isMigration({ path, status }: ChangedFile): boolean {
   return status === 'added' && MIGRATION.test(path) && !ROLLBACK.test(path) && !classifyPath(path).has('test');
 }
 

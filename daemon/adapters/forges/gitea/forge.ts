@@ -18,6 +18,7 @@ import type {
 } from '#roles/ports/forge/forge.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { readNames } from '../shared/activity.ts';
+import { findBaseBeforeMerge } from '../shared/branches/base-before-merge.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../shared/file-content.ts';
 import { ifFound, type RestParameters, splitRepository } from '../shared/rest.ts';
@@ -135,6 +136,10 @@ export class GiteaForge implements Forge {
     const pulls = merged ? [merged] : (open?.items.filter(({ head }) => head.sha === sha) ?? []);
     const items = pulls.map((pull) => toPullRequest(repository, pull));
     return this.#associateAll({ repository }, { items, cut: open?.cut === true }, signal);
+  }
+
+  baseBeforeMerge(pull: ForgePullRequest, signal: AbortSignal): Promise<string | undefined> {
+    return findBaseBeforeMerge(this.#api, this, pull, signal);
   }
 
   async openPullRequest(pair: BranchPair, signal: AbortSignal): Promise<ForgePullRequest | undefined> {

@@ -18,6 +18,7 @@ import type {
   Listing,
 } from '#roles/ports/forge/forge.ts';
 import { readNames } from '../shared/activity.ts';
+import { findBaseBeforeMerge } from '../shared/branches/base-before-merge.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { ifFound, type RestApi, splitRepository, toIssueParameters, toPullParameters } from '../shared/rest.ts';
 import { openGitHubActivity } from './activity.ts';
@@ -112,6 +113,10 @@ export class GitHubForge implements Forge {
     const query = { ...splitRepository(target.repository), commit_sha: target.sha };
     const { items, cut } = await this.#fetchAll(route, query, PullRequestSchema, signal);
     return { items: items.map(toPullRequest), cut };
+  }
+
+  baseBeforeMerge(pull: ForgePullRequest, signal: AbortSignal): Promise<string | undefined> {
+    return findBaseBeforeMerge(this.#api, this, pull, signal);
   }
 
   async openPullRequest(

@@ -33,8 +33,12 @@ export async function prepareTip(
     };
   }
   if ('commit' in body) return prepareCommit(body.commit, body.commit.files.map(toTreeEntry), signing, git);
-  const reverted = await buildRevertEntries(git, body.revert.commit, body.revert.parent);
-  return 'problem' in reverted ? reverted : prepareCommit(body.revert, reverted.entries, signing, git);
+  const reverted = await buildRevertEntries(git, body.revert);
+  if ('problem' in reverted) return reverted;
+  const { write } = await prepareCommit(body.revert, reverted.entries, signing, git);
+  // Another attempt may have reverted the same change on another tip of the base.
+  const isOurs = ({ commit }: ListedCommit) => parseEffectKey(commit.message) === signing.marker.key;
+  return { write, findIn: async (tip) => (await git.listCommitsSince(body.revert.parent, tip)).find(isOurs)?.sha };
 }
 
 /** A signed commit gets a different sha each time, so a commit is identified by its key, parents and tree. */

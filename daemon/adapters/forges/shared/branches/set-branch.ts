@@ -15,7 +15,8 @@ export async function setBranch(
   const explain = async (tip: string | undefined): Promise<CreationOutcome> => {
     const id = tip === undefined ? undefined : await wanted.findIn(tip);
     if (id !== undefined) return { outcome: 'exists', ref: { id } };
-    return { outcome: 'conflict', problem: describeTip(branch, tip, spec.expected) };
+    const fix = 'revert' in spec ? 'Use that branch, or delete it and try again.' : undefined;
+    return { outcome: 'conflict', problem: describeTip(branch, tip, spec.expected), ...(fix && { fix }) };
   };
   const tip = await git.tip(branch);
   if ((tip ?? null) !== spec.expected) return explain(tip);

@@ -382,7 +382,7 @@ for (const [kind, status] of [
   });
 }
 
-const WHOLE = 'accepted1 session1 intended effect intended effect intended effect done1 session1';
+const WHOLE = 'accepted1 intended effect intended effect intended effect done1';
 
 for (let record = 2; record <= WHOLE.split(' ').length; record++) {
   test(`general / release note / killed before record ${record} of a way back: one notice, one branch, one pull request`, async () => {
@@ -396,3 +396,17 @@ for (let record = 2; record <= WHOLE.split(' ').length; record++) {
     assert.equal(world.items.length, 3);
   });
 }
+
+test('general / pull requests / an approved revert whose checks passed is not merged, even where merges are wanted', async () => {
+  const first = await boot({ event: deployed('failure'), forge: { pulls: [MERGED] }, earlier: [GOOD] });
+  await until('it is done', async () => (await storyOn(first.disk)).includes('done'));
+  const { key, body } = first.world.items.at(-1) ?? assert.fail('no pull request');
+  const text = withMarker(Object(body).text, { hops: 1, key });
+  assert.match(text, /^This reverts #7\./);
+  const pull = { ...OURS, number: 8, draft: false, body: text, head: { ...OURS.head, ref: 'revert/7' } };
+  const forge = { pulls: [pull], checks: [PASSED], reviews: [APPROVED] };
+  const node = await boot({ event: SUITE, forge, disk: first.kill(), isMergeWanted: true });
+  const listDone = async () => (await recordsOn(node.disk)).filter((record) => record.type === 'done');
+  await until('it is done', async () => (await listDone()).length === 2);
+  assert.deepEqual([(await listDone())[1]?.result.answer.summary, node.world.items], ['Checks on #8: passed.', []]);
+});

@@ -1,18 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  decideRevert,
-  planRevertEffects,
-  type RevertInput,
-} from '../../../../../../agents/runtime/outputs/release/revert.ts';
-import {
-  BranchBodySchema,
-  BranchTargetSchema,
-  PullRequestBodySchema,
-  PullRequestTargetSchema,
-} from '../../../../../../protocols/effects/effect-bodies.ts';
+import { decideRevert, type RevertInput } from '../../../../../../agents/runtime/outputs/release/revert.ts';
 import type { ForgePullRequest } from '../../../../../../roles/ports/forge/forge.ts';
-import { maskSecrets } from '../../../../../../roles/text/secrets/redact.ts';
 
 const SHA = 'a'.repeat(40);
 const PULL: ForgePullRequest = {
@@ -71,32 +60,7 @@ test('general / revert / only what clearly broke something that was well is take
   ];
   for (const { id, but, leave } of cases) {
     const decision = decideRevert({ ...QUESTION, ...but });
-    if (leave === undefined) assert.deepEqual(decision, { revert: PULL, commit: SHA }, id);
+    if (leave === undefined) assert.deepEqual(decision, { revert: PULL }, id);
     else assert.match('leave' in decision ? decision.leave : '', leave, id);
   }
-});
-
-test('general / revert / becomes a branch and a pull request that the adapters take, the same whoever plans it', () => {
-  const decision = decideRevert(QUESTION);
-  assert.ok('revert' in decision);
-  const plan = {
-    decision,
-    parent: 'd'.repeat(40),
-    at: '2026-11-21T10:00:00Z',
-    deployment: { ...QUESTION.deployment, environment: `pro @duction [skip ci] ${'x'.repeat(400)}` },
-    author: { name: 'mindmesh', email: 'mesh@example.org' },
-  };
-  const [branch, pull, ...more] = planRevertEffects(plan, maskSecrets);
-  assert.deepEqual([branch?.kind, pull?.kind, more.length], ['branch', 'pull-request', 0]);
-  assert.deepEqual(BranchTargetSchema.parse(branch?.target), { repository: 'acme/app', branch: 'revert/7' });
-  const body = BranchBodySchema.parse(branch?.body);
-  assert.ok('revert' in body && body.revert.commit === SHA && body.revert.parent === plan.parent);
-  assert.deepEqual(PullRequestTargetSchema.parse(pull?.target), {
-    repository: 'acme/app',
-    head: 'revert/7',
-    base: 'main',
-  });
-  const { title, text } = PullRequestBodySchema.parse(pull?.body);
-  assert.doesNotMatch(title + text, /@duction|\[skip ci/);
-  assert.deepEqual(planRevertEffects(plan, maskSecrets), [branch, pull]);
 });

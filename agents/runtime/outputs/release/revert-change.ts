@@ -1,0 +1,140 @@
+import type { BranchBody, PullRequestBody } from '#protocols/effects/effect-bodies.ts';
+import { sharedKey } from '#protocols/effects/effects.ts';
+import { parseEffectKey } from '#protocols/effects/marker.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
+import type { Effect, EffectService } from '#roles/ports/effects.ts';
+import type { ChangedFile, Forge, Listing } from '#roles/ports/forge/forge.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
+import { defuse } from '../../../context/markdown/active-syntax.ts';
+import { renderCode, renderInline, truncateMarkdown } from '../../../context/markdown/outgoing.ts';
+import { joinBlocks } from '../../../context/markdown/result-comment.ts';
+import { isMigration } from '../../rules/facts/migrations.ts';
+import { type Change, type ChangeName, findChange } from './find-change.ts';
+
+export interface RevertRequest {
+  readonly repository: string;
+  readonly change: ChangeName;
+  /** One untrusted sentence. Like `link`, it is omitted in a public repository (T10), unless `isReasonPublic`. */
+  readonly reason: string;
+  /** True if the reason has nothing from a cluster or a model. */
+  readonly isReasonPublic?: boolean;
+  readonly link?: string;
+  /** Time of the commit, RFC 3339. */
+  readonly at: string;
+}
+
+export interface RevertParts {
+  readonly forge: Forge;
+  readonly effects: EffectService | undefined;
+  /** The task that records the effects. Their keys do not depend on it. */
+  readonly origin: Pick<Effect, 'eventId' | 'slot' | 'hops'>;
+  /** Of the commit's author. */
+  readonly email?: string;
+  readonly redact: Redact;
+  readonly signal: AbortSignal;
+}
+
+export interface OpenedRevert {
+  readonly url: string;
+  readonly number: number;
+  /** False if it was open before the call began. */
+  readonly isNew: boolean;
+  readonly warnings: readonly string[];
+}
+
+export type RevertOutcome = { readonly opened: OpenedRevert } | { readonly refusal: string };
+
+export const REVERT_BRANCH_PREFIX = 'revert/';
+const MAX_TITLE_CHARS = 200;
+const MAX_REASON_CHARS = 1_000;
+
+export function canRevert(effects: EffectService | undefined): boolean {
+  return effects?.serves('branch') === true && effects.serves('pull-request');
+}
+
+/**
+ * Opens the pull request that undoes a change. A change has only one, whichever node or event asks (E1). It is never
+ * merged automatically, because it is not the work of a developer general.
+ * @throws MeshError only if a repeat may succeed
+ */
+export async function revertChange(request: RevertRequest, parts: RevertParts): Promise<RevertOutcome> {
+  const { forge, effects, redact, signal } = parts;
+  if (effects === undefined || !canRevert(effects))
+    return { refusal: 'This node may not open pull requests. Set `effects.pullRequests: on` in its configuration.' };
+  try {
+    const change = await findChange(request.repository, request.change, forge, signal);
+    return 'refusal' in change ? change : await openRevert(change, request, effects, parts);
+  } catch (error) {
+    if (!(error instanceof MeshError) || error.retryable) throw error;
+    const problem = hasCode(error, 'effect-conflict') ? error.facts.problem : error.message;
+    return { refusal: redact(`Cannot revert the change: ${problem}. ${error.fix}`) };
+  }
+}
+
+async function openRevert(
+  change: Change,
+  request: RevertRequest,
+  effects: EffectService,
+  { forge, origin, email = 'mindmesh@mindmesh.invalid', redact, signal }: RevertParts,
+): Promise<RevertOutcome> {
+  const { repository, at } = request;
+  const { id, name, branch: base, tip: parent, before, commit } = change;
+  const head = `${REVERT_BRANCH_PREFIX}${id}`;
+  const keyOf = (kind: Effect['kind']) => sharedKey(repository.toLowerCase(), `${head} ${kind}`);
+  const [own, { files }, isPrivate] = await Promise.all([
+    forge.ownIssues?.({ repository }, signal),
+    forge.compare({ repository, base: before, head: commit }, signal),
+    isPrivateRepository(forge, repository, signal),
+  ]);
+  const warnings = listWarnings(files, redact);
+  const earlier = own?.find(
+    ({ isPullRequest, body }) => isPullRequest && parseEffectKey(body) === keyOf('pull-request'),
+  );
+  if (earlier !== undefined) {
+    const { url, number, state } = earlier;
+    if (state === 'open') return { opened: { url, number, isNew: false, warnings } };
+    return (await forge.pullRequest({ repository, number }, signal)).merged
+      ? { refusal: `${name} is already reverted by ${url}.` }
+      : { refusal: `The revert of ${name} was closed without a merge. If you still want it, reopen ${url}.` };
+  }
+  const { title, text } = formatRevert(change, { ...request, warnings, isPrivate }, redact);
+  const message = `${title}\n\nThis reverts the commits ${before}..${commit}.`;
+  const revert = { commit, before, parent, message, author: { name: 'mindmesh', email }, at };
+  const perform = (kind: Effect['kind'], target: Effect['target'], body: BranchBody | PullRequestBody) =>
+    effects.perform(
+      { ...origin, name: `revert-${kind}`, kind, key: keyOf(kind), target, body, isRepeat: false },
+      signal,
+    );
+  await perform('branch', { repository, branch: head }, { expected: null, revert });
+  const { ref } = await perform('pull-request', { repository, head, base }, { title, text });
+  return { opened: { url: ref.url ?? '', number: Number(ref.id), isNew: true, warnings } };
+}
+
+export function formatRevert(
+  change: Pick<Change, 'name' | 'title'>,
+  about: Pick<RevertRequest, 'reason' | 'isReasonPublic' | 'link'> & {
+    warnings: readonly string[];
+    isPrivate: boolean;
+  },
+  redact: Redact,
+): { readonly title: string; readonly text: string } {
+  const background = about.isPrivate || about.isReasonPublic ? [about.reason, about.link ?? ''] : [];
+  const title = defuse(redact(change.title).slice(0, MAX_TITLE_CHARS).toWellFormed(), 'plain');
+  const text = joinBlocks([
+    `This reverts ${change.name}. No tests were run. Check that this is right before you merge it.`,
+    ...background.map((each) => truncateMarkdown(renderInline(each, redact), MAX_REASON_CHARS)),
+    ...about.warnings.map((warning) => `**Warning:** ${warning}`),
+  ]);
+  // A squash turns both into a commit message.
+  return { title: defuse(`Revert ${change.name}: ${title}`, 'commit'), text: defuse(text, 'commit') };
+}
+
+function listWarnings({ items, cut }: Listing<ChangedFile>, redact: Redact): readonly string[] {
+  const [first, ...others] = items.filter(isMigration);
+  if (first === undefined) return cut ? ['The change has too many files to check all of them for migrations.'] : [];
+  const more = others.length === 0 ? '' : ` and ${others.length} more`;
+  return [
+    `The change added the migration ${renderCode(first.path, redact)}${more}. A revert does not undo a migration that has run, so check the database before you merge.`,
+  ];
+}
