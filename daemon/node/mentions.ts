@@ -3,6 +3,7 @@ import { MentionIntake } from '#operator/asking/mentions/intake.ts';
 import { MentionListener } from '#operator/asking/mentions/listener.ts';
 import { CHECK_TIMEOUT_MS, CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
 import type { Ingest } from '#roles/ports/ingest.ts';
+import type { NoticeProblem } from '#roles/ports/notice-channel.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import type { LifecycleStep } from './lifecycle.ts';
@@ -11,6 +12,7 @@ import { listAskingChannels } from './notice-channels.ts';
 export interface MentionsStep extends LifecycleStep {
   /** Returns the state of the connection, for `status`. */
   describe(): string;
+  problems(): readonly NoticeProblem[];
   readonly check: DoctorCheck;
 }
 
@@ -53,18 +55,16 @@ export async function composeMentions(config: Config, core: Core, ingest: Ingest
     );
     if (missing !== '')
       throw new CheckFailure(`the Slack app is missing scopes: ${missing}`, 'Grant them, and reinstall the app.');
-    for (const { channel, askers } of channels) {
-      await directory.resolve(channel, signal);
-      // Nobody has this id, so every group is looked up.
-      await chat.isAmong('', askers, signal);
-    }
-    return `${describe()}; takes questions in ${channels.map(({ channel }) => channel).join(', ')}`;
+    // Nobody has this id, so every group is looked up.
+    await chat.isAmong('', [...new Set(everybody)], signal);
+    return describe();
   };
   return {
     name: 'mentions',
     start: () => listener.start(),
     stop: () => listener.stop(),
     describe,
+    problems: () => (listener.problem ? [listener.problem] : []),
     check: { name: 'Slack', run },
   };
 }

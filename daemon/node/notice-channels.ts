@@ -1,6 +1,7 @@
 import type { AskingChannel } from '#operator/asking/mentions/gate.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
+import { isChannelPattern } from '#roles/ports/chat-channels.ts';
 import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
 import type { Config } from './config/config.ts';
 
@@ -12,6 +13,9 @@ export interface ConfiguredChannel extends NoticeChannel {
 
 type NoticeConfig = Pick<Config, 'notices' | 'slack' | 'discord' | 'git'>;
 
+/** A pattern names no channel to post to, so it gets only the replies to its mentions. */
+const NO_NOTICES = { events: [], results: [], schedules: [], waiting: false } as const;
+
 /** Returns the channels of `notices.channels`, and the one of `notify_to_discord` unless the list names it too. */
 export function listChannels({ notices, discord, git }: NoticeConfig): readonly ConfiguredChannel[] {
   const listed = notices.channels.map(({ slack, discord: discordChannel, ...wanted }): ConfiguredChannel => {
@@ -19,7 +23,8 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
       slack === undefined ? (['discord', 'notice'] as const) : (['slack', 'slack-notice'] as const);
     const channel = slack ?? discordChannel ?? '';
     const name = `${chat} ${channel}`;
-    return { ...wanted, chat, effect, name, id: computeDigest([name], 8), target: { channel } };
+    const taken = slack !== undefined && isChannelPattern(slack) ? { ...wanted, ...NO_NOTICES } : wanted;
+    return { ...taken, chat, effect, name, id: computeDigest([name], 8), target: { channel } };
   });
   const { enabled, channel: channelName, events } = git.gitlens.notify_to_discord;
   const channel = discord.channelId ?? channelName;
@@ -29,10 +34,10 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
   return [...listed, { ...wanted, chat: 'discord', effect: 'notice', name: 'notice', target: { channel } }];
 }
 
-/** Returns the channels in which somebody may ask, whether or not the tokens for that are set. */
+/** Returns the Slack channels, also those without askers: they are exceptions to a pattern. */
 export function listAskingChannels(config: NoticeConfig): readonly AskingChannel[] {
-  return listChannels(config).flatMap(({ id, target, askers = [] }) =>
-    id === undefined || askers.length === 0 ? [] : { entry: id, channel: String(target.channel), askers },
+  return listChannels(config).flatMap(({ id, name, chat, target, askers = [], commands = [] }) =>
+    id === undefined || chat !== 'slack' ? [] : { entry: id, name, channel: String(target.channel), askers, commands },
   );
 }
 

@@ -25,7 +25,7 @@ const TOKEN_FIXES: Readonly<Record<Chat, string>> = {
   discord: 'Set discord.token (DISCORD_TOKEN_FILE) to the token of the Discord bot.',
 };
 
-const NO_APP_TOKEN: NoticeProblem = {
+export const NO_APP_TOKEN: NoticeProblem = {
   text: 'a Slack channel has askers, but no app-level token is configured, so their mentions do not arrive',
   fix: 'Set slack.appToken (MINDMESH_SLACK_APP_TOKEN_FILE) to an app-level token with the scope connections:write.',
 };

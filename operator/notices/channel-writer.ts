@@ -126,7 +126,7 @@ export class ChannelWriter {
     // A failed request may have arrived.
     this.#texts.delete(id);
     try {
-      await adapter.rewrite?.(this.#channel.target, id, marker, message.notice, this.#signal);
+      await adapter.rewrite?.(message.target ?? this.#channel.target, id, marker, message.notice, this.#signal);
       this.#problem = undefined;
       this.#failedEdits = 0;
     } catch (error) {
@@ -149,11 +149,10 @@ export class ChannelWriter {
   }
 
   report(error: unknown, eventId?: EventId): void {
-    const { message, fix, retryable } = asMeshError(error);
+    const { message, fix } = asMeshError(error);
     const { channel } = this.#channel.target;
     this.#problem = { text: `${channel}: ${message}`, fix };
-    const outcome = retryable && eventId !== undefined ? 'will retry' : 'skipping it';
-    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, `cannot send notice; ${outcome}`);
+    this.#parts.runtime.log.warn({ eventId, channel, problem: message, fix }, 'cannot send notice');
   }
 }
 

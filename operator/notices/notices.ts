@@ -49,6 +49,8 @@ const DECISION_POLL_MS = 100;
 const STORM_DELAY_MS = 1_000;
 /** The same for the table of a campaign. */
 const CAMPAIGN_DELAY_MS = 3_000;
+/** A rejected message is tried again while it is due, because somebody may invite the bot or grant a permission. */
+const REJECTED_RETRY_MS = { min: 30_000, max: 300_000 } as const;
 /** New alerts go before the results of their severity. */
 const ANNOUNCEMENT_RANK = 0.5;
 /** Whatever is no alert takes its turn with warnings. */
@@ -324,7 +326,10 @@ export class Notices {
         if (this.#shutdown.signal.aborted) return false;
         this.#writer.report(error, job.eventId);
         const { retryable, retryAt } = asMeshError(error);
-        if (!retryable) continue;
+        if (!retryable) {
+          this.#retryRejected(job);
+          continue;
+        }
         this.#retry(job, retryAt, message.key !== undefined || known !== undefined);
         return false;
       }
@@ -341,6 +346,14 @@ export class Notices {
         ? this.#waitFor('channel', backoffMs(attempts, runtime.random()))
         : this.#waitFor(needsLookup ? 'lookup' : 'channel', retryAt - runtime.wall());
     this.#queue.putBack({ ...job, attempts, wait });
+  }
+
+  /** Each attempt writes a record, so they become rarer as the event ages. */
+  #retryRejected(job: Job): void {
+    const { runtime, tables } = this.#parts;
+    const ageMs = runtime.wall() - (getEventRow(job.eventId, tables)?.at ?? 0);
+    const waitMs = Math.min(REJECTED_RETRY_MS.max, Math.max(REJECTED_RETRY_MS.min, ageMs / 10));
+    this.#queue.addRejected(job, runtime.monotonic() + waitMs);
   }
 
   #waitFor(cause: Wait['cause'], ms: number): Wait {

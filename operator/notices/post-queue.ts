@@ -27,8 +27,9 @@ export interface Wait {
    * - `lookup`: the channel cannot be read, which other jobs may not need
    * - `records`: for a decision, or to collect changes; ends when the job is added again with a shorter wait
    * - `moment`: the same, but so short that the jobs behind this one wait too
+   * - `rejected`: the service rejected a message, which may last until a person acts; other jobs do not wait
    */
-  readonly cause: 'channel' | 'lookup' | 'records' | 'moment';
+  readonly cause: 'channel' | 'lookup' | 'records' | 'moment' | 'rejected';
 }
 
 /** Waits that end this close together stem from one rate limit, and end in the order of their jobs. */
@@ -49,6 +50,16 @@ export class PostQueue {
     const others = [...this.#jobs.values()];
     this.#jobs.clear();
     for (const each of [job, ...others]) this.add(each);
+  }
+
+  /**
+   * Adds a job whose message was rejected, and postpones all others like it. So a channel that rejects everything gets
+   * one attempt in each interval, and when that succeeds, the other jobs follow at once.
+   */
+  addRejected(job: Job, until: number): void {
+    const wait = { cause: 'rejected', until } as const;
+    for (const [key, each] of this.#jobs) if (each.wait?.cause === 'rejected') this.#jobs.set(key, { ...each, wait });
+    this.add({ ...job, attempts: 0, wait });
   }
 
   /** Removes and returns the job whose turn it is. */

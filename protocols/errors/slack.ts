@@ -17,7 +17,7 @@ export const SLACK_ERRORS = {
     retryable: false,
     http: 502,
     text: 'Slack has no public channel {channel}',
-    fix: 'Use the channel id in notices.channels. Slack shows the id in the channel details.',
+    fix: 'If the channel is private or was renamed, use its id in notices.channels. Slack shows the id in the channel details.',
   },
   'slack-unavailable': {
     retryable: true,

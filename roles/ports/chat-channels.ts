@@ -1,5 +1,10 @@
-/** The channels of a chat service. Every method throws a `MeshError`. */
+/** The channels of a chat service. */
 export interface ChatChannels {
-  /** Returns the id of a channel that is given by its id or name. */
-  resolve(channel: string, signal: AbortSignal): Promise<string>;
+  /** Returns the current name of a channel, such as `#ops`. @throws MeshError */
+  getName(id: string, signal: AbortSignal): Promise<string>;
+}
+
+/** Whether a channel of `notices.channels` is a pattern of names, such as `#inc-*`. */
+export function isChannelPattern(channel: string): boolean {
+  return channel.includes('*');
 }

@@ -21,7 +21,8 @@ export interface ThreadMessage {
 }
 
 export interface MentionHandlers {
-  readonly onConnected: () => void;
+  /** @param connections how many the app has, including this one and those of other programs */
+  readonly onConnected: (connections?: number) => void;
   /** The mention is acknowledged when this resolves. Otherwise the chat service sends it again. */
   readonly onMention: (mention: Mention) => Promise<void>;
 }

@@ -1,5 +1,6 @@
 import type { EffectTarget } from '#protocols/effects/effects.ts';
 import type { Kind } from '#protocols/events/event.ts';
+import type { ThreadCommand } from '#protocols/work/thread-command.ts';
 import type { EffectKind } from './effects.ts';
 
 /** A chat channel, and the notices that it receives. */
@@ -27,6 +28,8 @@ export interface NoticeChannel {
   readonly waiting: boolean;
   /** Ids of the people and groups who may ask questions there. Absent: nobody. */
   readonly askers?: readonly string[];
+  /** The commands that they may use. Absent: none. */
+  readonly commands?: readonly ThreadCommand[];
 }
 
 /** Why notices are not delivered. */

@@ -13,6 +13,8 @@ interface SlackMeshOptions extends Pick<TestMeshOptions, 'env' | 'launcher'> {
   readonly slack?: Parameters<typeof startSlackLab>[0];
   /** Returns the URL at which the nodes reach Slack. */
   readonly reach?: (slack: SlackLab) => Promise<string>;
+  /** Returns further entries of `notices.channels`. */
+  readonly channels?: (slack: SlackLab) => readonly object[];
   /** Settings of the generals in the cluster `us`. */
   readonly us?: DevNode['overrides'];
 }
@@ -46,6 +48,7 @@ export async function startSlackMesh(t: { after(end: () => Promise<void>): void 
       channels: [
         { slack: '#ops', askers: [slack.people.ada, ON_CALL] },
         { slack: '#prs', results: ['question'] },
+        ...(options.channels?.(slack) ?? []),
       ],
     },
   };

@@ -29,6 +29,7 @@ import { listConfiguredProviders } from '../models/model-plan.ts';
 import { findOwnCredentialGap, findPartnerCredentialGap } from '../orgs/org-nodes.ts';
 import { findOwnRevocation } from '../orgs/retirement.ts';
 import { resolveWebhookPaths } from '../webhooks.ts';
+import { buildChannelChecks } from './doctor-channels.ts';
 import { buildClusterChecks, type DoctorParts } from './doctor-cluster.ts';
 import { checkAuthorities, checkGit, checkProxy } from './doctor-network.ts';
 import { assertPartnerClocks, buildPartnerChecks } from './doctor-partners.ts';
@@ -59,6 +60,7 @@ export function composeDoctor(parts: DoctorParts): Handlers<typeof DOCTOR_ENDPOI
     ...buildWebhookChecks(config, core),
     ...(forges.length > 0 && config.node.roles.includes('general') ? [{ name: 'git', run: checkGits }] : []),
     ...(roles.mentions ? [roles.mentions.check] : []),
+    ...buildChannelChecks(config, core),
     ...(roles.toolChecks ?? []),
     ...(roles.endpointHealth ? buildEndpointChecks(config, roles.endpointHealth) : []),
   ];

@@ -97,7 +97,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     latePolls: roles.poller?.listLate(),
     pollGaps: roles.poller?.listGaps(),
     unreconciled: roles.reconciler?.problems(),
-    notices: roles.notices?.problems(),
+    notices: [roles.notices, roles.mentions].flatMap((step) => step?.problems() ?? []),
     publishProblem: roles.publishProblem?.(),
     settings: [
       ...parts.findConfigMistakes(),

@@ -4,6 +4,7 @@ import { WorkQueue } from '#roles/background/work-queue.ts';
 import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
 import type { ChatMentions, Mention } from '#roles/ports/chat-mentions.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
+import type { NoticeProblem } from '#roles/ports/notice-channel.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { MentionIntake } from './intake.ts';
 
@@ -32,6 +33,9 @@ export class MentionListener {
   readonly #queue: WorkQueue;
   #turn = new AbortController();
   #state: ListenerState = 'standby';
+  #hasConnected = false;
+  /** Connections of the app that this mesh could not account for, when this node last connected. */
+  #foreignConnections = 0;
 
   constructor(self: PeerId, parts: ListenerParts) {
     this.#self = self;
@@ -44,6 +48,15 @@ export class MentionListener {
 
   get state(): ListenerState {
     return this.#state;
+  }
+
+  /** Slack sends each mention to only one connection, whichever program holds it. */
+  get problem(): NoticeProblem | undefined {
+    if (this.#state !== 'connected' || this.#foreignConnections <= 0) return undefined;
+    return {
+      text: 'the Slack app has connections that do not belong to this mesh, so some questions do not arrive',
+      fix: 'Create a Slack app for each install, and stop other programs that use this one. Then restart this aggregator to count the connections again.',
+    };
   }
 
   start(): void {
@@ -69,7 +82,7 @@ export class MentionListener {
 
   /** Holds one connection. Returns the time until the next. */
   async #listen(): Promise<number> {
-    const { chat, runtime } = this.#parts;
+    const { chat, roster, runtime } = this.#parts;
     if (!this.#isChosen()) {
       this.#state = 'standby';
       return STANDBY_POLL_MS;
@@ -78,7 +91,11 @@ export class MentionListener {
     if (this.#turn.signal.aborted) this.#turn = new AbortController();
     if (typeof this.#state === 'string') this.#state = 'connecting';
     let stableAt = Number.POSITIVE_INFINITY;
-    const onConnected = () => {
+    const onConnected = (connections = 0) => {
+      // Slack may still count the previous connection of this node, and that of an aggregator which it replaces.
+      const aggregators = roster.members().filter(({ presence }) => presence.card.takesMentions);
+      this.#foreignConnections = connections - aggregators.length - (this.#hasConnected ? 1 : 0);
+      this.#hasConnected = true;
       this.#state = 'connected';
       stableAt = runtime.monotonic() + STABLE_MS;
     };

@@ -14,6 +14,7 @@ import { MAX_RESPONSE_BYTES as MAX_MCP_BYTES } from '../../../daemon/adapters/mc
 import { MAX_RESPONSE_BYTES as MAX_PROMETHEUS_BYTES } from '../../../daemon/adapters/prometheus/prometheus.ts';
 import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/alerts.ts';
 import { CONVERSATION_LIMITS } from '../../../operator/asking/conversation.ts';
+import { CHANNEL_NAME_CACHE_MS } from '../../../operator/asking/mentions/gate.ts';
 import {
   MAX_MENTION_AGE_MS,
   MAX_QUESTIONS_PER_HOUR,
@@ -60,6 +61,7 @@ export const ALERT_LIMITS: Limits = {
       count(MAX_QUESTIONS_PER_HOUR),
       'The asker gets a private hint. A restart of the aggregators resets the count.',
     ],
+    ['Age of a Slack channel’s name', duration(CHANNEL_NAME_CACHE_MS), 'The next mention looks the name up again.'],
     ['Age of a mention in Slack', duration(MAX_MENTION_AGE_MS), 'The mention, or its edit, is ignored.'],
     ['Questions of one task, counted per cluster', count(MAX_CHILDREN), 'Further questions are rejected.'],
     ['Questions in a chain', count(MAX_HOPS), 'The last general cannot ask.'],

@@ -1,6 +1,9 @@
 /** What the Slack app requires. Loads no client. */
 
+import { isChannelPattern } from '#roles/ports/chat-channels.ts';
+
 export const PRIVATE_CHANNEL_SCOPE = 'groups:history';
+export const PRIVATE_NAME_SCOPE = 'groups:read';
 export const USER_GROUP_SCOPE = 'usergroups:read';
 const NOTICE_SCOPES = ['chat:write', 'channels:history', 'channels:read'];
 const QUESTION_SCOPES = ['app_mentions:read', 'reactions:write', 'users:read', USER_GROUP_SCOPE];
@@ -9,17 +12,18 @@ const QUESTION_SCOPES = ['app_mentions:read', 'reactions:write', 'users:read', U
 export function listBotScopes(channels: readonly string[], takesQuestions: boolean): string[] {
   return [
     ...NOTICE_SCOPES,
-    ...(channels.some((name) => !name.startsWith('#')) ? [PRIVATE_CHANNEL_SCOPE] : []),
+    ...(channels.some((name) => !name.startsWith('#') || isChannelPattern(name)) ? [PRIVATE_CHANNEL_SCOPE] : []),
     ...(takesQuestions ? QUESTION_SCOPES : []),
   ];
 }
 
 /** Returns the URL of Slack's form for a new app, filled in. https://docs.slack.dev/reference/app-manifest */
 export function buildNewAppUrl(channels: readonly string[], takesQuestions: boolean): string {
+  const forPatterns = channels.some(isChannelPattern) ? [PRIVATE_NAME_SCOPE] : [];
   const manifest = {
     display_information: { name: 'mindmesh' },
     features: { bot_user: { display_name: 'mindmesh' } },
-    oauth_config: { scopes: { bot: listBotScopes(channels, takesQuestions) } },
+    oauth_config: { scopes: { bot: [...listBotScopes(channels, takesQuestions), ...forPatterns] } },
     ...(takesQuestions && {
       settings: { socket_mode_enabled: true, event_subscriptions: { bot_events: ['app_mention'] } },
     }),

@@ -10,7 +10,7 @@ export interface SlackAppOptions extends SlackOptions {
   readonly channels?: readonly string[];
 }
 
-const IdentitySchema = z.object({
+export const IdentitySchema = z.object({
   user: z.string(),
   response_metadata: z.object({ scopes: z.array(z.string()).optional() }).optional(),
 });

@@ -27,8 +27,13 @@ const UNAUTHORIZED = /^(not_authed|invalid_auth|token_revoked|token_expired|acco
 const UNAVAILABLE =
   /^(ratelimited|rate_limited|internal_error|fatal_error|service_unavailable|request_timeout|team_added_to_org|org_login_required)$/;
 
+export const INVITE_FIX = 'Invite the app to the channel: run /invite in the channel.';
 const FIXES: ReadonlyMap<string, string> = new Map([
-  ['not_in_channel', 'Invite the app to the channel: run /invite in the channel.'],
+  ['not_in_channel', INVITE_FIX],
+  [
+    'channel_not_found',
+    'Check the channel’s id in notices.channels. If the channel is private, /invite the app to it.',
+  ],
   ['is_archived', 'Unarchive the channel, or set another one in notices.channels.'],
 ]);
 

@@ -9,6 +9,7 @@ const FrameSchema = z.object({
   envelope_id: z.string().optional(),
   payload: z.unknown().optional(),
   reason: z.string().optional(),
+  num_connections: z.number().optional(),
 });
 
 /** A connection that has not answered one ping by the next is dead, although TCP may not notice for many minutes. */
@@ -23,7 +24,7 @@ const FIXES: ReadonlyMap<string, string> = new Map([
 ]);
 
 export interface SocketHandlers {
-  readonly onConnected: () => void;
+  readonly onConnected: (connections?: number) => void;
   /** The envelope is acknowledged when this resolves. */
   readonly onPayload: (payload: unknown) => Promise<void>;
 }
@@ -68,7 +69,8 @@ export async function holdSocket(url: string, handlers: SocketHandlers, signal: 
     fail('the connection was closed');
   });
   socket.on('message', (data) => {
-    const { type, envelope_id, payload, reason = '' } = FrameSchema.safeParse(parseJson(String(data))).data ?? {};
+    const frame = FrameSchema.safeParse(parseJson(String(data))).data;
+    const { type, envelope_id, payload, reason = '' } = frame ?? {};
     if (envelope_id !== undefined) {
       // Slack repeats an envelope that is not acknowledged.
       handlers.onPayload(payload).then(
@@ -77,7 +79,7 @@ export async function holdSocket(url: string, handlers: SocketHandlers, signal: 
       );
     } else if (type === 'hello') {
       hasAnswered = true;
-      handlers.onConnected();
+      handlers.onConnected(frame?.num_connections);
     } else if (type === 'disconnect') {
       if (FIXES.has(reason)) return fail(`Slack ended the connection: ${reason}`, FIXES.get(reason));
       resolve();

@@ -17,7 +17,9 @@ const ChannelSchema = z
       .string()
       .regex(/^([CG][A-Z0-9]{6,20}|#[^\s#]{1,80})$/, 'is neither an id like C0123ABCDEF nor a name like "#ops"')
       .optional()
-      .describe('Id of a Slack channel, or the name of a public one, such as "#ops".'),
+      .describe(
+        'Id of a Slack channel, or the name of a public one, such as "#ops". In a pattern such as "#inc-*", * matches any text: the askers may ask in every matching channel to which the app is invited, and the entry gets no notices.',
+      ),
     discord: z
       .string()
       .regex(/^(\d{1,25}|#[^\s#]{1,100})$/, 'is neither an id (digits only) nor a name like "#ops"')

@@ -388,6 +388,25 @@ test('notices / where edits are forbidden, the reply still tells that an alert h
   assert.deepEqual(scene.titles(), ['- Firing: CrashLoop', '1 Resolved: CrashLoop']);
 });
 
+test('notices / alerts that a channel rejects cost few attempts, and are posted once it accepts them', async () => {
+  const scene = await startScene();
+  const refusal = new MeshError('slack-refused', { request: 'chat.postMessage', problem: 'not_in_channel' });
+  const channel = { isInvited: false, attempts: 0 };
+  const reject = () => {
+    channel.attempts++;
+    return Promise.reject(refusal);
+  };
+  const notices = await scene.boot({ pass: async (_, act) => (channel.isInvited ? act() : reject()) });
+  const task = await scene.notify(scene.group.fire({ alertname: 'Stuck' }), [TRIAGE]);
+  await scene.answer(task, TRIAGE, 'The disk is full.');
+  for (let minutes = 0; minutes < 120; minutes++) await scene.runtime.advance(MINUTE_MS);
+  assert.ok(channel.attempts < 60, `${channel.attempts} attempts`);
+  channel.isInvited = true;
+  await scene.runtime.advance(5 * MINUTE_MS);
+  assert.deepEqual([scene.titles()[0], scene.titles().length, notices.problem], ['- Firing: Stuck', 2, undefined]);
+  assert.match(scene.notices()[1]?.text ?? '', /The disk is full/);
+});
+
 const TRIAGE: Worker = ['triage-general'];
 const PRIORITY: Worker = ['priority-general'];
 const PARTIAL = { incomplete: { state: 'partial', cause: 'text-only' } } as const;

@@ -140,7 +140,7 @@ test('aggregator / notices / a rate limit is waited out without further requests
   assert.deepEqual(service.sent, [eventId(1)]);
 });
 
-test('aggregator / notices / a refused notice is dropped, and the next one is sent', async () => {
+test('aggregator / notices / a refused notice does not hold up the next one', async () => {
   const node = await startedNode('ingest');
   const { service, notices } = await startNotices(node);
   service.problem = REFUSED;
