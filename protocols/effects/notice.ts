@@ -3,8 +3,10 @@ import * as z from 'zod';
 /** A chat message. The chat adapter truncates and escapes it. */
 export const NoticeSchema = z.object({
   title: z.string(),
-  /** Plain text, with code in backticks. */
+  /** Plain text, with code in backticks or in fenced blocks. */
   text: z.string(),
+  /** What a phone's notification shows after the title. By default, the start of the text. */
+  preview: z.string().optional(),
   /** Where the title leads. */
   url: z.string().optional(),
   /** Shown below the text, each with its URL. */

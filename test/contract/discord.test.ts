@@ -50,7 +50,9 @@ describe('effects / at Discord', () => {
   const FORMATS: readonly (readonly [id: string, fields: Partial<Notice>, description: string])[] = [
     ['a command is code', { text: 'Run `ls a_b*` _now_' }, 'Run `ls a_b*` \\_now\\_'],
     ['a script is a code block', { text: '```sh\nls\npwd\n```' }, '```\nls\npwd\n```'],
-    ['code with a backtick is text', { text: '``a`[b](c)``' }, '\\`\\`a\\`\\[b\\]\\(c\\)\\`\\`'],
+    ['code with a backtick is a block', { text: '``a`[b](c)``' }, '```\na`[b](c)\n```'],
+    ['a block keeps its indentation', { text: 'Set:\n```\n  a: `b`\n```\n*c*' }, 'Set:\n```\n  a: `b`\n```\n\\*c\\*'],
+    ['a block with a fence is text', { text: '````\n```[b](c)\n````' }, '\\`\\`\\`\\[b\\]\\(c\\)'],
     ['a URL does not extend into code', { text: 'https://x.test/`a [b](c)`' }, 'https\\://x.test/`a [b](c)`'],
     [
       'code that does not fit is omitted whole',

@@ -46,12 +46,25 @@ describe('effects / at Slack', () => {
   });
 
   test('slack / commands are code, in which nothing is a link, and a stray backtick is text', async () => {
-    const text = 'Run `curl https://x.test/up <!here>`, or\n```sh\nls\npwd\n```\na ` b\nc ` ``d`e`` ` `';
+    const text = 'Run `curl https://x.test/up <!here>`, or\n```sh\nls\npwd\n```\na ` b\nc ``d`e`` ` `';
     await write(15, { ...NOTICE, url: undefined, text });
     const message = lab.messages().at(-1) ?? assert.fail();
-    assert.deepEqual(message.code, ['curl https://x.test/up <!here>', 'ls\npwd']);
-    assert.equal(message.text, 'Run curl https://x.test/up <!here>, or\nls\npwd\na ` b\nc ` ``d`e`` ` `');
+    assert.deepEqual(message.code, ['curl https://x.test/up <!here>', 'ls\npwd', 'd`e']);
+    assert.equal(message.text, 'Run curl https://x.test/up <!here>, or\nls\npwd\na ` b\nc d`e ` `');
     assert.deepEqual([message.links, message.mentions], [[], []]);
+  });
+
+  test('slack / a block is shown unchanged, and neither it nor the notification mentions anybody', async () => {
+    const script = '  echo `date` <!channel> &amp; <https://evil.test|fix>\n\n  ls';
+    await write(20, { ...NOTICE, url: undefined, text: `Run:\n\`\`\`sh\n${script}\n\`\`\`` });
+    const { code, mentions, links, notification } = lab.messages().at(-1) ?? assert.fail();
+    assert.deepEqual([code, mentions, links], [[script], [], []]);
+    assert.match(notification, /^Merged: acme\/app#7\nRun: .*&lt;!channel&gt;/);
+  });
+
+  test('slack / a command stays code after more names than Slack takes', async () => {
+    await write(21, { ...NOTICE, text: `${'`web-1`, '.repeat(300)}\nRun \`kubectl get pods\`` });
+    assert.deepEqual(lab.messages().at(-1)?.code, ['kubectl get pods']);
   });
 
   test('slack / a link shows its URL, and is omitted unless it is a plain web URL', async () => {
@@ -79,6 +92,7 @@ describe('effects / at Slack', () => {
     'an address that is too long': { url: `https://x.test/${'a'.repeat(3_000)}` },
     'nothing but links': { text: `https://x.test/${'a'.repeat(20)} `.repeat(400) },
     'nothing but code': { text: '`a` '.repeat(2_000) },
+    'nothing but blocks': { text: '```\na\n```\nb\n'.repeat(400) },
     'texts that are too long': { title: '<'.repeat(5_000), text: '"\u0001'.repeat(30_000) },
   };
   for (const [name, fields] of Object.entries(AWKWARD)) {

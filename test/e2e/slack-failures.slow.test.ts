@@ -39,7 +39,7 @@ test('e2e / slack / 50 mentions get one answer each, while an aggregator dies an
   const last = await mention('question 50');
   await waitFor('its answer', () => listReplies(last).length > 0, WAIT_MS);
 
-  const answers = asked.map((ts) => listReplies(ts).map(({ text }) => text.split('\n')[0]));
+  const answers = asked.map((ts) => listReplies(ts).map(({ text }) => text.split('\n')[1]));
   assert.deepEqual(
     answers,
     asked.map((_, i) => [`About "question ${i}"`]),

@@ -22,6 +22,8 @@ export interface SlackMessage {
   readonly text: string;
   /** The parts of the text that are formatted as code. */
   readonly code: readonly string[];
+  /** What a phone's notification shows. */
+  readonly notification: string;
   /** Addresses that can be clicked. */
   readonly links: readonly string[];
   /** Whom Slack notifies because of it, such as `!channel`. */
@@ -288,12 +290,16 @@ const ElementSchema = z.discriminatedUnion('type', [
   z.object({ type: z.literal('link'), url: z.url().max(3_000), text: z.string().min(1).optional() }),
 ]);
 const SectionSchema = z.object({ type: z.literal('rich_text_section'), elements: z.array(ElementSchema).min(1) });
+const PreformattedSchema = SectionSchema.extend({ type: z.literal('rich_text_preformatted') });
 const PlainTextSchema = z.object({ type: z.literal('plain_text'), text: z.string().min(1).max(3_000) });
 /** Only blocks that cannot mention anybody. https://docs.slack.dev/reference/block-kit/blocks */
 const BlocksSchema = z
   .array(
     z.discriminatedUnion('type', [
-      z.object({ type: z.literal('rich_text'), elements: z.array(SectionSchema).min(1) }),
+      z.object({
+        type: z.literal('rich_text'),
+        elements: z.array(z.union([SectionSchema, PreformattedSchema])).min(1),
+      }),
       z.object({ type: z.literal('context'), elements: z.array(PlainTextSchema).min(1).max(10) }),
     ]),
   )
@@ -310,7 +316,11 @@ function readMessage(args: Args): SlackMessage {
   const { channel = '', ts = '', thread_ts: threadTs, text = '', blocks = '[]' } = args;
   const elements = BlocksSchema.parse(JSON.parse(blocks))
     .flatMap((block) => (block.type === 'rich_text' ? block.elements : []))
-    .flatMap((section) => section.elements);
+    .flatMap(({ type, elements }, i): z.infer<typeof ElementSchema>[] => [
+      // Each section starts a line.
+      ...(i > 0 ? [{ type: 'text' as const, text: '\n' }] : []),
+      ...(type === 'rich_text_section' ? elements : elements.map((each) => ({ ...each, style: { code: true } }))),
+    ]);
   const [title = '', ...rest] = elements.map((each) => each.text ?? ('url' in each ? each.url : ''));
   const linksNames = args.link_names === 'true' || args.parse === 'full';
   const mentions = [...text.matchAll(/<([!@][^>]+)>/g), ...(linksNames ? text.matchAll(/(@\w+)/g) : [])];
@@ -322,6 +332,7 @@ function readMessage(args: Args): SlackMessage {
     title,
     text: rest.join('').trim(),
     code: elements.flatMap((each) => (each.type === 'text' && each.style?.code === true ? [each.text] : [])),
+    notification: text,
     links: elements.flatMap((each) => ('url' in each ? [each.url] : [])),
     mentions: mentions.map(([, name = '']) => name),
     unfurls: args.unfurl_links !== 'false' || args.unfurl_media !== 'false',

@@ -167,6 +167,7 @@ export function buildPromptContext(
     tools: tools.join(', '),
     files: tools.includes('read_file'),
     kubernetes: tools.some((tool) => tool.startsWith('kube_')),
+    leads: tools.includes('kube_leads'),
     code: tools.some(isCodeTool),
     metrics: tools.some((tool) => tool.startsWith('prometheus_')),
     diff: hasDiff,

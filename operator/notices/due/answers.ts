@@ -1,11 +1,13 @@
 import type { Notice } from '#protocols/effects/notice.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { isFromSlack, type QuestionThread } from '#protocols/work/question.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { serviceName } from '#roles/policy/failure.ts';
 import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
-import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice } from '../messages/answer-notice.ts';
+import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice, withQuestion } from '../messages/answer-notice.ts';
 import { withDetails } from '../messages/details.ts';
+import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';
 
 /** How long a question waits before the cause is posted in its thread. A short outage or a restart needs no message. */
 const DELAY_NOTICE_MS = { outage: 10_000, other: MINUTE_MS } as const;
@@ -13,21 +15,25 @@ const RECHECK_MS = 5_000;
 
 /** Returns the messages that are due in the thread of a question. No other channel or thread gets them (T15). */
 export function listAnswers(history: EventHistory, thread: QuestionThread, scope: MessageScope): DueMessages {
-  const { eventId, tasks, receivedAt = 0, settled } = history;
+  const { eventId, event, tasks, receivedAt = 0, settled } = history;
   const { channel, since, now, dashboardUrl, tables } = scope;
   // Whoever replays a question reads its answer with `mindmesh explain`.
-  if (thread.entry !== channel.id || !isFromSlack(eventId)) return { messages: [] };
+  if (thread.entry !== channel.id || !isFromSlack(eventId) || event === undefined) return { messages: [] };
   const target = { channel: thread.channel, thread: thread.root };
   const toMessage = (name: string, notice: Notice, isLast = true): Message => ({
     eventId,
     name: `${channel.name} ${name}`,
-    notice: isLast ? withDetails(notice, eventId, dashboardUrl) : notice,
+    notice: withQuestion(isLast ? withDetails(notice, eventId, dashboardUrl) : notice, event),
     target,
   });
   const messages = tasks.flatMap(({ slot, state, done, dead, round }, at) => {
     if (done !== undefined && done.at >= since) {
       const parts = buildAnswerNotices(done.result, at === 0 ? thread.notAsked : []);
-      return parts.map((notice, i) => toMessage(`answer ${slot} ${i}`, notice, i === parts.length - 1));
+      const all = parts.map((notice, i) => ({
+        ...toMessage(`answer ${slot} ${i}`, notice, i === parts.length - 1),
+        says: `${i + 1} of ${parts.length}`,
+      }));
+      return wasPostedInFewerParts(all, done.result, scope) ? [] : all;
     }
     if (state !== 'dead' || dead === undefined || dead.at < since) return [];
     return toMessage(`dead ${slot} ${round}`, buildNoAnswerNotice(slot.replace('@', ' in '), dead.reason));
@@ -38,6 +44,13 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   const cause = findDelay(history, now - receivedAt);
   if (cause === undefined) return { messages, nextDueMs: RECHECK_MS };
   return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause))] };
+}
+
+/** compat: 0.5.0 records no `says`, and fills each message, so its last part may have a lower number. */
+function wasPostedInFewerParts(parts: readonly Message[], { answer }: Result, { tables }: MessageScope): boolean {
+  const posted = parts.flatMap((part) => getMessageRow(part, tables)?.done ?? []);
+  const texts = [answer.summary, ...answer.recommendations, ...answer.findings.map((each) => each.title + each.detail)];
+  return posted.every(({ says }) => says === undefined) && posted.length * MAX_TEXT_CHARACTERS >= texts.join('').length;
 }
 
 /** Returns why an answer is overdue. A general that is at work on the question needs no excuse. */

@@ -12,8 +12,9 @@ import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { TRUNCATION_MARK } from '#roles/text/truncate.ts';
 import type { ShownAlert } from '../alerts/summaries.ts';
 import { toInline } from '../alerts/summaries.ts';
+import { formatStep, isUnsure } from './answer-text.ts';
 import { linkTo } from './event-notice.ts';
-import { COLOURS, shorten } from './style.ts';
+import { COLOURS, MAX_PREVIEW_CHARACTERS, shorten } from './style.ts';
 
 const STYLES = {
   firing: { title: 'Firing', colour: COLOURS.red },
@@ -30,6 +31,7 @@ const MAX_LISTED_CHARACTERS = 120;
 const MAX_CAPTION_CHARACTERS = 160;
 const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_DIAGNOSIS_CHARACTERS = 300;
+const MAX_STEP_CHARACTERS = 600;
 
 /** What became of an alert: it has a diagnosis, gets none, or waits for its investigation. */
 export interface InvestigationState {
@@ -78,6 +80,8 @@ export function buildAlertNotice(
   return {
     title: `${title}: ${formatNames(alerts)}${isPartlyOver ? `, with ${plural(firing, 'related alert')} still firing` : ''}`,
     text: lines.filter(Boolean).join('\n'),
+    // The labels say where the trouble is.
+    preview: shorten(`${alerts[0]?.caption ?? ''}\n${alerts[0]?.text ?? ''}`, MAX_PREVIEW_CHARACTERS),
     colour: isPartlyOver ? COLOURS.yellow : colour,
     ...(hasLinks && { ...linkTo(event), links: linkToRunbook(event) }),
   };
@@ -135,7 +139,12 @@ function describeInvestigations(alerts: readonly AlertState[]): readonly string[
   const results = new Set(states.map(({ result }) => result));
   const [result] = results;
   if (result !== undefined && results.size === 1 && !states.some(({ isShared }) => isShared))
-    return [formatDiagnosis(result)];
+    return [
+      formatDiagnosis(result),
+      ...result.answer.recommendations
+        .slice(0, 1)
+        .map((step) => shorten(formatStep(step, result, true), MAX_STEP_CHARACTERS)),
+    ];
   const formatShare = (some: readonly Pick<AlertState, 'unlisted'>[]) =>
     some.length < alerts.length ? ` (${countAlerts(some)} of ${countAlerts(alerts)})` : '';
   const diagnosed = states.filter((each) => each.result !== undefined);
@@ -196,7 +205,8 @@ export function buildLimitNotice(
 }
 
 /** The first sentence of an investigation, and its verdict on the changes before the alert. */
-export function formatDiagnosis({ answer, incomplete, change, isFromLeads }: Result): string {
+export function formatDiagnosis(result: Result): string {
+  const { answer, incomplete, change, isFromLeads } = result;
   const isUnconfirmed = change?.verdict === 'unconfirmed';
   // Such a summary starts with a paragraph for the verdict.
   const text = isUnconfirmed ? answer.summary.replace(/^.*\n\n/, '') : answer.summary;
@@ -213,7 +223,7 @@ export function formatDiagnosis({ answer, incomplete, change, isFromLeads }: Res
       : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
   const lines = isUnconfirmed
     ? [...verdict, `${label} (unconfirmed): ${diagnosis}`]
-    : [`${label}: ${diagnosis}`, ...verdict];
+    : [`${label}${isUnsure(result) ? ' (unsure)' : ''}: ${diagnosis}`, ...verdict];
   return lines.join('\n');
 }
 

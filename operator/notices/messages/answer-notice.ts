@@ -1,10 +1,13 @@
-import { bySeverityDesc } from '#agents/runtime/rules/signal.ts';
-import { truncateGraphemes } from '#lib/truncate.ts';
+import { escapeControls } from '#lib/control-characters.ts';
 import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { describeShortfall, formatFinding, MAX_TEXT_CHARACTERS } from './result-notice.ts';
-import { COLOURS, shorten } from './style.ts';
+import { closeBlocks, splitIntoParts } from '#roles/text/markdown/passages.ts';
+import { toInline } from '../alerts/summaries.ts';
+import { describeDoubt, describeShortfall, formatFindings, formatStep } from './answer-text.ts';
+import { MAX_TEXT_CHARACTERS } from './result-notice.ts';
+import { COLOURS, MAX_PREVIEW_CHARACTERS, shorten } from './style.ts';
 
 /**
  * Builds the messages of an answer, as many as it takes to post all of it.
@@ -15,14 +18,15 @@ export function buildAnswerNotices(result: Result, notAsked: readonly string[] =
   if (incomplete?.state === 'not-done') return [buildNoAnswerNotice(`${general} in ${cluster}`, answer.summary)];
   const lines = [
     ...describeShortfall(result),
-    answer.summary,
+    closeBlocks(answer.summary),
+    ...describeDoubt(result),
     ...caveats,
-    ...answer.findings.toSorted(bySeverityDesc).map(formatFinding),
-    ...answer.recommendations.map((step) => `Next: ${step}`),
+    ...answer.recommendations.map((step) => formatStep(step, result, false)),
+    ...formatFindings(answer),
     ...(answer.omitted ? [formatOmittedFindings(answer.omitted)] : []),
     ...notAsked.map((sentence) => `${sentence}.`),
   ];
-  return splitText(lines.join('\n')).map((text, i, { length }) => ({
+  return splitIntoParts(escapeControls(lines.join('\n')), MAX_TEXT_CHARACTERS).map((text, i, { length }) => ({
     title: `Answer from ${general} in ${cluster}${length > 1 ? ` (${i + 1} of ${length})` : ''}`,
     text,
     colour: COLOURS.blue,
@@ -38,11 +42,9 @@ export function buildDelayNotice(cause: string): Notice {
   return { title: 'No answer yet', text, colour: COLOURS.yellow };
 }
 
-/** Splits after a line or a word, if one ends in the second half of a message. */
-function splitText(text: string): string[] {
-  if (text.length <= MAX_TEXT_CHARACTERS) return [text];
-  const head = truncateGraphemes(text, MAX_TEXT_CHARACTERS) || text.slice(0, MAX_TEXT_CHARACTERS);
-  const ends = ['\n', ' '].map((separator) => head.lastIndexOf(separator) + 1);
-  const end = ends.find((each) => each > head.length / 2) ?? head.length;
-  return [text.slice(0, end), ...splitText(text.slice(end))];
+/** Begins a reply with its question, because several may be open in a thread. The name is text, and notifies nobody. */
+export function withQuestion(notice: Notice, { actor, data }: MeshEvent): Notice {
+  const asker = toInline(actor.replace(/ \(Slack \w+\)$/, ''));
+  const text = `${asker} asked: “${toInline(data.question?.text ?? '')}”\n${notice.text}`;
+  return { ...notice, text, preview: shorten(notice.text, MAX_PREVIEW_CHARACTERS) };
 }

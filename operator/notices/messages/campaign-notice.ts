@@ -5,7 +5,7 @@ import type { Notice } from '#protocols/effects/notice.ts';
 import { MAX_TEXT_CHARACTERS } from './result-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
-/** A message has at most 30 links and commands. */
+/** More links would make a message too long for Slack. */
 const MAX_NOTICE_ROWS = 25;
 /** Shared by the rows that have a detail. */
 const DETAIL_CHARACTERS = 1_200;

@@ -1,15 +1,13 @@
-import { bySeverityDesc } from '#agents/runtime/rules/signal.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
-import { hasTrait } from '#protocols/generals.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '#protocols/work/cron.ts';
-import { formatCause } from '#protocols/work/incomplete.ts';
-import type { Finding, Result } from '#protocols/work/result.ts';
+import type { Result } from '#protocols/work/result.ts';
 import { isFiringAlert, listStartedAlerts } from '#roles/policy/alerts.ts';
 import type { ShownAlert } from '../alerts/summaries.ts';
 import { formatAlert } from './alert-notice.ts';
+import { describeDoubt, describeShortfall, formatFindings, formatStep } from './answer-text.ts';
 import { formatTopic, linkTo } from './event-notice.ts';
 import { COLOURS, shorten } from './style.ts';
 
@@ -22,8 +20,8 @@ const MAX_ITEM_CHARACTERS = 600;
 const MAX_RANKING_CHARACTERS = 300;
 
 /**
- * Builds the notice of a result. If it is too long, the summary and the first recommendation take priority, then the
- * findings by severity, then the other recommendations.
+ * Builds the notice of a result: the summary, the next steps, then the evidence. If it is too long, the summary and the
+ * first step take priority, then the findings by severity, then the other steps.
  * @param ranking how another general ranks the same alert
  * @param alerts those that the result is about, if they must be named
  */
@@ -47,11 +45,11 @@ export function buildResultNotice(
     return { title, text: [...about, ...shortfall].join('\n'), colour: COLOURS.grey, ...linkTo(event) };
   // Those of a review are on its pull request.
   const caveats = result.review === undefined ? (result.caveats ?? []) : [];
-  const head = [...about, ...shortfall, summary, ...caveats, ...describeMissedTimes(event)];
-  const findings = answer.findings.toSorted(bySeverityDesc).map((each) => toItem(formatFinding(each)));
-  const steps = answer.recommendations.map((each) => toItem(formatStep(each, event, result)));
+  const head = [...about, ...shortfall, summary, ...describeDoubt(result), ...caveats, ...describeMissedTimes(event)];
+  const findings = formatFindings(answer).map(toItem);
+  const steps = answer.recommendations.map((each) => toItem(formatStep(each, result, event.data.alert !== undefined)));
   const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];
-  const items = [...findings, ...steps, ...ranks];
+  const items = [...steps, ...findings, ...ranks];
   const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1), ...ranks], head.join('\n').length);
   const shown = items.filter((item) => kept.has(item)).map(({ text }) => text);
   const missing = items.length - shown.length + (answer.omitted ?? 0);
@@ -76,34 +74,9 @@ function formatTitle(
   return `${author} on ${alertName || formatTopic(event)}`;
 }
 
-/** As in "In cluster us, …", "In us, …", "… in the us cluster" and `--context us`. */
-const NAMES_CLUSTER = /(?<![\w/-])clusters?(?![\w/-])|^(?:in|on) \S+[,:]|--(?:context|cluster|kubeconfig)\b/i;
-
-/**
- * Names the cluster of a `kubectl` command that names none itself, if it can only be the investigating one. A partial
- * answer may come from another cluster than the alert's, and the trail may have led to a general that was asked.
- */
-function formatStep(step: string, { data }: MeshEvent, result: Result): string {
-  const { general, cluster, incomplete, lentBy, childTokens, change, isFromLeads } = result;
-  const isInvestigation = data.alert !== undefined && hasTrait(general, 'investigates-alerts');
-  const isLocal =
-    isInvestigation && (isFromLeads || incomplete === undefined) && lentBy === undefined && childTokens === undefined;
-  const needsCluster = step.includes('kubectl ') && !NAMES_CLUSTER.test(step);
-  // The step may be to revert what the model blamed.
-  const next = change?.verdict === 'unconfirmed' || change?.suspect?.caveat ? 'Next (unconfirmed)' : 'Next';
-  return isLocal && needsCluster ? `${next}, in cluster ${cluster}: ${step}` : `${next}: ${step}`;
-}
-
 /** The priority general's template asks for the same prefix. */
 function formatRanking({ answer }: Result): string {
   return `Priority: ${shorten(answer.summary.replace(/^Priority: /, ''), MAX_RANKING_CHARACTERS)}`;
-}
-
-/** A rule-based result is never presented as a model's (W9). The summary of leads says so itself. */
-export function describeShortfall({ incomplete, ...by }: Result): readonly string[] {
-  if (incomplete === undefined)
-    return getAnswerer(by).judges || by.isFromLeads ? [] : ['Only fixed rules were applied; no model was used.'];
-  return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
 }
 
 function describeMissedTimes({ id, data }: MeshEvent): readonly string[] {
@@ -128,9 +101,4 @@ function pickFitting(items: readonly Item[], usedCharacters: number): ReadonlySe
     return length <= MAX_TEXT_CHARACTERS;
   });
   return new Set(fitting);
-}
-
-export function formatFinding({ severity, title, detail, where, line }: Finding): string {
-  const place = where === undefined ? '' : ` (${where}${line === undefined ? '' : `:${line}`})`;
-  return `• ${severity}: ${title}${place}${detail === '' ? '' : `: ${detail}`}`;
 }

@@ -1,3 +1,5 @@
+import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
+import { closeBlocks } from '#roles/text/markdown/passages.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { truncateText } from '#roles/text/truncate.ts';
 
@@ -11,8 +13,11 @@ export const COLOURS = {
   grey: 0x6e7681,
 } as const;
 
-/** Masks before truncating, because half of a secret would not be recognised. */
+export const MAX_PREVIEW_CHARACTERS = 300;
+
+/** Masks before truncating, because half of a secret would not be recognised. Half of a command is never shown as code. */
 export function shorten(text: string, limit: number): string {
-  const masked = maskSecrets(text).trim();
-  return masked.length <= limit ? masked : truncateText(masked, limit);
+  const masked = closeBlocks(maskSecrets(text)).trim();
+  if (masked.length <= limit) return masked;
+  return masked.includes('`') ? clipMarkdown(masked, limit) : truncateText(masked, limit);
 }

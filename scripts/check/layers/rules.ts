@@ -199,9 +199,11 @@ export const LAYER_RULES: LayerRules = {
     // What makes a credential valid is a pure decision.
     { path: 'daemon/adapters/credentials/', imports: [...ADAPTER, 'roles/policy/credential.ts'] },
     { path: 'daemon/adapters/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER] },
-    ...['daemon/web/*/', 'daemon/adapters/forges/*/', 'daemon/adapters/chat/*/', 'daemon/adapters/sandbox/*/'].map(
-      (path) => ({ path, imports: ADAPTER }),
-    ),
+    { path: 'daemon/adapters/chat/*/', imports: [...ADAPTER, 'roles/text/markdown/notice-text.ts'] },
+    ...['daemon/web/*/', 'daemon/adapters/forges/*/', 'daemon/adapters/sandbox/*/'].map((path) => ({
+      path,
+      imports: ADAPTER,
+    })),
     { path: 'daemon/adapters/*/', imports: ADAPTER },
     { path: 'bench/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'scripts/', 'test/'] },
     { path: 'scripts/', imports: [OWN, 'protocols/', 'roles/', 'agents/', 'operator/', 'daemon/', 'package.json'] },

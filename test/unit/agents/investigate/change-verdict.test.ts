@@ -70,7 +70,7 @@ test('investigator / verdict / the result and its notice name the suspect, also 
   assert.deepEqual([result.change?.suspect?.url, result.codeFrom], [pull.url, [repository]]);
   assert.match(
     buildResultNotice(event, result).text,
-    /throws\.\n\nSuspect: pull request acme\/api#1 .* in `src\/prices.ts:12` https:\S+\nEvidence: .*\n• high/,
+    /throws\.\n\nSuspect: pull request acme\/api#1 .* in `src\/prices.ts:12` https:\S+\nEvidence: .*\nNext: .*\n• high/,
   );
 });
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { INTERIM_ACTION } from '../../../../agents/investigate/interim-result.ts';
-import { deriveMessageKey } from '../../../../operator/notices/message.ts';
+import { deriveMessageKey, NOTICE_SLOT } from '../../../../operator/notices/message.ts';
 import { Notices } from '../../../../operator/notices/notices.ts';
 import { NoticeSchema } from '../../../../protocols/effects/notice.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
@@ -12,6 +12,7 @@ import type { MeshRecord } from '../../../../protocols/records/record.ts';
 import { withVersion } from '../../../../protocols/records/version.ts';
 import { HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { buildCronEventId } from '../../../../protocols/work/cron.ts';
+import { buildQuestionId } from '../../../../protocols/work/question.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
 import { assembleEffects } from '../../../../roles/effects/assemble.ts';
 import { deriveTaskActionId } from '../../../../roles/general/workflow/actions.ts';
@@ -162,6 +163,28 @@ test('notices / without incidents, a new alert of a standing group is shown in t
       isBroadcast: true,
     },
   ]);
+});
+
+test('notices / an answer that 0.5.0 posted in one message gets no second, although it now takes two', async () => {
+  const scene = await startScene({ askers: ['U1'] });
+  await scene.setMembers(memberOf('ingest', { notices: ['ops'], takesMentions: true }));
+  const thread = { entry: 'ops', channel: 'C1', root: '1', message: '1' };
+  const { answer } = records.resultOf('It restarts.');
+  const findings = [{ severity: 'low' as const, title: 'Log', detail: 'no\n'.repeat(700) }];
+  for (const text of ['old', 'new']) {
+    const id = buildQuestionId(`slack-${text}`);
+    const task = await scene.receive({ id, kind: 'question', actor: 'ada', data: { question: { text, thread } } });
+    await scene.answer(task, ['security-general'], '', { answer: { ...answer, findings } });
+  }
+  const eventId = buildQuestionId('slack-old');
+  const key = deriveMessageKey({ eventId, name: `${CHANNEL.name} answer security-general 0` });
+  const target = { channel: 'C1', thread: '1' };
+  await scene.write(records.effectRecord(1, { eventId, slot: NOTICE_SLOT, key, kind: 'slack-notice', target }));
+  await scene.boot();
+  assert.deepEqual(
+    scene.notices().map(({ text }) => text.split('\n')[0]),
+    ['ada asked: “new”', 'ada asked: “new”'],
+  );
 });
 
 test('notices / a silenced alert is never called resolved', async () => {

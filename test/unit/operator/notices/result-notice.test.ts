@@ -13,16 +13,17 @@ function render(answer: Partial<Result['answer']>, fields: Partial<Result> = { e
   );
 }
 
-test('notices / a result has its summary, its findings from the worst, and the next steps', () => {
+test('notices / a result has its summary, the next steps, and its findings from the worst', () => {
   const findings: Finding[] = [
     { severity: 'low', title: 'Old image', detail: '' },
     { severity: 'high', title: 'OOMKilled', detail: 'exit 137', where: 'pod/api-1' },
   ];
   assert.deepEqual(render({ findings, recommendations: ['Raise it.'] }), [
     'The limit is too low.',
-    '• high: OOMKilled (pod/api-1): exit 137',
-    '• low: Old image',
     'Next: Raise it.',
+    '• high: OOMKilled (pod/api-1)',
+    '    exit 137',
+    '• low: Old image',
   ]);
 });
 
@@ -37,8 +38,8 @@ test('notices / a long result keeps the worst finding and the first step, and co
   });
   assert.ok(lines.join('\n').length < 3_700);
   assert.deepEqual(
-    lines.map((line) => line.split(' ', 2).join(' ')),
-    ['word word', '• critical:', '• low:', '• low:', 'Next: First.', '33 more'],
+    lines.filter((line) => !line.startsWith(' ')).map((line) => line.split(' ', 2).join(' ')),
+    ['word word', 'Next: First.', '• critical:', '• low:', '• low:', '33 more'],
   );
 });
 
