@@ -1,7 +1,7 @@
 import { truncateWithCount } from '#lib/truncate.ts';
 import { formatAnswerText } from '#protocols/api/answers.ts';
 import { computeDigest, type EventId } from '#protocols/ids.ts';
-import { buildQuestionId, type Quote } from '#protocols/work/question.ts';
+import { buildQuestionId, omitQuotes, type Quote } from '#protocols/work/question.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
@@ -55,6 +55,5 @@ export function fitQuotes(quotes: readonly DatedQuote[]): Quote[] {
     used += text.length;
     return used > chars || others.length - i >= messages;
   });
-  const gap = lastOmitted < 0 ? [] : [{ author: 'mindmesh', text: `Messages omitted here: ${lastOmitted + 1}.` }];
-  return [first, ...gap, ...others.slice(lastOmitted + 1)];
+  return omitQuotes([first, ...others], lastOmitted + 1);
 }

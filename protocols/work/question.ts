@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { sumBy } from '#lib/sum.ts';
 import { buildEventId, type EventId, SlotIdSchema } from '../ids.ts';
 
 /** Questions to a general, by an operator or by another general (W11). */
@@ -10,8 +11,21 @@ export const ALL_CLUSTERS = '*';
 export const SHARED_QUESTION_TYPE = 'mindmesh.shared.question';
 
 /** An earlier message of a conversation. It is untrusted: anybody in a channel may have written it (T15). */
-const QuoteSchema = z.object({ time: z.string().optional(), author: z.string(), text: z.string() });
+const QuoteSchema = z.object({
+  time: z.string().optional(),
+  author: z.string(),
+  text: z.string(),
+  /** Set if the quote only stands for this many messages. */
+  omitted: z.int().optional(),
+});
 export type Quote = z.infer<typeof QuoteSchema>;
+
+/** Omits the oldest `count` messages after the first, which says what the conversation is about. */
+export function omitQuotes(quotes: readonly Quote[], count: number): Quote[] {
+  const omitted = sumBy(quotes.slice(1, count + 1), (quote) => quote.omitted ?? 1);
+  const gap = { author: 'mindmesh', text: `Messages omitted here: ${omitted}.`, omitted };
+  return omitted === 0 ? [...quotes] : quotes.toSpliced(1, count, gap);
+}
 
 /** The Slack thread in which a question was asked, and to which its answers go (T15). */
 const QuestionThreadSchema = z.object({
@@ -23,6 +37,8 @@ const QuestionThreadSchema = z.object({
   message: z.string(),
   /** Why some of the named clusters were skipped. */
   notAsked: z.array(z.string()).optional(),
+  /** What people see in the thread and the general did not get, such as the names of files. */
+  unread: z.array(z.string()).optional(),
 });
 export type QuestionThread = z.infer<typeof QuestionThreadSchema>;
 

@@ -1,5 +1,17 @@
+/** What people see of a message, as plain text. */
+export interface MessageContent {
+  /** What the author wrote, without the mention of the app. Only this can be a command or an address. */
+  readonly text: string;
+  /** Forwarded messages, tables and previews. */
+  readonly attached: string;
+  /** The part that may be another tool's alert: all of an app's message, or what a person forwarded. */
+  readonly relayed: string;
+  /** Names of the parts that are not text, such as files. */
+  readonly unread: readonly string[];
+}
+
 /** A message in which a person mentions the mesh's app. */
-export interface Mention {
+export interface Mention extends MessageContent {
   readonly channel: string;
   readonly id: string;
   /** Id of the first message of its thread, which may be this one. */
@@ -7,17 +19,14 @@ export interface Mention {
   /** Wall-clock milliseconds at which it was first written. */
   readonly at: number;
   readonly user: string;
-  /** Plain text, without the mention. */
-  readonly text: string;
   /** Another organisation can read the channel. */
   readonly isShared: boolean;
 }
 
-export interface ThreadMessage {
+export interface ThreadMessage extends MessageContent {
   readonly id: string;
   readonly at: number;
   readonly author: string;
-  readonly text: string;
 }
 
 export interface MentionHandlers {

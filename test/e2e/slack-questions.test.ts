@@ -58,6 +58,35 @@ describe('questions in Slack', () => {
     assert.equal(model.prompts.at(-1)?.match(/what is this\?/g)?.length, 2);
   });
 
+  it('e2e / slack / a forwarded message is quoted, also for a follow-up, and is never an address (T15)', async () => {
+    const text = `cluster:us general:security DiskFull, says <@${eve}> ${'x'.repeat(4_000)}`;
+    const thread = await mention('is this ours?', { attachments: [{ is_share: true, text }] });
+    assert.match((await awaitReplies(thread))[0]?.title ?? '', /triage-general in eu/);
+    await mention('`cluster:us` and here?', { thread });
+    assert.match((await awaitReplies(thread, 2))[1]?.title ?? '', /triage-general in us/);
+    for (const prompt of model.prompts.slice(-2)) assert.equal(prompt.match(/DiskFull, says @eve x{4000}/g)?.length, 1);
+  });
+
+  it('e2e / slack / a file that is not read is named to the model and to the asker', async () => {
+    const thread = await slack.say('Look.', { by: 'eve', attachments: [{ image_url: 'https://x.example/p.png' }] });
+    await mention('what is it?', { thread, attachments: [{ is_share: true, files: [{ name: 'crash.log' }] }] });
+    assert.match((await awaitReplies(thread))[0]?.text ?? '', /Not read: crash\.log, a picture\./);
+    assert.match(model.prompts.at(-1) ?? '', /not read: a picture.*Look\..*not read: crash\.log/s);
+  });
+
+  it('e2e / slack / the cluster label of another tool’s alert chooses who answers', async () => {
+    const attachments = [{ title: '[FIRING:1] DiskFull (us db critical)', title_link: 'http://am/#/alerts' }];
+    const thread = await slack.say('Alert', { bot: 'Alertmanager', attachments });
+    await mention('why?', { thread });
+    assert.match((await awaitReplies(thread))[0]?.title ?? '', /triage-general in us/);
+    await mention('and this?', { thread, attachments: [{ is_share: true, text: 'Labels:\n - cluster = eu' }] });
+    assert.match((await awaitReplies(thread, 2))[1]?.title ?? '', /triage-general in eu/);
+
+    const chat = await slack.say('cluster = us', { by: 'eve' });
+    await mention('why?', { thread: chat });
+    assert.match((await awaitReplies(chat))[0]?.title ?? '', /triage-general in eu/);
+  });
+
   it('e2e / slack / each named cluster answers, and an edit corrects an unknown one', async () => {
     const ts = await mention('cluster:ue who restarts?');
     assert.match((await awaitHint(/"ue"/)).text, /clusters: eu, us/);
@@ -127,6 +156,7 @@ describe('questions in Slack', () => {
     const text = parts.map((part) => part.text).join('\n');
     for (const part of [...findings.map(({ detail }) => detail), 'Look at the last one.'])
       assert.ok(text.includes(part), part);
+    assert.match(text, /Not read: 11 older messages\./);
     assert.equal(model.prompts.at(-1)?.match(/note-\d+;/g)?.length, 50);
     assert.match(model.prompts.at(-1) ?? '', /note-0;.*omitted here: 11.*note-12;.*note-60;/s);
   });
@@ -140,5 +170,6 @@ describe('questions in Slack', () => {
     await awaitReplies(thread, 2);
     assert.match(model.prompts.at(-1) ?? '', /About \\*"what broke\?/);
     assert.match(model.prompts.at(-1) ?? '', /could not be read/);
+    assert.match(listReplies(thread)[1]?.text ?? '', /Not read: the messages of this thread that Slack did not return/);
   });
 });

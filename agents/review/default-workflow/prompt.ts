@@ -1,6 +1,7 @@
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import { TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
 import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
+import { fitEarlier } from '../../context/prompts/earlier.ts';
 import { fenceUntrusted } from '../../context/prompts/fence.ts';
 import { type ReviewPrompts, renderCustomPrompts, renderReviewPrompts } from '../../context/prompts/prompt.ts';
 import { listCallableTools, type StepContext } from '../../context/task/step-context.ts';
@@ -67,7 +68,12 @@ export async function buildPrompt(
   const names = tools.map(({ name }) => name);
   const small = unreviewed === undefined ? '' : formatSmallDiff(unreviewed, maxTokens, step);
   const isReview = scope !== undefined;
-  const prompts = await renderPrompts(step, { names, maxTokens, isReview, hasDiff: isReview || small !== '' });
+  const { caveats, ...prompts } = await renderPrompts(step, {
+    names,
+    maxTokens,
+    isReview,
+    hasDiff: isReview || small !== '',
+  });
   const directory = names.includes('ask_general') ? transcript.directory : undefined;
   const documents = formatDocuments(step.task.documents ?? [], getDocumentChars(maxTokens));
   const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
@@ -87,6 +93,7 @@ export async function buildPrompt(
     messages: arrangeMessages(prompts, change?.text ?? small, earlier),
     page: change?.page,
     caveats: [
+      ...caveats,
       ...(change?.caveats ?? []),
       ...listDocumentCaveats(step.task.documents ?? [], getDocumentChars(maxTokens)),
     ],
@@ -140,10 +147,10 @@ interface PromptShape {
   readonly hasDiff: boolean;
 }
 
-function renderPrompts(
+async function renderPrompts(
   step: StepContext,
   { names, maxTokens, isReview, hasDiff }: PromptShape,
-): Promise<ReviewPrompts> {
+): Promise<ReviewPrompts & { readonly caveats: readonly string[] }> {
   const { task, manifest, parts } = step;
   const { templates, customisations, redact } = parts;
   const eventChars = maxTokens * EVENT_SHARE * BYTES_PER_TOKEN;
@@ -158,7 +165,11 @@ function renderPrompts(
     eventChars,
     hasDiff,
   };
-  return (isReview ? renderReviewPrompts : renderCustomPrompts)(task.general, task.event, promptOptions);
+  const { event, caveats } = fitEarlier(task.event, eventChars);
+  return {
+    ...(await (isReview ? renderReviewPrompts : renderCustomPrompts)(task.general, event, promptOptions)),
+    caveats,
+  };
 }
 
 /** As of the beginning of the conversation, so that all its turns get the same page. */

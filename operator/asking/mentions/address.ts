@@ -6,12 +6,16 @@ import { resolveRequest } from '../ask.ts';
 
 /** Only at the start, because a pasted log may contain the same words. */
 const ADDRESS_WORD = /^[\s,:]*(cluster|general)[:=] ?([^\s,:]+(?:,[^\s,:]+)*)/i;
+/** Addresses as code, in bold or in italics. */
+const FORMATTED_ADDRESS = /^[\s,:]*([`*_])((?:cluster|general)[:=]\S+?(?: (?:cluster|general)[:=]\S+?)?)\1(?![^\s,:])/i;
 
 /** Splits a text like `cluster:eu,us general:security why …` into the question and who answers it. */
-export function parseAddress(text: string): Omit<AskRequest, 'by' | 'partner'> {
+export function parseAddress(typed: string): Omit<AskRequest, 'by' | 'partner'> {
+  const text = typed.replace(FORMATTED_ADDRESS, '$2');
   const match = ADDRESS_WORD.exec(text);
   if (match === null) return { question: text.replace(/^[\s,:]+/, '') };
-  const [all, word = '', names = ''] = match;
+  const [all, word = '', written = ''] = match;
+  const names = written.replaceAll('`', '');
   const rest = parseAddress(text.slice(all.length));
   if (word.toLowerCase() === 'general') return { ...rest, general: names };
   return { ...rest, clusters: [...names.split(','), ...(rest.clusters ?? [])] };

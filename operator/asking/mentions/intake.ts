@@ -16,7 +16,7 @@ import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { recordOperatorAction } from '../../people/operator-actions.ts';
 import { type AskParts, createQuestionEvent } from '../ask.ts';
-import { digestHalf, fitQuotes } from '../conversation.ts';
+import { digestHalf } from '../conversation.ts';
 import { parseAddress, resolveWaiting } from './address.ts';
 import type { AskingGate, Refusal } from './gate.ts';
 import { loadThread } from './thread.ts';
@@ -88,7 +88,7 @@ export class MentionIntake {
     signal: AbortSignal,
   ): Promise<MeshEvent | Refusal> {
     const { self, clusterLabel } = this.#options;
-    const { chat, runtime, redact } = this.#parts;
+    const { chat, runtime } = this.#parts;
     const allowed = await this.#parts.gate.authorise(mention, signal);
     if ('hint' in allowed) return allowed;
     const named = parseAddress(mention.text);
@@ -107,20 +107,18 @@ export class MentionIntake {
     const deadline = new AbortController();
     const cancel = runtime.after(THREAD_READ_MS, () => deadline.abort());
     const [thread, by, facts] = await Promise.all([
-      loadThread(mention, conversation, { ...this.#parts, clusterLabel }, deadline.signal),
+      loadThread(mention, conversation, { ...this.#parts, clusterLabel, channelName: allowed.name }, deadline.signal),
       chat.describeUser(mention.user, deadline.signal),
       loadDirectoryFacts(self.org, this.#parts),
     ]).finally(cancel);
-    const served = listAddressees(facts).map(({ cluster }) => cluster);
-    const ofAlert = thread.alertClusters.filter((cluster) => served.includes(cluster)).slice(0, 1);
-    const request = { general: thread.general, clusters: [...(thread.clusters ?? ofAlert)], ...named, by };
+    const served = listAddressees(facts).flatMap(({ cluster }) => cluster ?? []);
+    const { earlier, unread, general } = thread;
+    const request = { general, clusters: thread.chooseClusters(served), ...named, by };
     try {
       const { asked, absent } = resolveWaiting(request, self, facts);
       const { channel, root, id: message } = mention;
       const notAsked = absent.length > 0 ? { notAsked: absent.map(describeAbsence) } : {};
-      // Nobody who wrote in the thread has chosen to give their text to the mesh's records.
-      const earlier = fitQuotes(thread.quotes.map((quote) => ({ ...quote, text: redact(quote.text) })));
-      const place = { entry: allowed.entry, channel, root, message, ...notAsked };
+      const place = { entry: allowed.entry, channel, root, message, ...notAsked, ...(unread && { unread }) };
       return createQuestionEvent(request, asked, { org: self.org, at, unique, earlier, thread: place });
     } catch (error) {
       if (!hasCode(error, 'nobody-to-ask')) throw error;

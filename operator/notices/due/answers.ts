@@ -28,7 +28,7 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   });
   const messages = tasks.flatMap(({ slot, state, done, dead, round }, at) => {
     if (done !== undefined && done.at >= since) {
-      const parts = buildAnswerNotices(done.result, at === 0 ? thread.notAsked : []);
+      const parts = buildAnswerNotices(done.result, at === 0 ? thread.notAsked : [], thread.unread);
       const all = parts.map((notice, i) => ({
         ...toMessage(`answer ${slot} ${i}`, notice, i === parts.length - 1),
         says: `${i + 1} of ${parts.length}`,

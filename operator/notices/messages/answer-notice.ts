@@ -12,8 +12,13 @@ import { COLOURS, MAX_PREVIEW_CHARACTERS, shorten } from './style.ts';
 /**
  * Builds the messages of an answer, as many as it takes to post all of it.
  * @param notAsked why other clusters were skipped
+ * @param unread what the general did not get of the thread
  */
-export function buildAnswerNotices(result: Result, notAsked: readonly string[] = []): Notice[] {
+export function buildAnswerNotices(
+  result: Result,
+  notAsked: readonly string[] = [],
+  unread: readonly string[] = [],
+): Notice[] {
   const { general, cluster, answer, incomplete, caveats = [] } = result;
   if (incomplete?.state === 'not-done') return [buildNoAnswerNotice(`${general} in ${cluster}`, answer.summary)];
   const lines = [
@@ -25,6 +30,7 @@ export function buildAnswerNotices(result: Result, notAsked: readonly string[] =
     ...formatFindings(answer),
     ...(answer.omitted ? [formatOmittedFindings(answer.omitted)] : []),
     ...notAsked.map((sentence) => `${sentence}.`),
+    ...(unread.length > 0 ? [`Not read: ${unread.map(toInline).join(', ')}.`] : []),
   ];
   return splitIntoParts(escapeControls(lines.join('\n')), MAX_TEXT_CHARACTERS).map((text, i, { length }) => ({
     title: `Answer from ${general} in ${cluster}${length > 1 ? ` (${i + 1} of ${length})` : ''}`,

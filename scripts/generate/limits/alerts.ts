@@ -20,6 +20,7 @@ import {
   MAX_QUESTIONS_PER_HOUR,
   THREAD_READ_MS,
 } from '../../../operator/asking/mentions/intake.ts';
+import { UNREAD_LIMITS } from '../../../operator/asking/mentions/thread.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
@@ -55,7 +56,12 @@ export const ALERT_LIMITS: Limits = {
       'The first message and the latest ones are kept.',
     ],
     ['One quoted message', characters(CONVERSATION_LIMITS.messageChars), 'The text is truncated.'],
-    ['Time to read a Slack thread', duration(THREAD_READ_MS), 'The model gets a note that messages are missing.'],
+    [
+      'Time to read a Slack thread',
+      duration(THREAD_READ_MS),
+      'The model and the asker learn that messages are missing.',
+    ],
+    ['Unread files that an answer names', count(UNREAD_LIMITS.names), 'The others are counted.'],
     [
       'Questions in a Slack channel, per hour',
       count(MAX_QUESTIONS_PER_HOUR),

@@ -1,21 +1,29 @@
 import * as z from 'zod';
 import { BoundedMap } from '#lib/bounded-map.ts';
+import type { JsonObject } from '#lib/json.ts';
 import { SingleFlight } from '#lib/single-flight.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
-import type { ChatMentions, Mention, MentionHandlers, ThreadMessage } from '#roles/ports/chat-mentions.ts';
+import type {
+  ChatMentions,
+  Mention,
+  MentionHandlers,
+  MessageContent,
+  ThreadMessage,
+} from '#roles/ports/chat-mentions.ts';
 import type { Secret } from '../../../node/config/secret.ts';
+import { readContent } from './content.ts';
 import { MAX_PAGE_SIZE, PageSchema, readPages } from './pages.ts';
 import { requestSocketUrl } from './setup.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 import { holdSocket } from './socket.ts';
-import { collectText, escapeText, toPlainText } from './text.ts';
+import { escapeText } from './text.ts';
 
 const ts = z.string().regex(/^\d+\.\d+$/);
 /** Matches neither the message of a bot nor a direct message. */
 const MentionSchema = z.object({
   is_ext_shared_channel: z.boolean().default(false),
-  event: z.object({
+  event: z.looseObject({
     type: z.literal('app_mention'),
     channel: z.string().regex(/^[CG]/),
     ts,
@@ -34,6 +42,9 @@ const MembersSchema = z.object({ users: z.array(z.string()) });
 /** Somebody who was removed from a user group can ask for this long. Slack allows 20 lookups a minute. */
 const GROUP_CACHE_MS = MINUTE_MS;
 const MAX_CACHED_NAMES = 1_000;
+const MENTIONED_USER = /(?<=@)[UW][A-Z0-9]{8,}\b/g;
+/** Further people in a message, and those whose lookup would delay the acknowledgement, keep their ids. */
+const NAMING = { people: 10, ms: 500 } as const;
 
 /** The mentions of a Slack app, over Socket Mode. */
 export class SlackMentions implements ChatMentions {
@@ -41,6 +52,7 @@ export class SlackMentions implements ChatMentions {
   readonly #app: Slack;
   readonly #clock: Clock;
   readonly #names = new BoundedMap<string, string>(MAX_CACHED_NAMES);
+  readonly #nameLookups = new SingleFlight<string>();
   readonly #groups = new Map<string, { readonly users: readonly string[]; readonly until: number }>();
   readonly #lookups = new SingleFlight<z.infer<typeof MembersSchema>>();
 
@@ -57,8 +69,9 @@ export class SlackMentions implements ChatMentions {
       const { event, is_ext_shared_channel: isShared = false } = MentionSchema.safeParse(payload).data ?? {};
       if (event === undefined || event.user === self) return;
       const { channel, ts: id, thread_ts: root = id, user } = event;
-      const text = toPlainText(event.text.replaceAll(`<@${self}>`, '')).trim();
-      await onMention({ channel, id, root, at: toTime(id), user, text, isShared });
+      const text = event.text.replaceAll(`<@${self}>`, '');
+      const content = await this.#read({ ...event, text }, signal);
+      await onMention({ channel, id, root, at: toTime(id), user, isShared, ...content });
     };
     return holdSocket(url, { onConnected, onPayload }, signal);
   }
@@ -83,28 +96,45 @@ export class SlackMentions implements ChatMentions {
   }
 
   async describeUser(user: string, signal: AbortSignal): Promise<string> {
-    const lookUp = async () => (await this.#bot.call('users.info', { user }, UserSchema, signal)).user.name;
-    const name = this.#names.get(user) ?? (await lookUp().catch(() => undefined));
-    if (name === undefined) return `Slack ${user}`;
-    this.#names.set(user, name);
-    return `${name} (Slack ${user})`;
+    const name = await this.#findName(user, signal);
+    return name === undefined ? `Slack ${user}` : `${name} (Slack ${user})`;
+  }
+
+  async #findName(user: string, signal: AbortSignal): Promise<string | undefined> {
+    const lookUp = async (each: AbortSignal) =>
+      (await this.#bot.call('users.info', { user }, UserSchema, each)).user.name;
+    const name = this.#names.get(user) ?? (await this.#nameLookups.run(user, lookUp, signal).catch(() => undefined));
+    if (name !== undefined) this.#names.set(user, name);
+    return name;
+  }
+
+  /** Reads a message, with the names of the people whom it mentions. */
+  async #read(message: JsonObject, signal: AbortSignal): Promise<MessageContent> {
+    const content = readContent(message);
+    const users = [...new Set(`${content.text} ${content.attached}`.match(MENTIONED_USER))].slice(0, NAMING.people);
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(NAMING.ms)]);
+    const names = await Promise.all(users.map((user) => this.#findName(user, deadline)));
+    const withNames = (text: string) => text.replaceAll(MENTIONED_USER, (user) => names[users.indexOf(user)] ?? user);
+    return { ...content, text: withNames(content.text), attached: withNames(content.attached) };
   }
 
   async *readThread({ channel, id, root }: Mention, signal: AbortSignal): AsyncIterable<ThreadMessage> {
     const args = { channel, ts: root, latest: id, limit: MAX_PAGE_SIZE };
     let last = '';
     for await (const page of readPages(this.#bot, 'conversations.replies', args, RepliesSchema, signal)) {
-      const users = [...new Set(page.messages.flatMap(({ user }) => user ?? []))];
-      const names = await Promise.all(users.map((user) => this.describeUser(user, signal)));
-      for (const { ts, user = '', username, text, bot_id, blocks, attachments } of page.messages) {
-        // Each page starts with the thread's first message. Timestamps have a fixed width.
-        if (ts <= last || ts >= id) continue;
-        last = ts;
-        // The blocks of a person's message repeat its text.
-        const parts = [text, bot_id ? blocks : undefined, attachments];
-        const author = username ?? names[users.indexOf(user)] ?? 'a bot';
-        yield { id: ts, at: toTime(ts), author, text: collectText(parts) };
-      }
+      // Each page starts with the thread's first message. Timestamps have a fixed width.
+      const messages = page.messages.filter(({ ts }) => ts > last && ts < id);
+      last = messages.at(-1)?.ts ?? last;
+      yield* await Promise.all(
+        messages.map(async (message) => {
+          const { ts, user, username } = message;
+          const [author, content] = await Promise.all([
+            username ?? (user === undefined ? 'a bot' : this.describeUser(user, signal)),
+            this.#read(message, signal),
+          ]);
+          return { id: ts, at: toTime(ts), author, ...content };
+        }),
+      );
       if (!page.response_metadata?.next_cursor) return;
     }
     throw new MeshError('slack-refused', { request: 'conversations.replies', problem: 'the thread is too long' });

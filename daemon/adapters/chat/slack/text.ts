@@ -1,8 +1,3 @@
-import { listLeaves } from '#protocols/settings/tree.ts';
-
-/** Fields of blocks and attachments that a person would read. Alerts of other tools often have no other text. */
-const TEXT_FIELDS: ReadonlySet<unknown> = new Set(['pretext', 'title', 'text', 'value', 'url']);
-
 export function escapeText(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
@@ -12,18 +7,15 @@ export function toPlainText(markup: string): string {
   return markup
     .replaceAll(/<([@#!]?)([^<>|]*)(?:\|([^<>]*))?>/g, (_, sign: string, target: string, label = '') => {
       if (sign !== '') return (sign === '#' ? '#' : '@') + (label.replace(/^@/, '') || target);
-      // Slack links whatever looks like a host, such as the name of a Service.
-      return target.endsWith(label) ? label || target : `${label} (${target})`;
+      return formatLink(target, label);
     })
     .replaceAll('&lt;', '<')
     .replaceAll('&gt;', '>')
     .replaceAll('&amp;', '&');
 }
 
-/** Returns all texts of a message's parts, each once. */
-export function collectText(parts: readonly unknown[]): string {
-  const texts = listLeaves(parts).flatMap(({ path, value }) =>
-    typeof value === 'string' && (path.length === 1 || TEXT_FIELDS.has(path.at(-1))) ? toPlainText(value).trim() : [],
-  );
-  return [...new Set(texts)].filter(Boolean).join('\n');
+export function formatLink(url: string, label: string): string {
+  // Slack links whatever looks like a host, such as the name of a Service.
+  const isAddress = label === '' || label === url || label === url.replace(/^\w+:(\/\/)?/, '');
+  return isAddress ? label || url : `${label} (${url})`;
 }
