@@ -193,8 +193,11 @@ test('storm / a channel with labels gets only its alerts, and the investigation 
     'Also firing: DatabaseDown',
   ]);
   assert.deepEqual(JSON.stringify(chat.messages()).match(/namespace=[\w-]+/g), [
+    // The message of an alert has its labels in the text and in the preview.
     'namespace=team-2',
     'namespace=team-2',
+    'namespace=team-2',
+    'namespace=team-3',
     'namespace=team-3',
   ]);
 });
