@@ -116,6 +116,8 @@ export interface ClusterReader extends LogReader {
   discover(maxAgeMs: number, signal: AbortSignal): Promise<Discovery>;
   list(query: ListQuery, signal: AbortSignal): Promise<Listing<JsonObject>>;
   get(query: ObjectQuery, signal: AbortSignal): Promise<JsonObject>;
+  /** Returns a signal that also aborts after `ms`, for requests that may take less time than usual. */
+  withDeadline(signal: AbortSignal, ms: number): AbortSignal;
 }
 
 /** https://prometheus.io/docs/prometheus/latest/querying/api/ */

@@ -122,6 +122,10 @@ export class KubeClusterReader implements ClusterReader {
 
   readonly searchLines = searchLines;
 
+  withDeadline(signal: AbortSignal, ms: number): AbortSignal {
+    return AbortSignal.any([signal, AbortSignal.timeout(ms)]);
+  }
+
   async #read(client: Pick<KubeClient, 'read'>, request: KubeRequest & { resource: ClusterKind }): Promise<JsonObject> {
     const response = ObjectSchema.parse(
       await client.read(request).catch((error: unknown) => {
@@ -168,7 +172,7 @@ export class KubeClusterReader implements ClusterReader {
   ): Promise<T> {
     try {
       this.#client ??= await this.#connect();
-      return await work(this.#client, AbortSignal.any([outer, AbortSignal.timeout(TIMEOUT_MS)]));
+      return await work(this.#client, this.withDeadline(outer, TIMEOUT_MS));
     } catch (cause) {
       const isRefused = hasCode(cause, 'cluster-refused');
       const problem = isRefused ? String(cause.facts.problem) : errorMessage(cause);

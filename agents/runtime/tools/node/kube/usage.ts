@@ -36,7 +36,7 @@ export async function loadUsage(
   resource: 'podmetrics' | 'nodemetrics' = 'podmetrics',
 ): Promise<Usage> {
   try {
-    return await cluster.list({ resource, namespace }, AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]));
+    return await cluster.list({ resource, namespace }, cluster.withDeadline(signal, TIMEOUT_MS));
   } catch (error) {
     if (!hasCode(error, 'tool-failed')) throw error;
     const reason = REASONS[readText(error.cause, 'facts.status')] ?? 'the request to metrics.k8s.io failed';

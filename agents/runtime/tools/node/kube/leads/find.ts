@@ -57,11 +57,10 @@ const [MAX_UNREAD, MAX_UNREAD_CHARS] = [4, 220];
 export async function findLeads(focus: Focus, reading: LeadReading): Promise<FoundLeads> {
   const { cluster, redact, signal, now } = reading;
   const { names = [], namespaces: wanted = [] } = focus;
-  const endAfter = (ms: number) => AbortSignal.any([signal, AbortSignal.timeout(ms)]);
-  const [gaps, inventory, deadline] = [new Gaps(signal), new Inventory(now), endAfter(TOTAL_MS)];
+  const [gaps, inventory, deadline] = [new Gaps(signal), new Inventory(now), cluster.withDeadline(signal, TOTAL_MS)];
   const namespaces = wanted.slice(0, MAX_LEAD_NAMESPACES);
   for (const each of wanted.slice(MAX_LEAD_NAMESPACES)) gaps.add(each, 'too many namespaces were named');
-  await inventory.load(namespaces, cluster, endAfter(LISTS_MS), gaps);
+  await inventory.load(namespaces, cluster, cluster.withDeadline(signal, LISTS_MS), gaps);
 
   const found = listWorkloads(inventory);
   const named = new Set(findNamed(found, names));
@@ -93,7 +92,8 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
 
 /** In the whole cluster, only what concerns the names can be a strong lead. */
 function describeScope(namespaces: readonly string[], names: readonly string[]): string {
-  if (namespaces.length > 0) return `the namespace${namespaces.length > 1 ? 's' : ''} ${namespaces.join(', ')}`;
+  if (namespaces.length > 1) return `the namespaces ${namespaces.join(', ')}`;
+  if (namespaces.length === 1) return `the namespace ${namespaces[0]}`;
   return names.length > 0 ? `the cluster for ${formatSome(names, 3)}` : 'the cluster';
 }
 

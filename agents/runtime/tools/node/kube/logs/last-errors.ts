@@ -39,7 +39,7 @@ const LOW_LEVEL =
 /** Returns the lines that best explain why a Pod fails, from the end of the log of the run that failed last. */
 export async function readLastErrors(
   pod: JsonObject,
-  { now = Date.now(), ...parts }: SearchParts & { readonly now?: number },
+  { now, ...parts }: SearchParts & { readonly now: number },
 ): Promise<LastErrors> {
   const chosen = chooseContainer(pod, false, now);
   const container = chosen?.name ?? '';
