@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
+import { notification } from '../support/alerts.ts';
 import { startSlackMesh } from '../support/slack-mesh.ts';
 import { waitFor } from '../support/wait-for.ts';
 
@@ -171,5 +172,28 @@ describe('questions in Slack', () => {
     assert.match(model.prompts.at(-1) ?? '', /About \\*"what broke\?/);
     assert.match(model.prompts.at(-1) ?? '', /could not be read/);
     assert.match(listReplies(thread)[1]?.text ?? '', /Not read: the messages of this thread that Slack did not return/);
+  });
+
+  it('e2e / slack / a follow-up gets the diagnosis of its alert once', async (t) => {
+    t.after(() => Object.assign(model, { answer: echo }));
+    const findings = [{ severity: 'high', title: 'Pool', detail: 'All 97 connections are busy.' }];
+    model.answer = (question) =>
+      question ? echo(question) : { summary: 'The pool is exhausted.', findings, labels: [] };
+    const labels = { alertname: 'SlowQueries', severity: 'critical', cluster: 'eu' };
+    await fetch(`${mesh.url('one')}/webhook/alertmanager`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
+      body: JSON.stringify(notification([{ labels }], { commonLabels: labels })),
+    });
+    const { threadTs: thread = '', ts } = await waitFor('the diagnosis', () =>
+      slack.messages().find(({ threadTs, text }) => threadTs && text.includes('All 97')),
+    );
+    const [id = ''] = /(?<=mindmesh explain )[^\s`]+/.exec(listReplies(thread)[0]?.text ?? '') ?? [];
+    await waitFor('the record of the post', async () =>
+      JSON.stringify((await mesh.client('one').explain(id)).effects).includes(ts),
+    );
+    await mention('since when exactly?', { thread });
+    const prompt = await waitFor('the prompt', () => model.prompts.find((each) => each.includes('when exactly')));
+    assert.equal(prompt.match(/All 97/g)?.length, 1);
   });
 });
