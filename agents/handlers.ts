@@ -19,6 +19,7 @@ import { selectDeveloper } from './develop/developer/handler.ts';
 import type { DevelopmentParts } from './develop/developer/parts.ts';
 import { selectProductOwner } from './develop/product-owner/handler.ts';
 import type { ProductOwnerParts } from './develop/product-owner/parts.ts';
+import { selectForgeCommand } from './investigate/commands.ts';
 import { selectAlerts } from './investigate/handler.ts';
 import type { InvestigatorParts } from './investigate/parts.ts';
 import { selectProofs } from './proof/mesh/handler.ts';
@@ -67,6 +68,7 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
   const handler = firstMatch(
     [
       selectLentWork(parts),
+      selectForgeCommand(parts),
       selectQuestion(parts),
       selectSample(nodeParts),
       selectProposal(parts),

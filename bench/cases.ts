@@ -17,6 +17,7 @@ import type { BenchOptions } from './options.ts';
 import { runRetrieval } from './retrieval/retrieval.ts';
 import { runReviews } from './reviews/reviews.ts';
 import { runRuns } from './runs/runs.ts';
+import { runSlack } from './slack.ts';
 import { runSoak } from './soak/soak.ts';
 
 /** A benchmark. */
@@ -96,6 +97,10 @@ export const CASES = {
   diagnose: {
     about: '`mindmesh diagnose` without a model for 50 and 1 000 Pods, beside a bare start of Node',
     run: (options) => runDiagnose(options),
+  },
+  slack: {
+    about: 'from a mention in Slack to its answer, and from `revert` to the link of its pull request on Gitea',
+    run: (options) => runSlack(options),
   },
   footprint: {
     about: 'start, rejoin after a kill, `mindmesh status` and memory of the released bundle',

@@ -170,6 +170,8 @@ export const NodeCardSchema = z.object({
    * none.
    */
   servesCode: z.array(z.string()).optional(),
+  /** Its `alerts.issues`, if it may open issues. A list that would not fit is given as `**`. */
+  alertIssues: z.object({ repositories: z.array(z.string()), fallback: z.string().optional() }).optional(),
   /** Its `approvals.waive`, if it can build and push (T13). */
   waives: z.array(WaiverSchema).optional(),
   /** Orders the versions: see `NODE_LEVEL`. Default 0. */

@@ -20,12 +20,12 @@ const PLACE_LABELS = ['service', 'namespace'];
 
 /** Writes an investigation as an issue. The alert's texts and the answer are data (T7). */
 export function formatIssue(
-  analysis: Analysis,
+  analysis: Analysis & { readonly cluster?: string },
   repository: string,
   step: StepContext,
 ): { title: string; text: string } {
-  const { incomplete, endpoint, caveats = [] } = analysis;
-  const { task, toolContext, parts } = step;
+  const { incomplete, endpoint, isFromLeads, caveats = [], cluster = step.parts.self.cluster } = analysis;
+  const { task, toolContext } = step;
   const { redact } = toolContext;
   const { id, time, data } = task.event;
   const labels = readAlertLabels(task.event);
@@ -35,8 +35,9 @@ export function formatIssue(
   const alert = redact([`since ${time}`, ...lines, '', data.alert?.summary ?? ''].join('\n').trim());
   const body = formatDiagnosis(analysis, repository, redact);
   const runbook = toSafeUrl(redact(data.alert?.labels.runbook ?? ''));
-  const writer = endpoint === undefined ? 'a model' : `the service ${renderCode(endpoint, redact)}`;
-  const source = `Written by ${writer} in cluster ${renderCode(parts.self.cluster, redact)}. ${redact(formatDetailsHint(id))}`;
+  const author = isFromLeads ? 'fixed rules' : 'a model';
+  const writer = endpoint === undefined ? author : `the service ${renderCode(endpoint, redact)}`;
+  const source = `Written by ${writer} in cluster ${renderCode(cluster, redact)}. ${redact(formatDetailsHint(id))}`;
   return {
     title: shorten(title.replaceAll(/\s+/g, ' ').trim(), MAX_TITLE_CHARS),
     text: joinBlocks([

@@ -4,14 +4,16 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
+import type { Result } from '#protocols/work/result.ts';
+import { isRequestedInvestigation } from '#protocols/work/thread-command.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
 import { shutdownError } from '#roles/policy/failure.ts';
 import { issueTextHash } from '#roles/policy/text-hash.ts';
+import { chooseIssueRepository } from '#roles/policy/thread-commands.ts';
 import type { EffectService } from '#roles/ports/effects.ts';
 import type { Forge, ForgeIssue } from '#roles/ports/forge/forge.ts';
-import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import type { StepContext } from '../context/task/step-context.ts';
 import { READY_LABEL } from '../develop/tables/development-rule.ts';
 import { nameNextIssue } from '../repository/issues/chain.ts';
@@ -28,6 +30,12 @@ const ISSUE_TIMEOUT_MS = 30_000;
 const SEARCH_WINDOW_MS = 30 * DAY_MS;
 /** How many closed issues of a group are skipped in the search for its open one. */
 const MAX_CLOSED_ISSUES = 10;
+
+/** A message for people, and the open issue or pull request that it names. */
+export interface IssueOutcome {
+  readonly text: string;
+  readonly opened?: { readonly url: string; readonly number: number };
+}
 
 interface IssueScope {
   readonly repository: string;
@@ -52,41 +60,59 @@ export async function openAlertIssue(
   const repository = chooseRepository(task.event, parts);
   const isWorthIt = getAnswerer(analysis).judges && hasFindingAtLeast(analysis, 'medium');
   if (repository === undefined || assignment === undefined || !isWorthIt) return undefined;
+  // A channel may allow `investigate` without allowing `issue`.
+  if (isRequestedInvestigation(task.event.id)) return undefined;
   if (forge === undefined || effects?.serves('issue') !== true)
     return `No issue was opened in ${repository}. Set effects.issues to "on" in the configuration of ${parts.self.name}.`;
   const limits = { ms: ISSUE_TIMEOUT_MS, signal: task.signal };
   try {
     const open = (signal: AbortSignal) =>
       ensureIssue(analysis, { repository, step, assignment, effects, forge, signal });
-    return await runWithTimeout(open, limits, runtime);
+    return (await runWithTimeout(open, limits, runtime)).text;
   } catch (error) {
     if (task.signal.aborted) throw shutdownError();
     runtime.log.warn(
       { eventId: task.event.id, repository, problem: errorMessage(error) },
-      'cannot open an issue; run `mindmesh replay EVENT` to retry',
+      'cannot open an issue; run `mindmesh incident issue EVENT` to retry',
     );
-    return `Cannot confirm that an issue was opened in ${repository}. Run \`mindmesh replay ${task.event.id}\` to retry. Cause: ${errorMessage(error)}`;
+    return `Cannot confirm that an issue was opened in ${repository}. Run \`mindmesh incident issue ${task.event.id}\` to retry. Cause: ${errorMessage(error)}`;
   }
 }
 
-function chooseRepository(event: MeshEvent, parts: InvestigatorParts): string | undefined {
-  const { repositories = [], fallback } = parts.alerts.issues ?? {};
-  const named = findAlertRepository(event, parts);
-  return named !== undefined && repositories.some((pattern) => matchesRepository(pattern, named)) ? named : fallback;
+/** Opens the same issue for the command `issue`, whatever the severity of the findings. */
+export async function openRequestedIssue(result: Result, step: StepContext<InvestigatorParts>): Promise<IssueOutcome> {
+  const { effects, forge, self } = step.parts;
+  const { event, assignment, signal } = step.task;
+  const repository = chooseRepository(event, step.parts);
+  if (repository === undefined || assignment === undefined || forge === undefined || effects === undefined)
+    return { text: `No issue was opened. Add the alert’s repository to alerts.issues on ${self.name}.` };
+  return ensureIssue(result, { repository, step, assignment, effects, forge, signal });
 }
 
-async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<string> {
+function chooseRepository(event: MeshEvent, parts: InvestigatorParts): string | undefined {
+  return chooseIssueRepository(parts.alerts.issues, findAlertRepository(event, parts));
+}
+
+async function ensureIssue(analysis: Analysis, scope: IssueScope): Promise<IssueOutcome> {
   const { repository, step, forge, signal } = scope;
   // Applies even without tools, because the labels and texts of an alert come from metrics.
   if (!(await isPrivateRepository(forge, repository, signal)))
-    return `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private repository in alerts.issues.`;
+    return {
+      text: `No issue was opened in ${repository}: the repository is public or inaccessible. Set a private repository in alerts.issues.`,
+    };
   let number = await findEarlierIssue(step.task.event, repository, step.parts);
   let issue = number === undefined ? undefined : await findIssue(forge, { repository, number }, signal);
   for (let passed = 0; ; passed++) {
-    if (issue?.state === 'open') return `Issue: ${issue.url}${await explainApproval(issue, scope)}`;
-    if (issue?.isDiscarded === true) return `No new issue: ${issue.url} was closed as not planned.`;
+    if (issue?.state === 'open')
+      return {
+        text: `Issue: ${issue.url}${await explainApproval(issue, scope)}`,
+        opened: { url: issue.url, number: issue.number },
+      };
+    if (issue?.isDiscarded === true) return { text: `No new issue: ${issue.url} was closed as not planned.` };
     if (passed > MAX_CLOSED_ISSUES)
-      return `No issue was opened in ${repository}: this alert has too many closed issues. Open one manually.`;
+      return {
+        text: `No issue was opened in ${repository}: this alert has too many closed issues. Open one manually.`,
+      };
     number = await createIssue(analysis, number, scope);
     issue = await forge.issue({ repository, number }, signal);
   }

@@ -8,6 +8,7 @@ import type { Level } from '../ingest/ingest.ts';
 import type { IngestSummary } from '../ingest/report.ts';
 import type { LogsReport } from '../logs/logs.ts';
 import type { RetrievalReport } from '../retrieval/retrieval.ts';
+import type { SlackReport } from '../slack.ts';
 import type { SoakSample, Verdict } from '../soak/levelled.ts';
 import type { SoakGrowth, SoakReport } from '../soak/soak.ts';
 import { totalOf } from '../thread-cpu.ts';
@@ -159,6 +160,17 @@ export function logsSection({ lines, logs, heapMib }: LogsReport): string {
   return `processor time of one call of \`kube_logs\` that reads ${number(lines)} lines over HTTP, without TLS, from another process. \`grep -iE\` searches the same file, and masks nothing. After garbage collection, a call holds at most ${number(heapMib.tenth)} MiB of heap in the first tenth of the JSON log, and ${number(heapMib.all)} MiB in all of it.
 
 ${table(['log', 'MiB', 'with a pattern, s', '÷ grep', 'grouped by shape, s'], rows)}`;
+}
+
+export function slackSection({ incidents, question, followUp, revert }: SlackReport): string {
+  const rows = Object.entries({
+    'a question to its answer': question,
+    'a follow-up below a diagnosis to its answer': followUp,
+    '`revert` to the link of its pull request': revert,
+  }).map(([name, { medianMs, maxMs }]) => [name, number(medianMs), number(maxMs)]);
+  return `four nodes handle ${incidents} incidents. Gitea and a stand-in for Slack run on the same machine, and the model answers at once, so the real services add their own time.
+
+${table(['from', 'median, ms', 'maximum, ms'], rows)}`;
 }
 
 export function diagnoseSection({ runs, nodeMs, levels }: DiagnoseReport): string {

@@ -20,6 +20,7 @@ import {
   logsSection,
   retrievalSection,
   searchSection,
+  slackSection,
   soakSection,
 } from './render-nodes.ts';
 import { reviewsSection } from './render-reviews.ts';
@@ -68,6 +69,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('search', 'Search and overview', kept.search, inManual(searchSection)),
     section('logs', 'Log search', kept.logs, inDetails(logsSection)),
     section('diagnose', 'Diagnose without a model', kept.diagnose, inManual(diagnoseSection)),
+    section('slack', 'Questions and commands in Slack', kept.slack, inManual(slackSection)),
     section('footprint', 'Footprint', kept.footprint, footprintSection),
   ]
     .filter((text) => text !== undefined)

@@ -29,6 +29,7 @@ export type EquipmentFields = Pick<
   | 'sandbox'
   | 'proofSandbox'
   | 'servesCode'
+  | 'alertIssues'
   | 'waives'
   | 'checkAuthor'
 >;
@@ -68,9 +69,20 @@ export async function inspectEquipment(
     sandbox: hasSandbox && pushes,
     ...(hasSandbox && !pushes && { proofSandbox: true as const }),
     ...(servesCode.length > 0 && { servesCode }),
+    ...(readsCode && describeAlertIssues(config)),
     ...(offersDeveloper && hasSandbox && pushes && waives.length > 0 && { waives }),
   };
   return { equipment, sandbox };
+}
+
+/** The card must fit into a gossip message. */
+const MAX_ANNOUNCED_ISSUE_REPOSITORIES = 10;
+
+function describeAlertIssues({ alerts: { issues }, effects }: Config): Pick<NodeCard, 'alertIssues'> {
+  const { repositories, fallback } = issues;
+  if (effects.issues !== 'on' || (repositories.length === 0 && fallback === undefined)) return {};
+  const isLong = repositories.length > MAX_ANNOUNCED_ISSUE_REPOSITORIES;
+  return { alertIssues: { repositories: isLong ? ['**'] : repositories, fallback } };
 }
 
 /** A URL keeps its host only if that is one of `forges`: repositories on GitHub Enterprise Server have none. */

@@ -5,6 +5,7 @@ import { DEFINITION_ENDPOINTS } from './definitions.ts';
 import { DOCTOR_ENDPOINTS } from './doctor.ts';
 import type { Calls, Endpoints, PagedName, PageOf } from './endpoint.ts';
 import { EXPERIMENT_ENDPOINTS } from './experiments.ts';
+import { INCIDENT_ENDPOINTS } from './incidents.ts';
 import { LENT_ENDPOINTS } from './lent.ts';
 import { NODE_ENDPOINTS } from './operator.ts';
 import { OUTCOME_ENDPOINTS } from './outcomes.ts';
@@ -37,6 +38,7 @@ export const OPERATOR_API = {
   ...PARTNER_ENDPOINTS,
   ...SCHEDULE_ENDPOINTS,
   ...ASK_ENDPOINTS,
+  ...INCIDENT_ENDPOINTS,
   ...DEFINITION_ENDPOINTS,
   automations: AUTOMATIONS_ENDPOINT,
   runGeneral: RUN_GENERAL_ENDPOINT,

@@ -39,6 +39,7 @@ function explainPlan(
 ): string | undefined {
   if (['first', 'resolved', 'unrouted'].includes(reason)) return undefined;
   if (reason === 'more-severe') return 'yes: the alert is more severe than all that were investigated in its incident';
+  if (reason === 'requested') return 'yes: a person requested it';
   if (isInvestigated) return `yes: ${startsAt ? describePostponement(startsAt) : 'the alert is new or fires again'}`;
   const replay = `To investigate it anyway, run \`mindmesh replay ${eventId}\`.`;
   if (limit !== undefined) return `no: ${describeLimit(limit)}. ${replay}`;

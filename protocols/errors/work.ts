@@ -13,6 +13,12 @@ export const WORK_ERRORS = {
     text: 'no general can answer the question: {problem}',
     fix: 'Run `mindmesh generals` to list the generals of each cluster.',
   },
+  'command-refused': {
+    retryable: false,
+    http: 409,
+    text: 'cannot run the command: {problem}',
+    fix: '{fix}',
+  },
   'trial-refused': {
     retryable: false,
     http: 409,

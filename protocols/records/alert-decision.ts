@@ -12,6 +12,8 @@ export type AlertReason =
   | 'new-critical'
   /** Investigated: further alerts of an incident. */
   | 'new'
+  /** Investigated: a person sent the command `investigate`. */
+  | 'requested'
   /** Not investigated: the pending investigation `coveredBy` will see them. */
   | 'covered'
   /** Not investigated: the same alerts, or those of other Pods of their workloads, were investigated just before. */

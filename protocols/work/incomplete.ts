@@ -47,6 +47,7 @@ const DEVELOPER_CAUSES = {
 const QUESTION_CAUSES = {
   limits: 'the agent reached one of its limits (budget.tokens or budget.turns)',
   declined: 'the agent is configured to take no questions at this trust level',
+  refused: 'the command was refused',
 } as const;
 /** What the investigation of an alert could not see. */
 const ALERT_CAUSES = {

@@ -21,6 +21,8 @@ export interface Mention extends MessageContent {
   readonly user: string;
   /** Another organisation can read the channel. */
   readonly isShared: boolean;
+  /** The author has changed the message since it was first written. */
+  readonly isEdited?: boolean;
 }
 
 export interface ThreadMessage extends MessageContent {

@@ -112,10 +112,16 @@ const TABLE = {
     ],
   },
   gitea: {
-    about: 'the forge contract, webhooks, polling, init and automations on Gitea',
+    about: 'the forge contract, webhooks, polling, init, automations and the commands of Slack on Gitea',
     minutes: 9,
     isForRelease: true,
-    paths: ['agents/automate/', 'daemon/adapters/forges/gitea/', 'daemon/adapters/forges/shared/', 'roles/aggregator/'],
+    paths: [
+      'agents/automate/',
+      'daemon/adapters/forges/gitea/',
+      'daemon/adapters/forges/shared/',
+      'operator/incidents/',
+      'roles/aggregator/',
+    ],
     tests: ['host/gitea/'],
     tools: ['bwrap', 'chromium'],
   },

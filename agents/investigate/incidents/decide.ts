@@ -75,6 +75,16 @@ export function decideAlert(
   return { ...membership, ...builtIn, ...(own.length > 0 && { generals }), receivedAt, severity, keys };
 }
 
+/** Decides about the command `investigate`. The decision joins no incident, because it brings no alert. */
+export function decideRequest(
+  alert: AlertNotification,
+  earlier: readonly DecidedAlert[],
+  { investigationsPerHour: limit }: AlertRules,
+): AlertDecision {
+  const plan = countInvestigations(alert, earlier) >= limit ? { ...skip('limit'), limit } : investigate('requested');
+  return { ...plan, receivedAt: alert.receivedAt, severity: alert.severity, keys: [], distance: 0 };
+}
+
 /** Returns the notifications that one of an org's own generals got, with its plans. */
 function viewAs(general: string, earlier: readonly DecidedAlert[]): DecidedAlert[] {
   return earlier.flatMap((each) => {

@@ -1,10 +1,12 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import type { AlertPlan } from '#protocols/records/alert-decision.ts';
 import type { MeshRecord } from '#protocols/records/record.ts';
 import { DAY_MS, HOUR_MS, timestamp } from '#protocols/time.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
+import { isRequestedInvestigation } from '#protocols/work/thread-command.ts';
 import type { Advice, Adviser, DecisionDraft } from '#roles/orchestrator/adviser.ts';
 import type { RouteSource } from '#roles/orchestrator/routing/definitions/route-source.ts';
 import type { Demand } from '#roles/orchestrator/routing/demand.ts';
@@ -24,7 +26,7 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
 import { narrowAlertBroadcast, planAlertPlacement, rankBySeverity } from './alert-placement.ts';
-import { decideAlert, decideResolution } from './decide.ts';
+import { decideAlert, decideRequest, decideResolution } from './decide.ts';
 import { listAlertKeys } from './keys.ts';
 import type { DecidedAlert } from './membership.ts';
 import { getAlertDecision } from './queries.ts';
@@ -87,7 +89,8 @@ export class Incidents implements Adviser {
    * at once, because the next alert may be decided before this one is on disk.
    */
   decide({ event, receivedAt, routing, table }: DecisionDraft): Advice | undefined {
-    // A replay is always investigated.
+    if (isRequestedInvestigation(event.id)) return this.#decideRequest(event, receivedAt, routing);
+    // Any other replay is always investigated.
     if (!isMonitoringAlert(event) || event.causationid !== undefined) return undefined;
     const isNew = isFiringAlert(event) && event.kind === 'needs_attention';
     const own = routing.demands
@@ -106,6 +109,16 @@ export class Incidents implements Adviser {
     this.#remember({ ...notification, ...alert });
     const demands = routing.demands.filter((each) => !isNew || getPlan(alert, each)?.isInvestigated !== false);
     return { routing: { ...routing, demands }, alert };
+  }
+
+  /** A person's request counts against the hourly limit. It starts no other general, which might write to a forge. */
+  #decideRequest(event: MeshEvent, receivedAt: number, routing: RoutingResult): Advice {
+    const { id: eventId, severity = UNKNOWN_SEVERITY } = event;
+    const notification = { eventId, severity, keys: [], receivedAt, at: timestamp(this.#parts.runtime) };
+    const alert = decideRequest(notification, this.#listOthers(eventId), this.#options);
+    this.#remember({ ...notification, ...alert });
+    const demands = routing.demands.filter(({ general }) => hasTrait(general, 'investigates-alerts'));
+    return { routing: { ...routing, demands: alert.isInvestigated ? demands : [] }, alert };
   }
 
   /** Omits the event itself, which is decided again if its record could not be written. */

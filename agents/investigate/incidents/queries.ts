@@ -5,7 +5,7 @@ import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { listHashes } from './keys.ts';
 
-/** Undefined until the event is decided, and always for a replay. */
+/** Undefined until the event is decided, and for a replay other than the command `investigate`. */
 export function getAlertDecision(eventId: EventId, tables: Tables): Row<'alert_decisions'> | undefined {
   return getRow(tables, 'alert_decisions', eventId);
 }

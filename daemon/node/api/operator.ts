@@ -5,6 +5,7 @@ import { createAuditApi } from '#operator/audit/audit.ts';
 import { loadEventBody } from '#operator/events/body.ts';
 import { LiveFeed } from '#operator/events/live-feed.ts';
 import { loadExperimentsView } from '#operator/experiments/experiments-view.ts';
+import { runCommand } from '#operator/incidents/commands.ts';
 import { createPartnerTextApi } from '#operator/lent-text.ts';
 import { recordOperatorAction } from '#operator/people/operator-actions.ts';
 import { createPeopleApi } from '#operator/people/people.ts';
@@ -19,9 +20,11 @@ import { buildStatusView, type SelfFacts } from '#operator/views/views.ts';
 import { RoutingService } from '#operator/work/routing.ts';
 import { schedule } from '#operator/work/schedule.ts';
 import { createWorkApi } from '#operator/work/work.ts';
+import type { IncidentRequest } from '#protocols/api/incidents.ts';
 import type { EventLine, StatusView } from '#protocols/api/operator.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { RoleName } from '#protocols/names.ts';
+import type { ThreadCommand } from '#protocols/work/thread-command.ts';
 import { NORMALIZERS } from '#roles/aggregator/normalize.ts';
 import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import { withOfflineNodes } from '#roles/replica/queries/nodes/offline-nodes.ts';
@@ -83,6 +86,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       sample: SAMPLE_REPOSITORY,
     },
   );
+  const command = (name: ThreadCommand) => async (request: IncidentRequest) => {
+    core.store.damage.assertNone();
+    return runCommand(name, request, card, { ...logs, findEvent });
+  };
   return {
     status: () => {
       if (core.stalls.state !== 'stalled') return loadStatus(parts);
@@ -127,6 +134,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       core.store.damage.assertNone();
       return ask(request, card, logs);
     },
+    revert: command('revert'),
+    issue: command('issue'),
+    investigate: command('investigate'),
     follow: (after, listener) => live.follow(after, listener),
     eventBody: (id) => loadEventBody(id, { journal, tables, blobs, findEvent }),
     ...createWorkApi({ ...logs, queries, routing }),

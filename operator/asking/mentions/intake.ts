@@ -18,6 +18,7 @@ import { recordOperatorAction } from '../../people/operator-actions.ts';
 import { type AskParts, createQuestionEvent } from '../ask.ts';
 import { digestHalf } from '../conversation.ts';
 import { parseAddress, resolveWaiting } from './address.ts';
+import { findStoredCommand, formatHelp, parseCommand, prepareCommand } from './commands.ts';
 import type { AskingGate, Refusal } from './gate.ts';
 import { loadThread } from './thread.ts';
 
@@ -41,7 +42,7 @@ export const MAX_MENTION_AGE_MS = DAY_MS;
 export const THREAD_READ_MS = 2_000;
 const MAX_REMEMBERED_HINTS = 1_000;
 
-/** Turns the mentions of listed people into operators' questions (T15). */
+/** Turns the mentions of listed people into operators' questions and commands (T15). */
 export class MentionIntake {
   readonly #options: IntakeOptions;
   readonly #parts: IntakeParts;
@@ -69,11 +70,23 @@ export class MentionIntake {
     const conversation = SLACK_CONVERSATION + digestHalf(mention.channel, mention.root);
     const unique = conversation + digestHalf(mention.channel, mention.id);
     const { event: known } = await loadEventHistory(buildQuestionId(unique), this.#parts);
-    const event = known ?? (await this.#prepare(mention, { conversation, unique }, signal));
+    const event =
+      known ??
+      (await findStoredCommand(mention, this.#parts)) ??
+      (await this.#prepare(mention, { conversation, unique }, signal));
     if ('hint' in event) return this.#hint(mention, event, signal);
 
-    const request = { question: event.data.question?.text, ...event.data.asked, channel: mention.channel };
-    const action = { name: 'ask', by: event.actor, request, answer: { eventId: event.id, subject: event.subject } };
+    const command = event.id === buildQuestionId(unique) ? undefined : parseCommand(mention);
+    const asked =
+      command === undefined ? { question: event.data.question?.text, ...event.data.asked } : event.data.facts;
+    // A replay keeps the actor of its alert.
+    const by = command === 'investigate' ? await this.#describeAuthor(mention) : event.actor;
+    const action = {
+      name: command ?? 'ask',
+      by,
+      request: { ...asked, channel: mention.channel },
+      answer: { eventId: event.id, subject: event.subject },
+    };
     const [outcome] = await Promise.all([
       ingest.admit({ status: 'event', event, mac: computeDigest([event.id]) }, 'slack'),
       recordOperatorAction(action, this.#parts, unique),
@@ -91,6 +104,7 @@ export class MentionIntake {
     const { chat, runtime } = this.#parts;
     const allowed = await this.#parts.gate.authorise(mention, signal);
     if ('hint' in allowed) return allowed;
+    if (parseCommand(mention) === 'help') return { hint: formatHelp(allowed) };
     const named = parseAddress(mention.text);
     if (named.question === '' || named.question.length > MAX_QUESTION_CHARS)
       return {
@@ -102,7 +116,14 @@ export class MentionIntake {
         hint: `This channel has reached its limit of ${MAX_QUESTIONS_PER_HOUR} questions an hour. Ask again later.`,
         isLasting: true,
       };
+    const describeAuthor = () => this.#describeAuthor(mention);
+    // Reserved before the first await, so that a burst cannot pass the limit.
     recent.set(id, at);
+    const command = await prepareCommand(mention, allowed, self, { ...this.#parts, describeAuthor });
+    if (command !== undefined) {
+      recent.delete(id);
+      return command;
+    }
 
     const deadline = new AbortController();
     const cancel = runtime.after(THREAD_READ_MS, () => deadline.abort());
@@ -125,6 +146,12 @@ export class MentionIntake {
       recent.delete(id);
       return { hint: `${errorMessage(error)}. Edit your message to ask again.` };
     }
+  }
+
+  #describeAuthor({ user }: Mention): Promise<string> {
+    const deadline = new AbortController();
+    const cancel = this.#parts.runtime.after(THREAD_READ_MS, () => deadline.abort());
+    return this.#parts.chat.describeUser(user, deadline.signal).finally(cancel);
   }
 
   #listRecent(channel: string): Map<EventId, number> {

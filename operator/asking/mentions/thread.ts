@@ -129,7 +129,7 @@ function listUnread(files: readonly string[], earlier: readonly Quote[], isWhole
 }
 
 /** Returns the alert whose notice is the first message of the thread. */
-async function findAlert({ root }: Mention, parts: EventHistoryParts): Promise<EventHistory | undefined> {
+export async function findAlert({ root }: Mention, parts: EventHistoryParts): Promise<EventHistory | undefined> {
   const after = newestFirst(Math.floor(Number(root) * 1_000) + CLOCK_SLACK_MS);
   const events = await rangeRows(parts.tables, 'events', { after, limit: MAX_SEARCHED_EVENTS });
   for (const [, { eventId }] of events.filter(([, line]) => isMonitoringAlert(line))) {

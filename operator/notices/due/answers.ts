@@ -2,12 +2,14 @@ import type { Notice } from '#protocols/effects/notice.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { isFromSlack, type QuestionThread } from '#protocols/work/question.ts';
 import type { Result } from '#protocols/work/result.ts';
+import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { serviceName } from '#roles/policy/failure.ts';
 import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
 import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice, withQuestion } from '../messages/answer-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';
+import { buildCommandNotice } from './commands.ts';
 
 /** How long a question waits before the cause is posted in its thread. A short outage or a restart needs no message. */
 const DELAY_NOTICE_MS = { outage: 10_000, other: MINUTE_MS } as const;
@@ -28,6 +30,9 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   });
   const messages = tasks.flatMap(({ slot, state, done, dead, round }, at) => {
     if (done !== undefined && done.at >= since) {
+      const command = parseForgeCommand(event);
+      // compat: 0.5.0 posts the outcome as an answer, under this name.
+      if (command !== undefined) return toMessage(`answer ${slot} 0`, buildCommandNotice(command, done.result));
       const parts = buildAnswerNotices(done.result, at === 0 ? thread.notAsked : [], thread.unread);
       const all = parts.map((notice, i) => ({
         ...toMessage(`answer ${slot} ${i}`, notice, i === parts.length - 1),

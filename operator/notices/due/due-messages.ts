@@ -5,6 +5,7 @@ import type { EventId } from '#protocols/ids.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import type { AlertPlan } from '#protocols/records/alert-decision.ts';
 import type { Result } from '#protocols/work/result.ts';
+import { isRequestedInvestigation } from '#protocols/work/thread-command.ts';
 import { isInTask, listStartedAlerts } from '#roles/policy/alerts.ts';
 import { takesChatOf } from '#roles/policy/definitions/chat.ts';
 import { SAME_ACT_RULE } from '#roles/policy/same-act.ts';
@@ -23,6 +24,7 @@ import { buildNotice } from '../messages/event-notice.ts';
 import { buildResultNotice } from '../messages/result-notice.ts';
 import { buildDeadLetterNotice } from '../messages/waiting-notice.ts';
 import { listAnswers } from './answers.ts';
+import { listRefusedRequest, listRevertEnds, offerCommands } from './commands.ts';
 import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
 import { listAskedApprovals, listOpenRequests } from './waiting.ts';
@@ -45,7 +47,10 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
   const unanswered = findUnanswered(history, scope);
   const messages = [
     ...announcements.messages,
-    ...(await listLimitMessages(context, scope)),
+    ...(isRequestedInvestigation(event.id)
+      ? listRefusedRequest(event, root, scope)
+      : await listLimitMessages(context, scope)),
+    ...(await listRevertEnds(history, scope)),
     ...(await Array.fromAsync(tasks, (task) => listTaskMessages(task, context, scope))).flat(),
     ...unanswered.messages,
     ...(scope.channel.waiting ? await listOpenRequests(event, tasks, scope) : []),
@@ -130,7 +135,14 @@ async function listTaskMessages(task: Task, context: TaskContext, scope: Message
     // Otherwise a reply would seem to be about the first alert of its thread.
     const isClear = root?.eventId === event.id && listStartedAlerts(event).length === 1;
     const notice = buildResultNotice(event, result, ranking, isClear ? undefined : alerts);
-    return [{ ...place, name: `${channel.name} ${name} ${slot}`, notice: withDetails(notice, event.id, dashboardUrl) }];
+    const footer = root && notificationId ? offerCommands(event, task, result, scope) : [];
+    return [
+      {
+        ...place,
+        name: `${channel.name} ${name} ${slot}`,
+        notice: withDetails(notice, event.id, dashboardUrl, footer),
+      },
+    ];
   };
   if (done !== undefined) return report(done.result, done.at, 'result');
   const interim = findInterim(event.id, task, scope);

@@ -93,8 +93,12 @@ type EventName = Pick<Row<'events'>, 'eventId' | 'kind'>;
 
 function isOfInterest(event: EventName, channel: NoticeChannel, tables: Pick<Tables, 'get'>): boolean {
   const mayContinueThread = channel.id !== undefined && isAlertNotification(event.eventId);
-  if (mayContinueThread || channel.events.includes(event.kind)) return true;
+  if (mayContinueThread || mayEndRevert(event, channel) || channel.events.includes(event.kind)) return true;
   return hasResults(event, channel) || mayHaveChatOutput(event, channel, tables);
+}
+
+export function mayEndRevert({ kind }: Pick<EventName, 'kind'>, { commands = [] }: NoticeChannel): boolean {
+  return (kind === 'pr_merged' || kind === 'pr_closed') && commands.includes('revert');
 }
 
 /** Only the result shows its output, so this looks for one of a general that is not built in. */

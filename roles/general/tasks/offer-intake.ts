@@ -3,6 +3,7 @@ import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { CircuitStatus, NodeCard, OfferedGeneral } from '#protocols/presence.ts';
 import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
+import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { isFiringAlert } from '../../policy/alerts.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { AppliedGenerals } from '../offers/applied-generals.ts';
@@ -131,6 +132,8 @@ export class OfferIntake {
 
   /** Whether the task will not call its general's service. A pause for another cause, such as the forge, holds every task. */
   async #isExempt(task: Offer | InboxTask): Promise<boolean> {
+    // A command needs no model either, so it waits neither for investigations nor for the end of an outage.
+    if (parseForgeCommand(task.event) !== undefined) return this.phase === 'open';
     const general = this.#findGeneral(task.general);
     const { service = 'endpoint' } = this.#parts.breaker.statusOf(task.general) ?? {};
     return this.phase === 'open' && service === 'endpoint' && this.#screening.isExempt(task, general);

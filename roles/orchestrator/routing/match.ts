@@ -5,6 +5,7 @@ import { parseForgeHost } from '#protocols/repositories/repository-name.ts';
 import { meetsNeed } from '#protocols/work/capabilities.ts';
 import { isQuestionSubject } from '#protocols/work/question.ts';
 import { canAnswerQuestions } from '../../policy/question.ts';
+import { canRunCommand } from '../../policy/thread-commands.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import type { TaskNeeds } from './needs.ts';
 import { isLive, type Offering, preferTools, requireModel } from './offering.ts';
@@ -29,6 +30,11 @@ export function matchNodes(
   { isQuestion, needs, isPlaced = false }: MatchTerms,
   view: ClusterView,
 ): readonly Offering[] {
+  const command = needs?.command;
+  if (command !== undefined) {
+    const able = view.listForgeAskers(command.repository).filter((card) => canRunCommand(card, command));
+    return view.offerings(general).filter(({ peer }) => able.some((card) => card.peer === peer));
+  }
   const known = needs?.isOnPull ? listOfferingsForPull(general, needs, isPlaced, view) : view.offerings(general);
   const host = parseForgeHost(subject);
   // Other nodes would take the host for an owner on GitHub. Scripts may name repositories on any other host.

@@ -9,6 +9,7 @@ import {
   WORK_NEEDS,
   type WorkKind,
 } from '#protocols/work/capabilities.ts';
+import { type ForgeCommand, parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { isWaiverEvent } from '#protocols/work/waiver.ts';
 import { listAlertClusters } from '../../policy/alerts.ts';
 import { mayUseNodeTools } from '../../policy/allowed-tools.ts';
@@ -34,6 +35,8 @@ export interface TaskNeeds {
   readonly isProof: boolean;
   /** Set for the development of an issue that a general proposed. */
   readonly proposal?: ProposalNeeds;
+  /** Only a node whose settings allow it gets a command. */
+  readonly command?: ForgeCommand;
   /** See `isBackgroundWork`. */
   readonly isBackground?: boolean;
   /** The general's output is a proposal. */
@@ -67,6 +70,7 @@ export function deriveNeeds(event: MeshEvent, general: string, context: NeedsCon
     isOnPull: isOnOpenPull(event),
     isProof,
     proposal: develops && !isProof && isAboutProposal(event, tables) ? deriveProposalNeeds(event, tables) : undefined,
+    command: parseForgeCommand(event),
     isBackground: isBackgroundWork(event, tables),
     writesIssue,
     model,

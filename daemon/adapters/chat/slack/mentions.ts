@@ -30,6 +30,7 @@ const MentionSchema = z.object({
     thread_ts: ts.optional(),
     user: z.string(),
     bot_id: z.null().optional(),
+    edited: z.unknown().optional(),
     text: z.string(),
   }),
 });
@@ -71,7 +72,8 @@ export class SlackMentions implements ChatMentions {
       const { channel, ts: id, thread_ts: root = id, user } = event;
       const text = event.text.replaceAll(`<@${self}>`, '');
       const content = await this.#read({ ...event, text }, signal);
-      await onMention({ channel, id, root, at: toTime(id), user, isShared, ...content });
+      const edit = event.edited ? { isEdited: true } : {};
+      await onMention({ channel, id, root, at: toTime(id), user, isShared, ...edit, ...content });
     };
     return holdSocket(url, { onConnected, onPayload }, signal);
   }

@@ -1,0 +1,103 @@
+import type { AskResult } from '#protocols/api/ask.ts';
+import type { IncidentRequest } from '#protocols/api/incidents.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { buildEventId, type EventId, EventIdSchema } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { timestamp } from '#protocols/time.ts';
+import { buildQuestionId, type QuestionThread, SLACK_CONVERSATION } from '#protocols/work/question.ts';
+import { FORGE_COMMAND_TYPE, INVESTIGATE_ID_PREFIX, type ThreadCommand } from '#protocols/work/thread-command.ts';
+import { isFiringAlert } from '#roles/policy/alerts.ts';
+import { knowsCommands } from '#roles/policy/thread-commands.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
+import { isEnded } from '#roles/replica/tables/event-history.ts';
+import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
+import { createReplayEvent } from '../events/replay.ts';
+import { isInvestigation } from '../notices/alerts/investigations.ts';
+import { listDiagnoses, loadIncidentEvents, planForgeCommand, refuse } from './plan.ts';
+
+export interface CommandRequest {
+  readonly name: ThreadCommand;
+  readonly by?: string;
+  /** Makes the id of the event. */
+  readonly unique: string;
+  readonly thread?: QuestionThread;
+}
+
+/** The ids of the commands from Slack begin alike, and differ from those of any conversation. */
+export function buildCommandId(name: ThreadCommand, unique: string, isFromChat: boolean): EventId {
+  if (name === 'investigate') return buildEventId('replay', INVESTIGATE_ID_PREFIX + unique);
+  return buildQuestionId(`${isFromChat ? SLACK_CONVERSATION : ''}${name}-${unique}`);
+}
+
+/**
+ * Returns the event of a command about an alert's incident, for Slack and the API alike.
+ * @throws MeshError `command-refused`
+ */
+export async function createCommandEvent(
+  { name, by, unique, thread }: CommandRequest,
+  alert: MeshEvent,
+  self: NodeCard,
+  parts: AskParts,
+): Promise<MeshEvent> {
+  const { members, cards: stored, isDisabled } = await loadDirectoryFacts(self.org, parts);
+  const old = members.find(
+    ({ live, presence: { card } }) =>
+      live && card.org === self.org && card.roles.includes('orchestrator') && !knowsCommands(card),
+  );
+  if (old) throw refuse(`the orchestrator ${old.presence.card.name} runs an older version`, 'Upgrade it.');
+  const id = buildCommandId(name, unique, thread !== undefined);
+  const histories = await loadIncidentEvents(alert, parts);
+  if (name === 'investigate') {
+    const isOpen = histories.some(
+      ({ event, distribution, tasks }) =>
+        (event?.id === alert.id || event?.causationid === alert.id) &&
+        (distribution === undefined ||
+          [...distribution.waiting, ...tasks.filter((task) => !isEnded(task))].some(isInvestigation)),
+    );
+    if (isOpen) throw refuse('an investigation of this alert is already pending', 'Wait for its diagnosis.');
+    return { ...createReplayEvent(alert, { unique }), id };
+  }
+  const newest = new Map([...stored, ...members.map(({ presence }) => presence.card)].map((card) => [card.peer, card]));
+  const cards = [...newest.values()]
+    .filter(({ org }) => org === self.org)
+    .map((card) => ({ ...card, generals: card.generals.filter((each) => !isDisabled(card.cluster, each.name)) }));
+  const plan = planForgeCommand(name, listDiagnoses(histories), { self, roster: parts.roster, cards });
+  if (plan instanceof MeshError) throw plan;
+  // Any general will do. The one that most nodes run is the most likely to outlast an outage.
+  const [[general = ''] = []] = [...Map.groupBy(plan.generals, String).values()].sort((a, b) => b.length - a.length);
+  const context = { org: self.org, at: timestamp(parts.runtime), unique, thread };
+  const event = createQuestionEvent({ question: name, by }, [{ general, specialisations: [], tools: [] }], context);
+  const data = { ...event.data, facts: plan.command };
+  return { ...event, id, subject: id, correlationid: id, type: FORGE_COMMAND_TYPE, data };
+}
+
+/**
+ * Records a command of the API.
+ * @throws MeshError `command-refused`, `not-found`
+ */
+export async function runCommand(
+  name: ThreadCommand,
+  { id, by }: IncidentRequest,
+  self: NodeCard,
+  parts: AskParts & { findEvent(id: string): Promise<EventId | undefined> },
+): Promise<AskResult> {
+  const { journal, runtime } = parts;
+  if (!takesQuestions(self))
+    throw refuse(`${self.name} only runs generals`, 'Send the command to an orchestrator or an aggregator.');
+  const alert = await loadOriginal(await parts.findEvent(id), parts);
+  if (alert === undefined) throw new MeshError('not-found', { what: 'event', id });
+  if (!isFiringAlert(alert))
+    throw refuse(`${alert.id} is not a firing alert`, 'Run `mindmesh events --kind needs_attention` to find one.');
+  const event = await createCommandEvent({ name, by, unique: runtime.ulid() }, alert, self, parts);
+  await journal.append({ type: 'event', at: timestamp(runtime), event });
+  return { eventId: event.id, asked: event.data.asked?.generals ?? ['triage-general'], notAsked: [] };
+}
+
+/** The details of a diagnosis may name a replay of its alert. */
+async function loadOriginal(id: EventId | undefined, parts: AskParts): Promise<MeshEvent | undefined> {
+  const event = id && (await loadEventHistory(id, parts)).event;
+  const cause = event?.data.alert && EventIdSchema.safeParse(event.causationid).data;
+  return cause ? loadOriginal(cause, parts) : event;
+}
