@@ -4,7 +4,7 @@ import { bindRepository } from '../activity.ts';
 import type { RestApi } from '../rest.ts';
 
 /** GitHub lists no more commits of a pull request. */
-const MAX_COMMITS = 250;
+export const MAX_MERGED_COMMITS = 250;
 /** Gitea omits the costly fields, and each forge ignores the other's parameters. */
 const BARE = { stat: false, verification: false, files: false };
 
@@ -33,9 +33,9 @@ export async function findBaseBeforeMerge(
     (await api.get('/commits', { ...BARE, sha, limit: 1, per_page: 1 }, z.tuple([CommitSchema], z.unknown())))[0];
   const [merge, { items: own }] = await Promise.all([
     read(mergeSha),
-    api.list('/pulls/{number}/commits', { ...BARE, number }, CommitSchema, { limit: MAX_COMMITS }),
+    api.list('/pulls/{number}/commits', { ...BARE, number }, CommitSchema, { limit: MAX_MERGED_COMMITS }),
   ]);
-  if (own.length >= MAX_COMMITS) return undefined;
+  if (own.length >= MAX_MERGED_COMMITS) return undefined;
   const isOwn = (sha: string) => own.some((commit) => commit.sha === sha);
   if (isOwn(mergeSha)) {
     // A fast-forward. It starts from several commits if the base was merged into the pull request.
