@@ -103,6 +103,7 @@ const TABLE = {
       'daemon/adapters/git/retrieval/',
       'daemon/commands/cli/',
       'deploy/grafana/',
+      'docs/alerts.md',
       'docs/cluster-tools.md',
     ],
     tests: ['host/'],

@@ -9,6 +9,7 @@ import { coreObject } from '../../scripts/bootstrap/manifest.ts';
 import { applySharedSettings } from '../../scripts/bootstrap/shared-settings.ts';
 import { ACCOUNTS } from '../support/github-lab/accounts.ts';
 import { createInitFolder, startEnterprise } from '../support/init-rig.ts';
+import { startSlackLab } from '../support/slack-lab.ts';
 
 const TOKEN = { stdin: ACCOUNTS.alice.token };
 const FILE = '--helm acme/values.yaml';
@@ -18,7 +19,14 @@ async function setUp(t: TestContext) {
   const { target } = await startEnterprise(t);
   /** As Helm reads it. */
   const values = (file = 'values.yaml') => parse(rig.read(`acme/${file}`), { version: '1.1' });
-  return { ...rig, values, line: `${target} --provider none --token-file -` };
+  /** `init` looks each channel up. */
+  const useSlackLab = async () => {
+    const lab = await startSlackLab();
+    t.after(lab.stop);
+    const slack = `$&    slack: { baseUrl: "${lab.baseUrl}" }\n`;
+    rig.write(rig.read('acme/values.yaml').replace('  shared:\n', slack), 'acme/values.yaml');
+  };
+  return { ...rig, values, useSlackLab, line: `${target} --provider none --token-file -` };
 }
 
 test('contract / init / a cluster posts what a server posts, and a second run changes nothing', async (t) => {
@@ -140,7 +148,7 @@ function listSecrets({ secretGenerator }: { secretGenerator: { namespace: string
 }
 
 test('contract / init / one file has every setting, keeps what people wrote, and each key goes where it is read', async (t) => {
-  const { init, values, read, write, line, dir } = await setUp(t);
+  const { init, values, read, write, line, dir, useSlackLab } = await setUp(t);
   assert.match(
     await init(0, `${line} ${FILE}`, TOKEN),
     /kubectl apply -k acme\/keys\n.*--namespace mindmesh --values acme\/values.yaml\n/,
@@ -151,6 +159,7 @@ test('contract / init / one file has every setting, keeps what people wrote, and
   assert.match(await init(0, FILE), /No changes to/);
   assert.equal(read('acme/values.yaml'), mine);
 
+  await useSlackLab();
   write('xoxb-of-the-bot', 'bot');
   write('tskey-joins', 'auth');
   write('http://proxy:3128', 'acme/keys/https-proxy');
@@ -197,12 +206,14 @@ test('contract / init / a clone checks the file, adds a repository, and replaces
 });
 
 test('contract / init / a clone never stores a key that another clone has replaced', async (t) => {
-  const { init, values, read, write, line, dir } = await setUp(t);
+  const { init, values, read, write, line, dir, useSlackLab } = await setUp(t);
   const stored = () => listSecrets(values('keys/kustomization.yaml')).map((each) => each.split(' ')[1]);
   write('xoxb-first', 'first');
   write('xoxb-second', 'second');
   const chat = (file: string) => `--chat slack:#ops --chat-token-file ${file}`;
-  await init(0, `${line} ${FILE} ${chat('first')}`, TOKEN);
+  await init(0, `${line} ${FILE}`, TOKEN);
+  await useSlackLab();
+  await init(0, `${FILE} ${chat('first')}`);
 
   mkdirSync(join(dir, 'other/keys'), { recursive: true });
   write(read('acme/values.yaml'), 'other/values.yaml');
@@ -321,9 +332,10 @@ test('contract / init / values with a mistake in one part stay as they are', asy
 });
 
 test('contract / init / the next steps omit Helm if only a key was replaced', async (t) => {
-  const { init, write, line } = await setUp(t);
+  const { init, write, line, useSlackLab } = await setUp(t);
   const chat = `${FILE} --chat slack:#ops --chat-token-file bot`;
   await init(0, `${line} ${FILE}`, TOKEN);
+  await useSlackLab();
   write('xoxb-first', 'bot');
   assert.match(await init(0, chat), /helm upgrade/);
   write('xoxb-second', 'bot');

@@ -33,17 +33,18 @@ function readManifest(printed: string) {
   return JSON.parse(url.searchParams.get('manifest_json') ?? '');
 }
 
-test('contract / init / a channel without askers neither calls Slack nor prompts', async (t) => {
+test('contract / init / a channel without askers is only looked up, without a prompt', async (t) => {
   const { init, config, lab } = await setUp(t);
   assert.doesNotMatch(await init(0, `${CHAT} --chat-token-file bot`, { answers: [] }), /manifest/);
-  assert.deepEqual([config().notices.channels, lab.calls], [[{ slack: '#ops' }], []]);
+  assert.deepEqual(config().notices.channels, [{ slack: '#ops' }]);
+  assert.ok(lab.calls.includes('conversations.list 200') && !lab.calls.includes('apps.connections.open 200'));
 });
 
 test('contract / init / askers are saved after a test of both tokens, and a second run changes nothing', async (t) => {
   const { init, config, read, lab } = await setUp(t);
   const line = `${CHAT} --chat-token-file bot --chat-app-token-file - --chat-askers ${ADA},${GROUP}`;
   await init(0, line, { stdin: lab.appToken });
-  assert.deepEqual(lab.calls, ['auth.test 200', 'apps.connections.open 200']);
+  assert.deepEqual(lab.calls.slice(-2), ['auth.test 200', 'apps.connections.open 200']);
   assert.deepEqual(config().notices.channels, [{ slack: '#ops', askers: [ADA, GROUP] }]);
   assert.deepEqual(config().slack.appToken, { file: 'mindmesh-secrets/slack-app-token' });
   assert.equal(read('mindmesh-secrets/slack-app-token').trim(), lab.appToken);
@@ -70,13 +71,31 @@ test('contract / init / a terminal asks who may ask, and shows the manifest befo
   const { init, config, read, write, lab } = await setUp(t);
   const before = read();
   assert.equal(readManifest(await init(0, CHAT, { answers: ['', lab.token] })).settings, undefined);
-  assert.deepEqual([config().notices.channels, lab.calls], [[{ slack: '#ops' }], []]);
+  assert.deepEqual(config().notices.channels, [{ slack: '#ops' }]);
 
   write(before);
   const printed = await init(0, CHAT, { answers: ['@ada', `${ADA} ${BOB}`, lab.token, lab.appToken] });
   assert.match(printed, /manifest_json.*\? Token of the slack bot.*\? App-level token/s);
   assert.deepEqual(config().notices.channels, [{ slack: '#ops', askers: [ADA, BOB] }]);
   assert.ok(!printed.includes(lab.token) && !printed.includes(lab.appToken));
+});
+
+test('contract / init / a name that Slack does not list is refused, and a terminal asks for the id', async (t) => {
+  const { init, config, read } = await setUp(t);
+  const before = read();
+  const line = `--chat slack:#sre --no-wait ${TOKENS} --chat-askers ${ADA}`;
+  assert.match(await init(1, line), /no public channel #sre.*private channel.*--chat slack:C0123ABCDEF/s);
+  assert.equal(read(), before);
+  const printed = await init(0, line, { answers: ['sre', '#sre2', 'C0123ABCDEF'] });
+  assert.match(printed, /no public channel #sre2.*groups:history.*commands: \[investigate, revert, issue\]/s);
+  assert.deepEqual(config().notices.channels, [{ slack: 'C0123ABCDEF', askers: [ADA] }]);
+});
+
+test('contract / init / a pattern requires askers, and is promised no notices', async (t) => {
+  const { init, config } = await setUp(t);
+  assert.match(await init(2, `--chat slack:#inc-* ${TOKENS}`), /pass --chat-askers/);
+  assert.doesNotMatch(await init(0, `--chat slack:#inc-* ${TOKENS} --chat-askers ${ADA}`), /Notices are/);
+  assert.deepEqual(config().notices.channels, [{ slack: '#inc-*', askers: [ADA] }]);
 });
 
 test('contract / init / a missing token is a usage error with the manifest of the app', async (t) => {
@@ -111,7 +130,8 @@ test('contract / init / wrong tokens and an unreachable Slack are named, and not
     assert.match(await init(1, ASKING), expected);
   }
   write(lab.appToken, 'app');
-  lab.faults.push({ method: 'auth.test', status: 502, body: 'Bad Gateway' });
+  const outage = { method: 'auth.test', status: 502, body: 'Bad Gateway' };
+  lab.faults.push(outage, { ...outage });
   assert.match(await init(1, ASKING), /Slack is unavailable.*on a machine that reaches/s);
   assert.deepEqual([read(), existsSync(join(dir, 'mindmesh-secrets/slack-token'))], [before, false]);
 });
@@ -137,9 +157,10 @@ test('contract / init / no general’s Pod gets the app-level token, and a clone
   assert.ok(!read('acme/values.yaml').includes(lab.appToken));
 
   rmSync(join(dir, 'acme/keys'), { recursive: true });
+  const calls = lab.calls.length;
   assert.match(await init(0, `${install} ${CHAT} --chat-askers ${BOB}`), /! The Slack app was not tested/);
   assert.deepEqual(parse(read('acme/values.yaml')).settings.shared.notices.channels[0].askers, [ADA, BOB]);
-  assert.equal(lab.calls.length, 2);
+  assert.equal(lab.calls.length, calls);
 });
 
 test('contract / init / the directory of the script gets the app-level token', async (t) => {

@@ -71,3 +71,8 @@ export async function submitManifest(printed: () => string): Promise<string> {
   const answer = await fetch(action, { method: 'POST', body, redirect: 'manual' });
   return answer.headers.get('location') ?? assert.fail(await answer.text());
 }
+
+/** Returns the YAML that `init --alerts` printed for Alertmanager. */
+export function readAlertmanagerLines(printed: string) {
+  return parse(/^Add this to .*\n((?: {4}.*\n)+)/m.exec(printed)?.[1] ?? assert.fail(printed));
+}

@@ -7,8 +7,11 @@ import type { AssumedContext } from '#protocols/work/context-window.ts';
 import { DEFAULT_ROUTES } from '#roles/orchestrator/routing/default-routes.ts';
 import { isPolled } from '#roles/policy/forges/forges.ts';
 import type { ForgeSetup } from '#roles/ports/forge/forge-setup.ts';
+import { matchesRepository } from '#roles/text/patterns/glob.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
+import type { ChannelProblem } from '../../adapters/chat/slack/channel-check.ts';
 import type { SlackAppOptions } from '../../adapters/chat/slack/setup.ts';
+import type { SlackOptions } from '../../adapters/chat/slack/slack.ts';
 import { GiteaClient } from '../../adapters/forges/gitea/client.ts';
 import { createGiteaTokenCheck } from '../../adapters/forges/gitea/setup/scopes.ts';
 import { GITEA_WEBHOOK, REQUIRED_GITEA_EVENTS } from '../../adapters/forges/gitea/setup/webhook.ts';
@@ -95,6 +98,19 @@ export async function findAssumedContexts(config: Config['model']): Promise<Assu
 export async function probeSlackApp(options: SlackAppOptions, askers: readonly string[], signal: AbortSignal) {
   const { checkSlackApp } = await import('../../adapters/chat/slack/setup.ts');
   return checkSlackApp(options, askers, clock, signal);
+}
+
+export async function probeSlackChannel(
+  options: SlackOptions,
+  entry: { readonly channel: string; readonly askers: readonly string[] },
+  signal: AbortSignal,
+): Promise<ChannelProblem | undefined> {
+  const { checkSlackChannels } = await import('../../adapters/chat/slack/channel-check.ts');
+  return (await checkSlackChannels(options, [entry], clock, signal))[0];
+}
+
+export function isListedRepository(patterns: readonly string[], repository: string): boolean {
+  return patterns.some((pattern) => matchesRepository(pattern, repository));
 }
 
 export function openAppSetup(options: GitHubOptions, signal: AbortSignal): AppSetup {

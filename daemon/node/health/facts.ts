@@ -67,6 +67,7 @@ export async function collectNodeFacts(parts: HealthParts): Promise<ConcernFacts
     serviceBacklogs: roles.general?.listBacklogs(),
     model: {
       configured: roles.model !== undefined,
+      isOff: config.model.enabled === 'off',
       problem: roles.model?.problem,
       retiring: roles.model?.retiring,
       unpriced: findPriceConcerns(config, orgSettings.current.budgets),

@@ -107,6 +107,8 @@ export interface ConcernFacts {
   readonly serviceBacklogs?: readonly ServiceBacklog[];
   readonly model: {
     readonly configured: boolean;
+    /** The operator has chosen to run without a model. */
+    readonly isOff?: boolean;
     /** Why the last call failed; absent while the model works. */
     readonly problem?: Pick<MeshError, 'message' | 'fix'>;
     /** Models in use that their provider has shut down or soon will. */

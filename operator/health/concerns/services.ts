@@ -16,9 +16,10 @@ import { type ConcernFacts, warning, withSubject } from './concern.ts';
 /** A general that also runs on a node with a model gets no work here that needs one (W13). */
 export function checkMissingModel(facts: ConcernFacts): Concern[] {
   const { self, model } = facts;
-  if (!self.roles.includes('general') || model.configured) return [];
+  if (!self.roles.includes('general') || model.configured || model.isOff) return [];
   const thinking = self.generals.filter((each) => getGeneralAnswerer(each).needsModel);
-  const fix = 'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server.';
+  const fix =
+    'Set OPENAI_API_KEY, or OPENAI_BASE_URL for a local server. To run without a model, set model.enabled: off.';
   const others = listGeneralNodes(facts).filter((card) => card.peer !== self.peer && deriveEquipment(card).hasModel);
   if (others.length === 0) {
     // A mesh that has only services was set up so on purpose.

@@ -1,10 +1,11 @@
 import { getAtPath } from '#protocols/settings/tree.ts';
+import { isChannelPattern } from '#roles/ports/chat-channels.ts';
 import { parseConfig } from '../../../../node/config/document.ts';
 import type { Secret } from '../../../../node/config/secret.ts';
 import { usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
 import type { Changes } from './edit-yaml.ts';
-import { describeSlackApp, testSlackApp } from './slack-app.ts';
+import { describeSlackApp, findSlackChannel, testSlackApp } from './slack-app.ts';
 
 const TOKEN_OPTION = 'chat-token-file';
 const APP_TOKEN_OPTION = 'chat-app-token-file';
@@ -23,30 +24,41 @@ export async function setUpChat(context: InitContext, isAsked: boolean): Promise
   const { args, files, checklist } = context;
   const channel = await askChannel(context, isAsked);
   if (channel === undefined) return;
-  const { service, name } = channel;
+  const { service } = channel;
   const { settings } = await files.load();
-  const listed = settings.notices.channels.find((each) => each[service] === name)?.askers ?? [];
+  const listAskers = (name: string) => settings.notices.channels.find((each) => each[service] === name)?.askers ?? [];
+  const listed = listAskers(channel.name);
   const added = service === 'slack' ? await askAskers(context, listed) : [];
-  const askers = [...new Set([...listed, ...added])];
+  const isPattern = service === 'slack' && isChannelPattern(channel.name);
+  if (isPattern && listed.length + added.length === 0)
+    throw usageError(`a pattern like ${channel.name} only takes questions: pass --${ASKERS_OPTION}`);
   const hasAppToken = settings.slack.appToken !== undefined;
   const needsToken = settings[service].token === undefined || args[TOKEN_OPTION] !== undefined;
   const needsAppToken = (added.length > 0 && !hasAppToken) || args[APP_TOKEN_OPTION] !== undefined;
-  const takesQuestions = needsAppToken || (hasAppToken && askers.length > 0);
+  const takesQuestions = needsAppToken || (hasAppToken && listed.length + added.length > 0);
   const isMissing = (needsToken && !args[TOKEN_OPTION]) || (needsAppToken && !args[APP_TOKEN_OPTION]);
-  if (service === 'slack' && isMissing) describeSlackApp(context, name, takesQuestions);
+  if (service === 'slack' && isMissing) describeSlackApp(context, channel.name, takesQuestions);
 
   const token = needsToken ? await askToken(context, service) : undefined;
   const appToken = needsAppToken ? await askAppToken(context) : undefined;
-  const changes = await planChannel(context, channel, askers);
+  const name =
+    service === 'slack' ? await findSlackChannel(context, channel.name, [...listed, ...added], token) : channel.name;
+  const askers = [...new Set([...listAskers(name), ...added])];
+  const changes = await planChannel(context, { service, name }, askers);
   if (takesQuestions) await testSlackApp(context, (await files.load(changes)).settings, { token, appToken });
   await files.save({
     ...(token && { [`${service}.token`]: await files.saveSecret(`${service}-token`, token.reveal()) }),
     ...(appToken && { 'slack.appToken': await files.saveSecret('slack-app-token', appToken.reveal()) }),
     ...changes,
   });
-  checklist.tick(`Notices are configured for ${name}; \`mindmesh status\` warns if the bot cannot post there`);
+  if (!isPattern)
+    checklist.tick(`Notices are configured for ${name}; \`mindmesh status\` warns if the bot cannot post there`);
   if (!takesQuestions) return;
-  if (askers.length > 0) checklist.tick(`After you /invite the app to ${name}, ${askers.join(', ')} can ask it there`);
+  if (askers.length > 0)
+    checklist.tick(
+      `After you /invite the app to ${name}, ${askers.join(', ')} can ask it there`,
+      'To let them open reverts and issues too, add `commands: [investigate, revert, issue]` to the channel (docs/asking.md).',
+    );
   else checklist.warn(`Nobody may ask in ${name}`, `Pass --${ASKERS_OPTION}.`);
 }
 

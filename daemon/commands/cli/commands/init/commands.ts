@@ -4,7 +4,7 @@ import { CONFIG_FILE } from '../options.ts';
 export const INIT_COMMANDS: CommandTable = [
   {
     name: 'init',
-    summary: 'Connect a node or a cluster to GitHub or Gitea, and to a model',
+    summary: 'Connect a node or a cluster to a forge, alerts and a model',
     featured: 'start',
     about:
       'Prompts for any missing options, writes the configuration and its secrets, and waits until the first event is processed. Options of `mindmesh run` are saved in the file. Run it again to check or change the setup. Exits with 1 if a step is incomplete. See docs/getting-started.md.',
@@ -16,6 +16,11 @@ export const INIT_COMMANDS: CommandTable = [
       },
     ],
     options: [
+      {
+        name: 'alerts',
+        type: 'switch',
+        help: 'investigate alerts: create a secret for Alertmanager, and let generals read Kubernetes and the repositories that you name, if any',
+      },
       {
         name: 'forge',
         type: 'text',
@@ -59,7 +64,12 @@ export const INIT_COMMANDS: CommandTable = [
         choices: ['org', 'user'],
         help: 'type of account that owns the repositories, if it cannot be detected',
       },
-      { name: 'chat', type: 'text', value: 'CHANNEL', help: 'where notices go: slack:#NAME or discord:#NAME' },
+      {
+        name: 'chat',
+        type: 'text',
+        value: 'CHANNEL',
+        help: 'where notices go: slack:#NAME or discord:#NAME; a pattern like slack:#inc-* only takes questions',
+      },
       { name: 'chat-token-file', type: 'text', value: 'FILE', help: 'file with the token of the chat bot' },
       {
         name: 'chat-askers',
@@ -109,6 +119,7 @@ export const INIT_COMMANDS: CommandTable = [
       ['mindmesh init acme/app', 'Create a GitHub App for a repository'],
       ['mindmesh init https://git.example.com/acme/app', 'Connect to Gitea or Forgejo'],
       ['mindmesh init acme/app --helm acme/values.yaml', 'Prepare an install in Kubernetes'],
+      ['mindmesh init --alerts', 'Investigate alerts, without a repository'],
       ['mindmesh init --effects all', 'Also allow the mesh to open and merge pull requests'],
     ],
     load: () => import('./init.ts'),

@@ -48,9 +48,11 @@ export async function chooseEffects(
   };
 }
 
-/** Whether the configuration already receives or routes events, although it has no forge credential. */
+/** Whether the configuration already receives or routes events other than alerts, although it has no forge credential. */
 export function isInUse({ routes, routing, ingest, runs }: Settings): boolean {
-  const hasSource = SOURCES.some((source) => ingest[source].secrets.length > 0);
+  const hasSource = SOURCES.some(
+    (source) => source !== 'alertmanager' && source !== 'grafana' && ingest[source].secrets.length > 0,
+  );
   return hasSource || routes.length > 0 || runs.length > 0 || !routing.defaults;
 }
 

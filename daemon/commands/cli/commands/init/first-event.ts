@@ -18,7 +18,7 @@ const KINDS: readonly Kind[] = ['pr_created', 'pr_updated', 'review_started', 'p
 const MAX_LISTED_EVENTS = 200;
 const MAX_EXPLAINED_EVENTS = 10;
 /** Sections that decide whether an event is answered. */
-const SETUP_KEY = /^(github|gitea|ingest|effects|model)\./;
+const SETUP_KEY = /^(github|gitea|ingest|effects|model|tools|alerts|notices)\./;
 const RELOADED_KEY = 'ingest.poll.repositories';
 
 /** Returns a command line that uses this configuration file. */
@@ -80,6 +80,7 @@ export async function awaitFirstAnswer(
   const invitation = `Open a pull request in ${plans.flatMap(toMeshNames)[0] ?? 'a connected repository'}, or comment \`/mindmesh review\` on an open one.`;
 
   await checklist.waitFor('the node', () => checkNode(context));
+  if (plans.length === 0) return;
   await checklist.waitFor('the first event', async () => {
     const events = await listEvents();
     const first = events.findLast(({ eventId }) => describeArrival(eventId) === 'webhook') ?? events.at(-1);

@@ -16,6 +16,8 @@ import { GITHUB_SITE, parseRepositories, parseWebUrl, type Repositories } from '
 export const FORGE_NAMES = { github: 'GitHub', gitea: 'Gitea' } as const;
 export type ForgeKind = keyof typeof FORGE_NAMES;
 
+const FORGE_OPTIONS = ['repository', 'forge', 'token-file', 'effects', 'webhook-url', 'poll', 'poll-interval'];
+
 interface ForgeTarget extends Repositories {
   readonly forge: ForgeKind;
   /** The node already has a credential for it. */
@@ -40,7 +42,19 @@ export function listConnectedForges({ settings, sources }: LoadedSettings, isSer
   return [...(github.app || hasToken ? ['github' as const] : []), ...(gitea.token ? ['gitea' as const] : [])];
 }
 
-/** Plans the setup of the forge of the given repositories or, without any, of the connected forges. */
+export function receivesAlerts({ ingest }: Settings): boolean {
+  return ingest.alertmanager.secrets.length + ingest.grafana.secrets.length > 0;
+}
+
+/** Whether the node has a source of work: a forge or alerts. */
+export function isSetUp(loaded: LoadedSettings, isService: boolean): boolean {
+  return listConnectedForges(loaded, isService).length > 0 || receivesAlerts(loaded.settings);
+}
+
+/**
+ * Plans the setup of the forge of the given repositories or, without any, of the connected forges. Returns no plan if this
+ * run is only about alerts.
+ */
 export async function planForges(
   context: InitContext,
   settings: Settings,
@@ -48,8 +62,12 @@ export async function planForges(
 ): Promise<ForgePlan[]> {
   const { args } = context;
   const known = connected.filter((forge) => forge === (getString(args, 'forge') ?? forge));
-  if (getList(args, 'repository').length > 0 || known.length === 0)
-    return [await planDelivery(context, settings, await askTarget(context, settings, connected))];
+  const isAboutForge = FORGE_OPTIONS.some((option) => getList(args, option).length > 0);
+  if (!isAboutForge && (isOn(args, 'alerts') || (connected.length === 0 && receivesAlerts(settings)))) return [];
+  if (getList(args, 'repository').length > 0 || known.length === 0) {
+    const target = await askTarget(context, settings, connected, !isAboutForge);
+    return target ? [await planDelivery(context, settings, target)] : [];
+  }
   if (known.length > 1 && args['token-file'] !== undefined)
     throw usageError(
       'two forges are connected: use --forge github or --forge gitea to select the one that the token is for',
@@ -71,14 +89,18 @@ async function askTarget(
   { args, questions, signal }: InitContext,
   settings: Settings,
   connected: readonly ForgeKind[],
-): Promise<ForgeTarget> {
+  isOptional: boolean,
+): Promise<ForgeTarget | undefined> {
   const named = getString(args, 'forge');
   const home = (named ?? connected[0]) === 'gitea' ? 'gitea' : 'github';
-  const { siteUrl, repositories } = await questions.ask({
+  const answered = await questions.ask({
     option: 'repository',
-    text: `Repository (OWNER/NAME on ${FORGE_NAMES[home]}, or a URL)`,
-    parse: (answer) => parseRepositories(answer, findSiteUrl(settings, home)),
+    text: `Repository (OWNER/NAME on ${FORGE_NAMES[home]}, or a URL${isOptional ? '; or none, for only alerts' : ''})`,
+    parse: (answer) =>
+      isOptional && answer === 'none' ? undefined : parseRepositories(answer, findSiteUrl(settings, home)),
   });
+  if (answered === undefined) return undefined;
+  const { siteUrl, repositories } = answered;
   const kinds = ['gitea', 'github'] as const;
   const forge =
     kinds.find((kind) => findSiteUrl(settings, kind) === siteUrl && kind === (named ?? kind)) ??

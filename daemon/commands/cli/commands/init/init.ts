@@ -6,12 +6,14 @@ import { readFlags } from '../../../../node/config/flags.ts';
 import { resolveArgPath } from '../../../../node/config/paths.ts';
 import { listEnabledWrites } from '../../../../node/config/sections/effects.ts';
 import { MAX_POLLED_REPOSITORIES } from '../../../../node/config/sections/poll.ts';
-import { type Args, getString, isOn, usageError } from '../../args.ts';
+import { type Args, getList, getString, isOn, usageError } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { toLoadOptions } from '../../config-flags.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { useNetwork } from '../../network.ts';
 import { sanitize } from '../../output/sanitize.ts';
+import { describeAlertmanager } from './alertmanager-lines.ts';
+import { offerRepositories, setUpAlerts } from './alerts.ts';
 import { setUpChat } from './chat.ts';
 import { Checklist } from './checklist.ts';
 import { ignoreExistingKeys } from './cluster/ignore-keys.ts';
@@ -27,7 +29,15 @@ import { findValuesFile } from './cluster/values-file.ts';
 import type { InitContext } from './context.ts';
 import { chooseEffects, type EffectChoice, isInUse } from './effects.ts';
 import { awaitFirstAnswer, checkNode, formatCommand } from './first-event.ts';
-import { FORGE_NAMES, type ForgePlan, listConnectedForges, planForges, toMeshNames } from './forge-plan.ts';
+import {
+  FORGE_NAMES,
+  type ForgePlan,
+  isSetUp,
+  listConnectedForges,
+  planForges,
+  receivesAlerts,
+  toMeshNames,
+} from './forge-plan.ts';
 import { connectApp } from './github-app.ts';
 import { setUpModel } from './model.ts';
 import { NodeFiles } from './node-files.ts';
@@ -77,7 +87,10 @@ async function setUp(context: InitContext): Promise<void> {
   const loaded = await files.load();
   const connected = listConnectedForges(loaded, files.service !== undefined);
   const wanted = await planForges(context, loaded.settings, connected);
-  const effects = await chooseEffects(context, loaded.settings, connected.length > 0);
+  const isFirstRun = !isSetUp(loaded, files.service !== undefined);
+  const isOnlyAlerts = wanted.length + connected.length === 0;
+  const addsAlerts = isOn(args, 'alerts') || (isOnlyAlerts && isFirstRun);
+  const effects = wanted.length > 0 ? await chooseEffects(context, loaded.settings, connected.length > 0) : undefined;
   // Model flags are saved only after the model has responded.
   const flags = readFlags(toLoadOptions(args, terminal).flags ?? {}, terminal).filter(
     ({ key }) => !key.startsWith('model.'),
@@ -85,16 +98,22 @@ async function setUp(context: InitContext): Promise<void> {
   await files.save(Object.fromEntries(flags.map(({ key, value }) => [key, value])));
   const interval = getString(args, 'poll-interval');
   if (interval !== undefined) await files.save({ 'ingest.poll.interval': interval });
-  const adopted = await setUpModel(context, connected.length > 0);
+  const adopted = await setUpModel(context, !isFirstRun, isOnlyAlerts);
   const plans: ForgePlan[] = [];
   try {
-    for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
-    await setUpChat(context, cluster !== undefined && connected.length === 0);
-    if (cluster) await setUpTailnet(context, connected.length === 0);
+    if (effects) for (const plan of wanted) plans.push(await connectForge(context, plan, effects));
+    if (addsAlerts) await setUpAlerts(context, isFirstRun);
+    if (addsAlerts || (receivesAlerts(loaded.settings) && getList(args, 'repository').length > 0))
+      await offerRepositories(context, plans);
+    await setUpChat(
+      context,
+      addsAlerts ? loaded.settings.notices.channels.length === 0 : cluster !== undefined && isFirstRun,
+    );
+    if (cluster) await setUpTailnet(context, isFirstRun);
   } finally {
     // Also after a failure: once a credential is saved, the next run no longer takes the node for a new one.
     if (cluster) await writeInstallFiles(context, cluster, wanted);
-    else if (connected.length === 0 && !isInUse(loaded.settings)) await optInToOwnSets(context);
+    else if (isFirstRun && !isInUse(loaded.settings)) await optInToOwnSets(context);
   }
   if (cluster) await checkInstallFiles(context, cluster);
 
@@ -109,20 +128,31 @@ async function setUp(context: InitContext): Promise<void> {
   const { settings } = await files.load();
   const writes = listEnabledWrites(settings.effects).join(', ') || 'none';
   checklist.tick(`${isChanged ? 'Saved' : 'No changes to'} ${files.file} (effects: ${writes})`);
+  if (addsAlerts) await describeAlertmanager(context);
 
   // The nodes of a cluster start later, and their socket is not on this machine.
   if (cluster === undefined) {
     if (checklist.canWait && !isOn(args, 'no-wait')) await awaitFirstAnswer(context, plans, isChanged ? startedAt : 0);
     else checklist.show(await checkNode(context));
   }
-  if (checklist.isComplete) checklist.note('Next:', ...(await listNextSteps(context, settings)));
+  if (checklist.isComplete) checklist.note('Next:', ...(await listNextSteps(context, settings, plans.length > 0)));
 }
 
-async function listNextSteps({ files, terminal }: InitContext, settings: Settings): Promise<string[]> {
-  const off = listDisabledRoutes(settings);
+async function listNextSteps(
+  { files, terminal }: InitContext,
+  settings: Settings,
+  hasForge: boolean,
+): Promise<string[]> {
   const ui = files.service ? 'mindmesh ui' : formatCommand('ui', files.file, terminal.cwd);
   return [
     ...(files.cluster ? await listInstallSteps(files, files.cluster) : [`Run \`${ui}\` to open the dashboard.`]),
+    ...(hasForge ? listForgeSteps(files, settings) : []),
+  ];
+}
+
+function listForgeSteps(files: NodeFiles, settings: Settings): string[] {
+  const off = listDisabledRoutes(settings);
+  return [
     'Comment `/mindmesh review` on any open pull request to start a review.',
     ...(settings.effects.checks === 'on'
       ? ['To block merges, require the `mindmesh` check in branch protection.']

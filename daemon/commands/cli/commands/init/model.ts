@@ -30,9 +30,14 @@ const SERVICE_HOST = /\.svc(\.|$)/;
 /**
  * Tests the model, and saves it if it responds.
  * @param isConnected whether an earlier run has already asked for a model
+ * @param isOnlyAlerts whether the node has no forge
  * @returns the keys whose values were taken from variables
  */
-export async function setUpModel(context: InitContext, isConnected: boolean): Promise<readonly string[]> {
+export async function setUpModel(
+  context: InitContext,
+  isConnected: boolean,
+  isOnlyAlerts: boolean,
+): Promise<readonly string[]> {
   const { args, files, checklist } = context;
   const { settings, sources } = await files.load();
   const { model } = settings;
@@ -53,11 +58,12 @@ export async function setUpModel(context: InitContext, isConnected: boolean): Pr
     ? undefined
     : await (isKnown && isSame ? withGivenKey(context, shell) : askModel(context));
   if (answer === undefined) {
-    if (provider === 'none' && isKnown) await files.save({ 'model.enabled': 'off' });
-    checklist.warn(
-      'No model is configured: reviews use only the fixed rules',
-      `Add one with: ${files.command} --provider openai`,
-    );
+    // Alerts are diagnosed without a model too, and `off` keeps `status` from asking for one.
+    const isDeclined = isOnlyAlerts && !staysWithout;
+    if (isDeclined || (provider === 'none' && isKnown)) await files.save({ 'model.enabled': 'off' });
+    const fix = `Add one with: ${files.command} --provider openai`;
+    if (isOnlyAlerts) checklist.tick('No model is used: the leads from Kubernetes are the diagnosis', fix);
+    else checklist.warn('No model is configured: reviews use only the fixed rules', fix);
     return [];
   }
   const changes: Changes = {

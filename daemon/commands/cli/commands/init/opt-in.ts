@@ -1,16 +1,16 @@
 import { errorMessage } from '#protocols/errors.ts';
 import type { InitContext } from './context.ts';
-import { listConnectedForges } from './forge-plan.ts';
+import { isSetUp } from './forge-plan.ts';
 
 /**
  * Lets a new node run the sets that are applied on it. The entry is its peer id, so this creates its key. Writes nothing
- * until a forge is connected.
+ * until a forge or alerts are set up.
  */
 export async function optInToOwnSets({ files, checklist }: InitContext): Promise<void> {
   try {
     const loaded = await files.load();
     const { node, definitions } = loaded.settings;
-    if (listConnectedForges(loaded, files.service !== undefined).length === 0) return;
+    if (!isSetUp(loaded, files.service !== undefined)) return;
     if (definitions.from.length > 0 || !node.roles.includes('orchestrator')) return;
     await files.save({ 'definitions.from': [await files.loadPeerId(node)] });
   } catch (error) {

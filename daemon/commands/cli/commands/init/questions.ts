@@ -68,6 +68,20 @@ export class Questions {
     return this.ask({ ...question, text: `${question.text} (${choices.join(', ')})`, parse });
   }
 
+  /** Asks the person at the terminal to replace an answer that did not work. */
+  askAgain<T>(text: string, parse: (answer: string) => T): Promise<T> {
+    return this.#prompt(text, false, parse);
+  }
+
+  /** Asks a question that has no option. Undefined without a terminal. */
+  async confirm(text: string, fallback: 'yes' | 'no'): Promise<boolean | undefined> {
+    if (!this.isInteractive) return undefined;
+    return this.#prompt(`${text} (yes, no) [${fallback}]`, false, (line) => {
+      if (!/^(y|yes|n|no|)$/i.test(line)) throw usageError('expected yes or no');
+      return /^y/i.test(line || fallback);
+    });
+  }
+
   /** Reads a secret from the file that an option names, or without echo. Undefined if none is given. */
   async askSecret(option: string, text: string): Promise<Secret | undefined> {
     const file = getString(this.#args, option);
@@ -113,13 +127,16 @@ export class Questions {
 
 function toArguments(option: string, answer: string): string[] {
   if (answer === '') return [];
-  if (option === 'repository') return answer.split(/[\s,]+/);
+  if (option === 'repository') return answer === 'none' ? ['--alerts'] : answer.split(/[\s,]+/);
   if (option === 'provider' && answer.includes('://')) return ['--model-url', answer];
   return [`--${option}`, ['forge', 'owner-type'].includes(option) ? answer.toLowerCase() : answer];
 }
 
 function noTerminalError(option: string, text: string): MeshError {
-  const fix = option === 'repository' ? 'Run `mindmesh init OWNER/NAME`.' : `Pass --${option}.`;
+  const fix =
+    option === 'repository'
+      ? 'Run `mindmesh init OWNER/NAME`, or pass --alerts to set up only alerts.'
+      : `Pass --${option}.`;
   return new MeshError('usage', { problem: `cannot prompt without a terminal: ${text}` }, { fix });
 }
 

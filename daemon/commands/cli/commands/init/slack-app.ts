@@ -2,7 +2,8 @@ import { MeshError } from '#protocols/errors.ts';
 import { buildNewAppUrl, PRIVATE_CHANNEL_SCOPE } from '../../../../adapters/chat/slack/app-manifest.ts';
 import type { Settings } from '../../../../node/config/config.ts';
 import type { Secret } from '../../../../node/config/secret.ts';
-import { probeSlackApp } from '../../../offline/setup.ts';
+import { probeSlackApp, probeSlackChannel } from '../../../offline/setup.ts';
+import { usageError } from '../../args.ts';
 import type { InitContext } from './context.ts';
 
 /** Prints how to create the app, and where Slack shows its tokens. */
@@ -17,6 +18,49 @@ export function describeSlackApp({ checklist }: InitContext, channel: string, ta
     'Bot token (xoxb-): under OAuth & Permissions, copy the Bot User OAuth Token.',
     ...(takesQuestions ? appToken : []),
   );
+}
+
+/**
+ * Looks a channel up, and returns how the configuration must name it: Slack finds a private one only by its id.
+ * @throws MeshError `setup-failed` if the channel cannot work
+ */
+export async function findSlackChannel(
+  context: InitContext,
+  channel: string,
+  askers: readonly string[],
+  given: Secret | undefined,
+): Promise<string> {
+  const { files, questions, checklist, signal } = context;
+  const { baseUrl, token: ref } = (await files.load()).settings.slack;
+  const token =
+    given ?? (ref && !files.lacksSecret(ref) ? await files.readSecret('slack.token', ref, 'token') : undefined);
+  const skip = (cause: string): undefined =>
+    void checklist.warn(`${channel} was not looked up: ${cause}`, 'When the node runs, `mindmesh doctor` tests it.');
+  const found = token
+    ? await probeSlackChannel({ baseUrl, token }, { channel, askers }, signal).catch((error: unknown) => {
+        if (!(error instanceof MeshError) || signal.aborted) throw error;
+        return skip(error.message);
+      })
+    : skip('the bot’s token is not in this directory');
+  if (found === undefined) return channel;
+  if (found.kind === 'unusable')
+    throw new MeshError('setup-failed', { problem: `${channel}: ${found.problem}`, fix: found.fix });
+  if (found.kind !== 'unknown') {
+    checklist.warn(`${channel}: ${found.problem}`, found.fix);
+    return channel;
+  }
+  const problem = `Slack has no public channel ${channel}`;
+  const fix =
+    'Correct the name. For a private channel, pass the id at the bottom of its details: --chat slack:C0123ABCDEF';
+  if (!questions.isInteractive) throw new MeshError('setup-failed', { problem, fix });
+  checklist.warn(problem);
+  const text = 'Id of the private channel (at the bottom of its details), or another #NAME';
+  return findSlackChannel(context, await questions.askAgain(text, parseChannelName), askers, token);
+}
+
+function parseChannelName(answer: string): string {
+  if (/^([CG][A-Z0-9]{6,20}|#[^\s#*]+)$/.test(answer)) return answer;
+  throw usageError('expected an id like C0123ABCDEF, or a name like #ops');
 }
 
 /**

@@ -11,7 +11,7 @@ import { VERSION } from '../../maintenance/version.ts';
 import { createFolder, readFolderInfo, setLayout } from '../../org/folder.ts';
 import { DEFAULT_LAYOUT } from '../../org/layout.ts';
 import type { InitContext } from '../context.ts';
-import { type ForgePlan, listConnectedForges } from '../forge-plan.ts';
+import { type ForgePlan, isSetUp } from '../forge-plan.ts';
 import type { NodeFiles } from '../node-files.ts';
 import { checkParts, checkValueNames } from './check-values.ts';
 import { writeSecrets } from './helm-secrets.ts';
@@ -39,7 +39,7 @@ export async function checkInstallFiles({ files }: InitContext, { installer, pat
   if (values) checkParts(values, path);
 }
 
-/** Writes what the installer reads besides the settings. Writes nothing until a forge is connected. */
+/** Writes what the installer reads besides the settings. Writes nothing until a forge or alerts are set up. */
 export async function writeInstallFiles(
   context: InitContext,
   target: ClusterTarget,
@@ -48,7 +48,7 @@ export async function writeInstallFiles(
   const { files, terminal } = context;
   const { installer, dir, org, hasOrg } = target;
   const loaded = await files.load();
-  if (listConnectedForges(loaded, false).length === 0) return;
+  if (!isSetUp(loaded, false)) return;
   const { effects, mesh } = loaded.settings;
   // The developer builds nothing without a sandbox, and bubblewrap cannot run in a Pod.
   if (effects.pullRequests === 'on' && loaded.sources.get('sandbox.jobs.enabled')?.from !== 'file')
@@ -114,7 +114,8 @@ export async function listInstallSteps(files: NodeFiles, target: ClusterTarget):
   // If the values name no namespace, the release may be in any, and a guess would start a second release.
   const namespace = values ? values.at('namespaces', 'ops') : DEFAULT_LAYOUT.namespaces.ops;
   helm.push(...(namespace ? ['--namespace', String(namespace)] : []), '--values', path);
-  const script = `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir])} --image IMAGE`;
+  const role = (await files.load()).settings.tools.kubernetes.enabled ? ['--cluster-tools'] : [];
+  const script = `${joinShellWords(['scripts/bootstrap-org.sh', org, '--folder', dir, ...role])} --image IMAGE`;
   return [
     ...(hasKeys && installer === 'helm'
       ? [`Store new or changed keys in the cluster: ${joinShellWords(['kubectl', 'apply', '-k', keys])}`]
