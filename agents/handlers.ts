@@ -1,8 +1,10 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import { type AgentHandler, firstMatch, type HandlerSelector, toAgentHandler } from '#roles/general/workflow/runner.ts';
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
+import { mayReadCode } from '#roles/policy/allowed-tools.ts';
 import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
@@ -19,6 +21,7 @@ import { selectDeveloper } from './develop/developer/handler.ts';
 import type { DevelopmentParts } from './develop/developer/parts.ts';
 import { selectProductOwner } from './develop/product-owner/handler.ts';
 import type { ProductOwnerParts } from './develop/product-owner/parts.ts';
+import { withCodeAccess } from './investigate/code/access.ts';
 import { selectForgeCommand } from './investigate/commands.ts';
 import { selectAlerts } from './investigate/handler.ts';
 import type { InvestigatorParts } from './investigate/parts.ts';
@@ -104,9 +107,14 @@ function selectLentWork(parts: DevelopmentParts): HandlerSelector {
 }
 
 /** The answer goes only to the asker, so effects are disabled. */
-function selectQuestion(parts: AgentParts): HandlerSelector {
-  const answer = withoutRuleAnswers(toAgentHandler(createDefaultWorkflow({ ...parts, effects: undefined })));
-  return ({ event }) => (event.data.question === undefined ? undefined : answer);
+function selectQuestion(parts: InvestigatorParts): HandlerSelector {
+  const loop = createDefaultWorkflow({ ...parts, effects: undefined });
+  const answer = withoutRuleAnswers(toAgentHandler(loop));
+  const answerWithCode = withoutRuleAnswers(toAgentHandler(withCodeAccess(loop, parts)));
+  return ({ general, event }) => {
+    if (event.data.question === undefined) return undefined;
+    return hasTrait(general.name, 'investigates-alerts') && mayReadCode(event) ? answerWithCode : answer;
+  };
 }
 
 function selectSample({ sample, ...parts }: HandlerParts): HandlerSelector {

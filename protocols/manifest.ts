@@ -34,7 +34,7 @@ export function withImpliedTools(tools: readonly ToolName[]): readonly ToolName[
   return impliesLeads ? ['kube_leads', ...tools] : tools;
 }
 
-/** Tools that read the repositories in `alerts.repositories`. Only the investigation of an alert gets them. */
+/** Tools that read the repositories in `alerts.repositories`. Only investigations and operators' questions get them. */
 const CODE_TOOL_NAMES = ['code_changes', 'code_diff', 'code_read', 'code_grep'] as const;
 
 export function isCodeTool(tool: string): boolean {

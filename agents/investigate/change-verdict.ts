@@ -10,6 +10,7 @@ import { findAlertRepository } from './alert-repository.ts';
 import { amendAnalysis } from './amend-analysis.ts';
 import type { BriefedState } from './brief.ts';
 import type { CodeState } from './code/access.ts';
+import { listCompared } from './code/compared.ts';
 import { findListedRepository, listCodeRepositories, suggestEntry } from './code/listed.ts';
 import { judgeClaim } from './judge-claim.ts';
 import type { InvestigatorParts } from './parts.ts';
@@ -38,7 +39,8 @@ export function withChangeVerdict(loop: Workflow<CodeState>, parts: Investigator
         codeProblem: findCodeProblem(context, parts),
       };
       const hasNoRepositories = seen.listed.length === 0 || undefined;
-      const change = claim && { ...(await withReview(judgeClaim(claim, seen), parts)), hasNoRepositories };
+      const compared = listCompared(seen.codeRead);
+      const change = claim && { ...(await withReview(judgeClaim(claim, seen), parts)), compared, hasNoRepositories };
       const codeFrom = await listQuotableRepositories(state, context, parts);
       return { ...analysis, change, codeFrom: codeFrom.length > 0 ? codeFrom : undefined };
     });

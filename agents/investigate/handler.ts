@@ -1,7 +1,9 @@
 import { hasTrait } from '#protocols/generals.ts';
 import { createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import type { AgentHandler, HandlerSelector } from '#roles/general/workflow/runner.ts';
-import { getPlan, isFiringAlert } from '#roles/policy/alerts.ts';
+import type { TaskContext } from '#roles/general/workflow/workflow.ts';
+import { getPlan, isFiringAlert, isInvestigated, ranksAlerts } from '#roles/policy/alerts.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { summarizeForPrompt } from './brief.ts';
 import { explainFlap } from './earlier-alerts.ts';
 import { toIncidentDocument } from './incident-summary.ts';
@@ -19,10 +21,17 @@ export function selectAlerts(answer: AgentHandler, parts: InvestigatorParts): Ha
       const plan = getPlan(getAlertDecision(event.id, parts.tables), { general: general.name });
       return plan && withIncident(answer, parts);
     }
-    const passed = await explainFlap(context, parts.self.cluster, parts);
+    const passed = (await explainRanking(context, parts)) ?? (await explainFlap(context, parts.self.cluster, parts));
     if (passed !== undefined) return async () => ({ ...createNoteAnalysis(`Skipped: ${passed}.`), passed });
     return hasTrait(general.name, 'investigates-alerts') ? investigator : withIncident(answer, parts);
   };
+}
+
+/** The owner may have found no node for the investigation when it routed the alert. */
+async function explainRanking({ general, event }: TaskContext, parts: InvestigatorParts): Promise<string | undefined> {
+  if (!ranksAlerts({ general: general.name })) return undefined;
+  const { tasks } = await loadEventHistory(event.id, parts);
+  return isInvestigated(tasks) ? 'another general investigates this alert' : undefined;
 }
 
 /** A delayed task also stands for the alerts that have joined its incident since. */

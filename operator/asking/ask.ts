@@ -8,6 +8,7 @@ import { timestamp } from '#protocols/time.ts';
 import { buildQuestionId, type QuestionThread, type Quote } from '#protocols/work/question.ts';
 import { describeAbsence, resolveAddress } from '#roles/policy/asking/addressing.ts';
 import { type Addressee, canRouteQuestions, formatAddressee, listAddressees } from '#roles/policy/asking/directory.ts';
+import { INTERACTIVE_PRIORITY } from '#roles/policy/priority.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
 import { type DirectoryParts, loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
@@ -92,8 +93,7 @@ export function createQuestionEvent(
     authorassociation: 'OWNER',
     data: {
       question: { text: question, ...(earlier.length > 0 && { earlier: [...earlier] }), ...(thread && { thread }) },
-      // High priority: the request is interactive.
-      asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: 'high' },
+      asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: INTERACTIVE_PRIORITY },
     },
   });
 }

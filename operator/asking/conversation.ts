@@ -1,3 +1,4 @@
+import { formatCompared } from '#agents/investigate/code/compared.ts';
 import { truncateWithCount } from '#lib/truncate.ts';
 import { formatAnswerText } from '#protocols/api/answers.ts';
 import { computeDigest, type EventId } from '#protocols/ids.ts';
@@ -33,8 +34,9 @@ export function quoteEvent({ event, receivedAt = 0, tasks }: EventHistory): Date
   const question = event?.data.question;
   const answers = tasks.flatMap(({ done }) => {
     if (done === undefined) return [];
-    const { general, cluster, answer } = done.result;
-    return { at: done.at, author: `${general} in ${cluster}`, text: formatAnswerText(answer) };
+    const { general, cluster, answer, change } = done.result;
+    const text = [...formatCompared(change), formatAnswerText(answer)].join('\n');
+    return { at: done.at, author: `${general} in ${cluster}`, text };
   });
   return [...(question ? [{ at: receivedAt, author: event.actor, text: question.text }] : []), ...answers];
 }

@@ -64,6 +64,8 @@ export const ChangeVerdictSchema = z.object({
   evidence: z.string().optional(),
   /** Why the suspect failed the check, or what was not examined. Written by the node. */
   problem: z.string().optional(),
+  /** The last ranges of commits whose changes the model listed, so that a follow-up can read the same. */
+  compared: z.array(z.object({ repository: z.string(), from: z.string(), to: z.string() })).optional(),
   /** No node serves any repository to investigations, so nobody expects code to be read. */
   hasNoRepositories: z.literal(true).optional(),
 });

@@ -140,6 +140,15 @@ export function answersAlerts({ general }: { readonly general: string }): boolea
   return hasTrait(general, 'answers-alerts');
 }
 
+/** True for a general that judges an alert only by its text. It is not asked about one that is investigated. */
+export function ranksAlerts(task: { readonly general: string }): boolean {
+  return answersAlerts(task) && !hasTrait(task.general, 'investigates-alerts');
+}
+
+export function isInvestigated(tasks: readonly { readonly general: string; readonly state: string }[]): boolean {
+  return tasks.some(({ general, state }) => hasTrait(general, 'investigates-alerts') && state !== 'dead');
+}
+
 /** Returns what a decision means for a general; undefined if that does not follow incidents. */
 export function getPlan(decision: AlertOutcome | undefined, task: { readonly general: string }): AlertPlan | undefined {
   return answersAlerts(task) ? decision : decision?.generals?.find(({ general }) => general === task.general);

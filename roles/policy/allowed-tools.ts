@@ -8,6 +8,7 @@ import {
   SCHEDULE_TYPE,
 } from '#protocols/node-tools.ts';
 import { PROPOSAL_OUTPUTS } from '#protocols/work/proposal.ts';
+import { isFiringAlert } from './alerts.ts';
 
 /**
  * What each tool of an agent does. write: changes something that people see, as an effect. Only the tools of the node
@@ -99,6 +100,11 @@ const FORGE_FIELDS = ['pullRequest', 'issue', 'comment', 'review', 'push', 'chec
 export function mayUseNodeTools({ type, data }: Pick<MeshEvent, 'type' | 'data'>): boolean {
   if (data.lentTo !== undefined || FORGE_FIELDS.some((field) => data[field] !== undefined)) return false;
   return isMonitoringAlert({ type }) || OWN_TYPES.has(type);
+}
+
+/** Whether the tasks of an event may read `alerts.repositories`: those of a firing alert or an operator's question (T11). */
+export function mayReadCode(event: Pick<MeshEvent, 'type' | 'data'>): boolean {
+  return mayUseNodeTools(event) && (isFiringAlert(event) || event.type === OPERATOR_QUESTION_TYPE);
 }
 
 /** Returns the type of a question to another general, which may use the tools of its node only if the asker may. */

@@ -1,4 +1,5 @@
 import { BACKGROUND_SHARE, PRIORITIES, type Priority, PrioritySchema } from '#protocols/work/dispatch.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
 
 /** Returns the rank of a priority: 0 comes first. */
 export function priorityRank(priority: Priority): number {
@@ -35,6 +36,20 @@ export function highestPriority(priorities: readonly Priority[]): Priority {
 export function parsePriority(text: string | undefined): Priority {
   const parsed = PrioritySchema.safeParse(text);
   return parsed.success ? parsed.data : 'normal';
+}
+
+/** That of an operator's question, which the questions that its general asks inherit. */
+export const INTERACTIVE_PRIORITY: Priority = 'blocker';
+
+/** Whether a person waits for a task. Such tasks have a capacity of their own, so that a full queue does not block them. */
+export function isInteractive({
+  subject,
+  priority,
+}: {
+  readonly subject: string;
+  readonly priority: Priority;
+}): boolean {
+  return priority === INTERACTIVE_PRIORITY && isQuestionSubject(subject);
 }
 
 /** Returns how many of `limit` places background work may take: at least one. */

@@ -105,6 +105,12 @@ test('e2e / alert code / a cluster that reaches only an orchestrator reads a lis
     return found.length >= 3 && found.sort();
   };
   assert.deepEqual(await waitFor('the audit', listAudited), ['code-refused', 'code-served', 'code-served']);
+
+  const { eventId } = await client.ask({ question: 'What else went out?', clusters: ['eu'] });
+  await waitFor('the answer', async () => (await client.explain(eventId)).settled, DEADLINE_MS);
+  const followUp = JSON.stringify(model.requests.at(-1)?.body);
+  assert.match(followUp, /What else went out.*Charge coupons.*<<<DIFF.*order\.coupon\.code/);
+  assert.doesNotMatch(followUp, /forNobody/);
   const peers = await mesh.client('eu').peers();
   assert.equal(peers.find(({ name }) => name === 'home')?.connected, false);
 });

@@ -60,7 +60,10 @@ describe('a mesh that two replicas of an Alertmanager send their alerts to', () 
     await mesh.waitUntilReady();
     const { kind, title, tasks } = await storyOf('io.prometheus.alertmanager.firing');
     assert.deepEqual([kind, title], ['needs_attention', 'HighErrorRate']);
-    assert.deepEqual(tasks.map(({ general }) => general).sort(), ['priority-general', 'triage-general']);
+    assert.deepEqual(
+      tasks.map(({ general }) => general),
+      ['triage-general'],
+    );
     assert.equal(await acceptedOnce({ duplicates: 1 }), 1);
   });
 

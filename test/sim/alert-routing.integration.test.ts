@@ -50,7 +50,7 @@ test('alert routing / an alert goes to the cluster that it names, and there to a
   for (const [index, [labels, nodes]] of expected.entries()) {
     const event = alertEvent(labels, { group: `group-${index}` });
     assert.deepEqual(await route(mesh, event), nodes, JSON.stringify(labels));
-    assert.deepEqual(await findWorkers(mesh, event, 'priority-general'), nodes);
+    assert.deepEqual(await findWorkers(mesh, event, 'priority-general'), []);
   }
 });
 
@@ -58,7 +58,6 @@ test('alert routing / an alert that names no cluster is not investigated in a cl
   const mesh = await startMesh();
   const event = alertEvent([{}]);
   assert.deepEqual(await route(mesh, event), ['eu', 'us']);
-  assert.deepEqual(await findWorkers(mesh, event, 'priority-general'), ['eu', 'lab', 'us']);
 });
 
 test('alert routing / an alert of an unknown cluster is answered once, and the decision says why there', async () => {

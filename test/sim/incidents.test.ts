@@ -12,6 +12,7 @@ import { buildSlotId } from '../../protocols/ids.ts';
 import type { OrchestratorOptions } from '../../roles/orchestrator/orchestrator.ts';
 import { mergeRoutes } from '../../roles/orchestrator/routing/routes.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { meshEvent } from '../fakes/events.ts';
 import { SimMesh } from '../fakes/sim-mesh.ts';
 import { alertEvent } from '../support/alerting/alert-event.ts';
 import { drawn } from '../support/made-up-secrets.ts';
@@ -65,8 +66,22 @@ test('incidents / the first group is investigated at once, the second waits for 
   const covered = (await mesh.story(storm[2]?.id ?? assert.fail())).distribution?.alert ?? assert.fail();
   assert.equal(describeSkippedAlert(covered), 'included in the investigation of another alert');
   await mesh.advance(15_000);
-  for (const general of [TRIAGE, 'priority-general']) assert.deepEqual(listStarted(mesh, general), [first, second]);
+  assert.deepEqual([listStarted(mesh), listStarted(mesh, 'priority-general')], [[first, second], []]);
   assert.equal(mesh.orchestrator('orc').stats().open, 0);
+});
+
+test('incidents / the priority general gets an alert that no node can investigate, and what else needs attention', async () => {
+  const mesh = await startMesh();
+  const listGenerals = async (event: MeshEvent) => {
+    await mesh.emit(event);
+    await mesh.advance(3_000);
+    return (await mesh.story(event.id)).tasks.map(({ general }) => general);
+  };
+  assert.deepEqual(await listGenerals(meshEvent({ kind: 'needs_attention' })), [TRIAGE, 'priority-general']);
+  await mesh.add('us', { cluster: 'us', offers: ['priority-general'] });
+  await mesh.crash('eu');
+  await mesh.advance(20_000);
+  assert.deepEqual(await listGenerals(alertGroup('DiskFull', 'db')), ['priority-general']);
 });
 
 test('incidents / an own general that follows them gets the first alert at once, and the rest together', async () => {

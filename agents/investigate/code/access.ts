@@ -23,7 +23,7 @@ export type CodeState = AnalysisState & {
   readonly matchingNames?: readonly string[];
 };
 
-/** Gives an investigation the code tools, and keeps what they showed in its checkpoints. */
+/** Gives an investigation or a question the code tools, and keeps what they showed in its checkpoints. */
 export function withCodeAccess(loop: Workflow<AnalysisState>, parts: InvestigatorParts): Workflow<CodeState> {
   const steps = Object.entries(loop.steps).map(([name, step]) => {
     const withAccess = async (state: CodeState, context: TaskContext): Promise<StepResult<CodeState>> => {
@@ -43,7 +43,7 @@ export function withCodeAccess(loop: Workflow<AnalysisState>, parts: Investigato
   return { ...loop, decode, steps: Object.fromEntries(steps) };
 }
 
-/** A model cannot guess a name from a pattern. Names that share words with the alert's labels come first. */
+/** A model cannot guess a name from a pattern. Names that share words with the alert's labels or the conversation come first. */
 async function loadMatchingNames(
   { general, event, assignment, signal }: TaskContext,
   parts: InvestigatorParts,
@@ -62,7 +62,8 @@ async function loadMatchingNames(
   const patterns = listCodeRepositories(parts).filter((entry) => !isSingleRepository(entry));
   const names = new Set((await Promise.all(patterns.slice(0, MAX_EXPANDED_PATTERNS).map(expand))).flat());
   const toWords = (text: string) => new Set(text.toLowerCase().match(/[a-z0-9]+/g));
-  const words = toWords([...readAlertLabels(event).values()].join());
+  const { text, earlier = [] } = event.data.question ?? {};
+  const words = toWords([...readAlertLabels(event).values(), text, ...earlier.map((each) => each.text)].join());
   const score = (name: string) => toWords(name.slice(name.lastIndexOf('/'))).intersection(words).size;
   return [...names].sort((a, b) => score(b) - score(a)).slice(0, MAX_SHOWN_REPOSITORIES);
 }
@@ -82,7 +83,7 @@ function grantAccess(
   const fallback = readAlertRepository(event) ?? (listed.length === 1 ? listed.find(isSingleRepository) : undefined);
   const code: TaskContext['code'] = async (named, query) => {
     const wanted = named || fallback;
-    if (wanted === undefined) return { refusal: 'the alert names no repository. Pass repository.' };
+    if (wanted === undefined) return { refusal: 'there is no default repository. Pass repository.' };
     const repository = findListedRepository(wanted, parts);
     if (repository === undefined)
       return refuseUnlisted(suggestEntry(parts.redact(wanted), parts), 'any node with a credential for its forge');

@@ -3,8 +3,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { SourceRequest } from '#protocols/wire/source-frames.ts';
-import { isFiringAlert } from '#roles/policy/alerts.ts';
-import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
+import { mayReadCode } from '#roles/policy/allowed-tools.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { findLastNode, isEnded } from '#roles/replica/tables/event-history.ts';
@@ -19,7 +18,7 @@ export interface Investigation {
 export const ASSIGNMENT_WAIT_MS = 10_000;
 const POLL_MS = 250;
 
-/** Returns the open investigation that this node's logs assign to the caller. Nothing in the request is believed. */
+/** Returns the open investigation or question that this node's logs assign to the caller. Nothing in the request is believed. */
 export async function findInvestigation(
   { eventId, slot }: SourceRequest,
   caller: PeerId,
@@ -29,9 +28,9 @@ export async function findInvestigation(
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const { event, tasks } = await loadEventHistory(eventId, parts);
     const task = tasks.find((each) => each.slot === slot);
-    const isOtherEvent = event !== undefined && !(isFiringAlert(event) && mayUseNodeTools(event));
+    const isOtherEvent = event !== undefined && !mayReadCode(event);
     if (isOtherEvent || (task !== undefined && !hasTrait(task.general, 'investigates-alerts')))
-      return { refusal: 'code is served only to the investigation of a firing alert.' };
+      return { refusal: "code is served only to the triage general, for a firing alert or an operator's question." };
     if (event !== undefined && task !== undefined && !isEnded(task) && findLastNode(task) === caller)
       return { event, general: task.general };
     // An ended task is awaited too, because an operator may just have retried it.

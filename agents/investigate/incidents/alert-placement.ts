@@ -1,4 +1,5 @@
 import type { MeshEvent, Severity } from '#protocols/events/event.ts';
+import { hasTrait } from '#protocols/generals.ts';
 import type { Candidate, SlotPlan } from '#protocols/records/record.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
@@ -13,7 +14,7 @@ import {
   requireModel,
 } from '#roles/orchestrator/routing/offering.ts';
 import type { RoutingResult } from '#roles/orchestrator/routing/routes.ts';
-import { listAlertClusters } from '#roles/policy/alerts.ts';
+import { listAlertClusters, ranksAlerts } from '#roles/policy/alerts.ts';
 import { highestPriority } from '#roles/policy/priority.ts';
 
 export interface AlertRouting {
@@ -53,6 +54,14 @@ export function rankBySeverity(
     builtIn.includes(each.rule) ? { ...each, priority: PRIORITY_BY_SEVERITY[severity] } : each,
   );
   return { ...routing, demands, priority: highestPriority(demands.map(({ priority }) => priority)) };
+}
+
+/** Removes the generals that would only rank an alert, if a node can investigate it now. */
+export function omitRankings(demands: readonly Demand[], view: MeshView): readonly Demand[] {
+  const canInvestigate = ({ general, clusters }: Demand) =>
+    hasTrait(general, 'investigates-alerts') &&
+    view.offerings(general).some((each) => isLive(each, view.org) && clusters?.includes(each.cluster) !== false);
+  return demands.some(canInvestigate) ? demands.filter((demand) => !ranksAlerts(demand)) : demands;
 }
 
 /**

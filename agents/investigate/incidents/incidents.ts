@@ -25,7 +25,7 @@ import {
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
-import { narrowAlertBroadcast, planAlertPlacement, rankBySeverity } from './alert-placement.ts';
+import { narrowAlertBroadcast, omitRankings, planAlertPlacement, rankBySeverity } from './alert-placement.ts';
 import { decideAlert, decideRequest, decideResolution } from './decide.ts';
 import { listAlertKeys } from './keys.ts';
 import type { DecidedAlert } from './membership.ts';
@@ -66,7 +66,8 @@ export class Incidents implements Adviser {
 
   adjustRouting(routing: RoutingResult, event: MeshEvent, view: MeshView): RoutingResult {
     if (!isMonitoringAlert(event)) return routing;
-    const demands = routing.demands.map((demand) => narrowAlertBroadcast(demand, event, view, this.#alertRouting));
+    const needed = isFiringAlert(event) ? omitRankings(routing.demands, view) : routing.demands;
+    const demands = needed.map((demand) => narrowAlertBroadcast(demand, event, view, this.#alertRouting));
     return rankBySeverity({ ...routing, demands }, event, this.#alertRouting);
   }
 

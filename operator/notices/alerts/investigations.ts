@@ -5,7 +5,7 @@ import type { EventId } from '#protocols/ids.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { isFiringAlert } from '#roles/policy/alerts.ts';
+import { isFiringAlert, isInvestigated, ranksAlerts } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
 import { isEnded } from '#roles/replica/tables/event-history.ts';
@@ -18,17 +18,9 @@ export function isInvestigation({ general }: Pick<Task, 'general'>): boolean {
   return hasTrait(general, 'investigates-alerts');
 }
 
-/** Returns the tasks that only rank an alert which another general investigates. They get no message of their own. */
+/** compat: 0.5.0 ranks an alert that another general investigates. Returns those tasks, which get no message. */
 export function listRankings({ event, tasks }: EventHistory): readonly Task[] {
-  const isInvestigated = tasks.some((task) => isInvestigation(task) && task.state !== 'dead');
-  if (event === undefined || !isFiringAlert(event) || !isInvestigated) return [];
-  return tasks.filter((task) => hasTrait(task.general, 'answers-alerts') && !isInvestigation(task));
-}
-
-/** Prefers the ranking from a cluster. It needs only the alert's text, so one from elsewhere is as valid. */
-export function pickRanking(rankings: readonly Task[], cluster: Result['cluster']): Result | undefined {
-  const results = rankings.flatMap((task) => getModelResult(task) ?? []);
-  return results.find((result) => result.cluster === cluster) ?? results[0];
+  return event !== undefined && isFiringAlert(event) && isInvestigated(tasks) ? tasks.filter(ranksAlerts) : [];
 }
 
 /** Returns the result of a task if a model wrote its answer. */

@@ -1,18 +1,15 @@
 import type { Notice } from '#protocols/effects/notice.ts';
-import { MINUTE_MS } from '#protocols/time.ts';
 import { isFromSlack, type QuestionThread } from '#protocols/work/question.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { parseForgeCommand } from '#protocols/work/thread-command.ts';
-import { serviceName } from '#roles/policy/failure.ts';
-import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
 import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice, withQuestion } from '../messages/answer-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';
 import { buildCommandNotice } from './commands.ts';
+import { findDelay } from './delay.ts';
 
-/** How long a question waits before the cause is posted in its thread. A short outage or a restart needs no message. */
-const DELAY_NOTICE_MS = { outage: 10_000, other: MINUTE_MS } as const;
 const RECHECK_MS = 5_000;
 
 /** Returns the messages that are due in the thread of a question. No other channel or thread gets them (T15). */
@@ -45,10 +42,10 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   });
 
   const isDelayReported = getMessageRow({ eventId, name: `${channel.name} delayed` }, tables)?.done !== undefined;
-  if (settled !== undefined || isDelayReported || receivedAt < since) return { messages };
-  const cause = findDelay(history, now - receivedAt);
+  if (settled !== undefined || receivedAt < since) return { messages };
+  const cause = isDelayReported ? undefined : findDelay(history, now - receivedAt, scope.roster.members());
   if (cause === undefined) return { messages, nextDueMs: RECHECK_MS };
-  return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause))] };
+  return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause))], nextDueMs: RECHECK_MS };
 }
 
 /** compat: 0.5.0 records no `says`, and fills each message, so its last part may have a lower number. */
@@ -56,17 +53,4 @@ function wasPostedInFewerParts(parts: readonly Message[], { answer }: Result, { 
   const posted = parts.flatMap((part) => getMessageRow(part, tables)?.done ?? []);
   const texts = [answer.summary, ...answer.recommendations, ...answer.findings.map((each) => each.title + each.detail)];
   return posted.every(({ says }) => says === undefined) && posted.length * MAX_TEXT_CHARACTERS >= texts.join('').length;
-}
-
-/** Returns why an answer is overdue. A general that is at work on the question needs no excuse. */
-function findDelay({ tasks, distribution }: EventHistory, ageMs: number): string | undefined {
-  const open = tasks.filter((task) => !isEnded(task));
-  const [service] = open.flatMap((task) => (task.state === 'failed' && findLastFailure(task)?.away) || []);
-  if (service !== undefined && ageMs >= DELAY_NOTICE_MS.outage) return `${serviceName(service)} is not available`;
-  if (ageMs < DELAY_NOTICE_MS.other) return undefined;
-  if (distribution === undefined) return 'no orchestrator is running';
-  const [stuck] = [...distribution.waiting, ...open.filter(({ state }) => state !== 'running')];
-  return (
-    stuck && `${stuck.general}${stuck.cluster ? ` in ${stuck.cluster}` : ''} is busy, down, or waiting for its model`
-  );
 }

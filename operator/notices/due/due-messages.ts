@@ -15,7 +15,7 @@ import { isEnded } from '#roles/replica/tables/event-history.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { AffectedThreads } from '../alerts/affected-threads.ts';
 import { findAffectedThreads, listTaskAlerts } from '../alerts/affected-threads.ts';
-import { findInterim, findLateTime, isInvestigation, listRankings, pickRanking } from '../alerts/investigations.ts';
+import { findInterim, findLateTime, listRankings } from '../alerts/investigations.ts';
 import { findNotification } from '../alerts/notifications.ts';
 import { type DueMessages, getMessageRow, LOOKBACK_MS, type Message, type MessageScope } from '../message.ts';
 import { buildLimitNotice } from '../messages/alert-notice.ts';
@@ -27,7 +27,7 @@ import { listAnswers } from './answers.ts';
 import { listRefusedRequest, listRevertEnds, offerCommands } from './commands.ts';
 import { hasResults } from './recent-events.ts';
 import { findUnanswered } from './unanswered.ts';
-import { listAskedApprovals, listOpenRequests } from './waiting.ts';
+import { listAskedApprovals, listOpenRequests, listThreadApprovals } from './waiting.ts';
 
 /** Returns the messages about an event that are due in a channel. */
 export async function listDueMessages(history: EventHistory, scope: MessageScope): Promise<DueMessages> {
@@ -38,7 +38,8 @@ export async function listDueMessages(history: EventHistory, scope: MessageScope
   if (thread !== undefined || (await isShownInCampaign(history, scope))) {
     const answers = thread === undefined ? { messages: [] } : listAnswers(history, thread, scope);
     const approvals = scope.channel.waiting ? await listAskedApprovals(event, scope) : [];
-    return { ...answers, messages: [...answers.messages, ...approvals] };
+    const replies = thread === undefined ? [] : await listThreadApprovals(event.id, thread, scope);
+    return { ...answers, messages: [...answers.messages, ...replies, ...approvals] };
   }
   const announcements = await listAnnouncements(event, history, scope);
   if (announcements.waitMs !== undefined) return announcements;
@@ -128,13 +129,12 @@ async function listTaskMessages(task: Task, context: TaskContext, scope: Message
   const wantsResult = (isForChat || hasResults({ eventId: event.id, kind: event.kind }, channel)) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
   const report = (result: Result, at: number, name: string): Message[] => {
-    const { passed, leftOut, cluster } = result;
+    const { passed, leftOut } = result;
     if (!wantsResult || at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
-    const ranking = isInvestigation(task) ? pickRanking(rankings, cluster) : undefined;
     // Otherwise a reply would seem to be about the first alert of its thread.
     const isClear = root?.eventId === event.id && listStartedAlerts(event).length === 1;
-    const notice = buildResultNotice(event, result, ranking, isClear ? undefined : alerts);
+    const notice = buildResultNotice(event, result, isClear ? undefined : alerts);
     const footer = root && notificationId ? offerCommands(event, task, result, scope) : [];
     return [
       {

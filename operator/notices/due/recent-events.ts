@@ -50,7 +50,7 @@ export function findAffectedEventId(
       return record.eventId;
     case 'approval-asked':
     case 'conversation':
-      return channel.waiting ? record.eventId : undefined;
+      return channel.waiting || isFromSlack(record.eventId) ? record.eventId : undefined;
     default:
       return undefined;
   }

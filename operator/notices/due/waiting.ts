@@ -5,15 +5,17 @@ import { loadBriefState } from '#agents/develop/tables/brief-state.ts';
 import { sharedKey } from '#protocols/effects/effects.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { computeDigest } from '#protocols/ids.ts';
+import { computeDigest, type EventId } from '#protocols/ids.ts';
 import { parseBrief } from '#protocols/work/proposal.ts';
+import type { QuestionThread } from '#protocols/work/question.ts';
 import { tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
+import { loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { isWaivedBy } from '#roles/replica/queries/proposals.ts';
-import type { Task } from '#roles/replica/tables/event-history.ts';
-import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
+import { filterByType, type Task } from '#roles/replica/tables/event-history.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Message, MessageScope } from '../message.ts';
-import { buildApprovalNotice, buildQuestionsNotice } from '../messages/waiting-notice.ts';
+import { buildApprovalNotice, buildQuestionsNotice, buildThreadApprovalNotice } from '../messages/waiting-notice.ts';
 
 const QuestionsSchema = z.object({ questions: z.array(z.string()) });
 
@@ -28,14 +30,39 @@ export async function listOpenRequests(
 }
 
 export async function listAskedApprovals(event: MeshEvent, scope: MessageScope): Promise<readonly Message[]> {
-  const { tables, since } = scope;
-  if (getRow(tables, 'open', event.id) === undefined) return [];
-  const rows = await rangeRows(tables, 'approvals_asked', { prefix: tableKey(event.id, '') });
-  return rows
-    .filter(([, row]) => row.at >= since && findDecision(row, {}, tables) === undefined)
-    .map(([, { general, what, textHash }]) =>
-      toMessage(event, ['approval', textHash], buildApprovalNotice(event, `${general}: ${what}`), scope),
-    );
+  return (await loadPendingApprovals(event.id, scope)).map(({ general, what, textHash }) =>
+    toMessage(event, ['approval', textHash], buildApprovalNotice(event, `${general}: ${what}`), scope),
+  );
+}
+
+/** Returns a reply for each approval that a question waits for, also through the questions that its generals ask. */
+export async function listThreadApprovals(
+  eventId: EventId,
+  thread: QuestionThread,
+  scope: MessageScope,
+): Promise<readonly Message[]> {
+  const { channel, tables } = scope;
+  if (thread.entry !== channel.id || getRow(tables, 'open', eventId) === undefined) return [];
+  const ids = new Set([eventId]);
+  for (const id of ids)
+    for (const { record } of filterByType(await loadFacts(id, scope, { types: ['asked'] }), 'asked'))
+      ids.add(record.child);
+  const pending = await Array.fromAsync(ids, (id) => loadPendingApprovals(id, scope));
+  return pending.flat().map(({ general, what, subject, textHash }) => ({
+    eventId,
+    name: `${channel.name} approval ${computeDigest([textHash], 20)}`,
+    notice: buildThreadApprovalNotice(subject, `${general}: ${what}`),
+    target: { channel: thread.channel, thread: thread.root },
+  }));
+}
+
+async function loadPendingApprovals(
+  eventId: EventId,
+  { tables, since }: MessageScope,
+): Promise<Row<'approvals_asked'>[]> {
+  if (getRow(tables, 'open', eventId) === undefined) return [];
+  const rows = await rangeRows(tables, 'approvals_asked', { prefix: tableKey(eventId, '') });
+  return rows.map(([, row]) => row).filter((row) => row.at >= since && findDecision(row, {}, tables) === undefined);
 }
 
 function listIssueRequests(event: MeshEvent, scope: MessageScope): readonly Message[] {

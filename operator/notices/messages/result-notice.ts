@@ -17,20 +17,13 @@ const MAX_SUMMARY_CHARACTERS = 1_200;
 /** For a report, and for a diagnosis with the verdict on changes at its end. */
 const MAX_LONG_SUMMARY_CHARACTERS = 2_200;
 const MAX_ITEM_CHARACTERS = 600;
-const MAX_RANKING_CHARACTERS = 300;
 
 /**
  * Builds the notice of a result: the summary, the next steps, then the evidence. If it is too long, the summary and the
  * first step take priority, then the findings by severity, then the other steps.
- * @param ranking how another general ranks the same alert
  * @param alerts those that the result is about, if they must be named
  */
-export function buildResultNotice(
-  event: MeshEvent,
-  result: Result,
-  ranking?: Result,
-  alerts: readonly ShownAlert[] = [],
-): Notice {
+export function buildResultNotice(event: MeshEvent, result: Result, alerts: readonly ShownAlert[] = []): Notice {
   const { answer, change, chat } = result;
   const summary = shorten(answer.summary, change || chat ? MAX_LONG_SUMMARY_CHARACTERS : MAX_SUMMARY_CHARACTERS);
   const shortfall = describeShortfall(result);
@@ -48,9 +41,8 @@ export function buildResultNotice(
   const head = [...about, ...shortfall, summary, ...describeDoubt(result), ...caveats, ...describeMissedTimes(event)];
   const findings = formatFindings(answer).map(toItem);
   const steps = answer.recommendations.map((each) => toItem(formatStep(each, result, event.data.alert !== undefined)));
-  const ranks = ranking ? [{ text: formatRanking(ranking) }] : [];
-  const items = [...steps, ...findings, ...ranks];
-  const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1), ...ranks], head.join('\n').length);
+  const items = [...steps, ...findings];
+  const kept = pickFitting([...steps.slice(0, 1), ...findings, ...steps.slice(1)], head.join('\n').length);
   const shown = items.filter((item) => kept.has(item)).map(({ text }) => text);
   const missing = items.length - shown.length + (answer.omitted ?? 0);
   const foot = missing > 0 ? [`${missing} more not shown.`] : [];
@@ -72,11 +64,6 @@ function formatTitle(
   // The title of a scheduled general says more than the name of its schedule.
   if (chat !== undefined && parseCronRoute(event.id) !== undefined) return author;
   return `${author} on ${alertName || formatTopic(event)}`;
-}
-
-/** The priority general's template asks for the same prefix. */
-function formatRanking({ answer }: Result): string {
-  return `Priority: ${shorten(answer.summary.replace(/^Priority: /, ''), MAX_RANKING_CHARACTERS)}`;
 }
 
 function describeMissedTimes({ id, data }: MeshEvent): readonly string[] {

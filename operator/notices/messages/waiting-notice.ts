@@ -16,6 +16,16 @@ export function buildApprovalNotice(event: MeshEvent, what: string, isIssue = fa
   return buildWaitingNotice(event, { title: 'Approval required', lines: [what], action, colour: COLOURS.yellow });
 }
 
+/** For the thread of a question. It omits the code too, because the request may be truncated here. */
+export function buildThreadApprovalNotice(subject: string, what: string): Notice {
+  const text = [
+    shorten(what, MAX_LINE_CHARACTERS),
+    'Nothing can be approved in Slack. An operator approves or denies this request in the dashboard, or reads it and its ' +
+      `code with \`mindmesh approvals ls -o yaml\`, and runs \`mindmesh approvals approve ${subject} CODE\`. The answer then follows here.`,
+  ];
+  return { title: 'Waiting for approval', text: text.join('\n'), colour: COLOURS.yellow };
+}
+
 export function buildQuestionsNotice(event: MeshEvent, questions: readonly string[]): Notice {
   const more = questions.length > MAX_QUESTIONS ? [`${questions.length - MAX_QUESTIONS} more not shown.`] : [];
   const lines = [...questions.slice(0, MAX_QUESTIONS).map((question) => `• ${question}`), ...more];

@@ -11,6 +11,8 @@ export interface AdmissionState {
   readonly generals: readonly OfferedGeneral[];
   /** Tasks of the offered general that run, wait or are being accepted. */
   readonly held: number;
+  /** Those of them that count against the capacity for this offer. Default: all. */
+  readonly competing?: number;
   /**
    * starting: the inbox is not loaded yet · crowded: the node is low on resources (I4) · draining: the node is shutting
    * down. None of these accepts new work.
@@ -67,7 +69,8 @@ export function admit(
     const retryAfterMs = Math.ceil(Math.max(circuit.ms, state.held > 0 ? PROBE_RETRY_MS : 0));
     return { type: 'busy', retryAfterMs, away: circuit.away };
   }
-  if (state.held >= general.capacity) return { type: 'busy', retryAfterMs: estimateRetryMs(general, state.latencyMs) };
+  if ((state.competing ?? state.held) >= general.capacity)
+    return { type: 'busy', retryAfterMs: estimateRetryMs(general, state.latencyMs) };
   return { type: 'accept' };
 }
 

@@ -5,6 +5,7 @@ import type { CircuitStatus, NodeCard, OfferedGeneral } from '#protocols/presenc
 import type { Offer, OfferReply } from '#protocols/work/dispatch.ts';
 import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { isFiringAlert } from '../../policy/alerts.ts';
+import { isInteractive } from '../../policy/priority.ts';
 import type { Runtime } from '../../ports/runtime.ts';
 import type { AppliedGenerals } from '../offers/applied-generals.ts';
 import { type AdmissionState, admit } from './admission.ts';
@@ -145,13 +146,15 @@ export class OfferIntake {
     return circuit?.away === 'model' && hasCluster && hasTrait(general, 'investigates-alerts') && isFiringAlert(event);
   }
 
-  #admissionState({ general, event }: Offer): AdmissionState {
+  #admissionState(offer: Offer): AdmissionState {
+    const { general, event } = offer;
     const { self, generals } = this.#options;
     const { queue, stats, runtime, mayAccept } = this.#parts;
     return {
       cluster: self.cluster,
       generals,
       held: queue.held(general),
+      competing: isInteractive(offer) ? queue.held(general, isInteractive) : undefined,
       phase: this.phase === 'open' && mayAccept?.() === false ? 'crowded' : this.phase,
       now: runtime.wall(),
       latencyMs: stats.of(general).latencyMs,

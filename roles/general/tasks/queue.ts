@@ -1,6 +1,6 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
-import { effectiveRank, limitBackground } from '../../policy/priority.ts';
+import { effectiveRank, isInteractive, limitBackground } from '../../policy/priority.ts';
 import { type Contender, Turns } from '../../policy/turns.ts';
 
 export interface QueueItem {
@@ -36,6 +36,8 @@ interface GeneralTasks<T> {
   readonly turns: Turns;
   /** Number of accepted tasks that are added when their record is written. */
   expected: number;
+  /** Whether a person waited for the task that last left the queue. */
+  wasInteractive?: boolean;
 }
 
 /** The next task of a subject, with the urgency of the most urgent task that waits for that subject. */
@@ -97,6 +99,7 @@ export class TaskQueue<T extends QueueItem> {
     if (best === undefined) return undefined;
     const { item } = best.entry;
     tasks.turns.take(item.repository, this.#now());
+    tasks.wasInteractive = isInteractive(item);
     tasks.waiting.delete(best.entry);
     tasks.running.set(item.subject, item);
     return item;
@@ -126,9 +129,11 @@ export class TaskQueue<T extends QueueItem> {
     return this.#tasksOf(general).waiting.size;
   }
 
-  /** Number of tasks that count against the general's capacity. */
-  held(general: string): number {
-    return this.running(general) + this.queued(general) + this.#tasksOf(general).expected;
+  /** Number of tasks that count against the general's capacity: all, or those that match or are not added yet. */
+  held(general: string, matches: (item: QueueItem) => boolean = () => true): number {
+    const { running, waiting, expected } = this.#tasksOf(general);
+    const placed = [...running.values()].filter(({ isExempt }) => !isExempt);
+    return [...placed, ...[...waiting].map(({ item }) => item)].filter(matches).length + expected;
   }
 
   #hasRoom(general: string): boolean {
@@ -151,15 +156,17 @@ export class TaskQueue<T extends QueueItem> {
   }
 
   /** Returns the first waiting task of each idle subject. */
-  #heads({ waiting, running }: GeneralTasks<T>): Head<T>[] {
+  #heads({ waiting, running, wasInteractive }: GeneralTasks<T>): Head<T>[] {
     const heads = new Map<string, Head<T>>();
     const now = this.#now();
     for (const entry of waiting) {
       const { subject, number, repository, priority, isBackground } = entry.item;
       if (running.has(subject)) continue;
+      // A question also overtakes tasks that have aged, but not twice in a row, so that they do not starve.
+      const isFirst = !wasInteractive && isInteractive(entry.item);
       const urgency = isBackground
         ? { priority: 'background work', rank: BACKGROUND_RANK }
-        : { priority, rank: effectiveRank(priority, now - entry.since) };
+        : { priority, rank: isFirst ? -Infinity : effectiveRank(priority, now - entry.since) };
       const own = { entry, repository, since: entry.since, ...urgency };
       const head = heads.get(subject) ?? own;
       const order = number - head.entry.item.number || entry.arrived - head.entry.arrived;

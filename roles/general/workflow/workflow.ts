@@ -37,7 +37,7 @@ export interface TaskContext {
   readonly baseBranch?: string;
   /** Texts that the default workflow shows below the event. */
   readonly documents?: readonly PromptDocument[];
-  /** Set for the investigation of an alert, if some repository is listed for it (T11). */
+  /** Set for an investigation or an operator's question, if some repository is listed (T11). */
   readonly code?: CodeAccess;
   /** Aborts on shutdown, and when a person cancels the task. */
   readonly signal: AbortSignal;

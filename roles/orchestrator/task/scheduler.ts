@@ -13,7 +13,7 @@
 import type { EventId, PeerId, SlotId } from '#protocols/ids.ts';
 import type { Note } from '#protocols/work/dispatch.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
-import { limitBackground } from '../../policy/priority.ts';
+import { isInteractive, limitBackground } from '../../policy/priority.ts';
 import type { Task } from '../../replica/tables/event-history.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { matchNodes } from '../routing/match.ts';
@@ -261,8 +261,7 @@ export class TaskScheduler {
     const isInTurn = gate !== 'wait' && !this.#isBehind(entry, takers);
     // A node accepts up to its whole capacity, so background work never tries one that seems to be full.
     const asksFull = includeFull && !entry.needs?.isBackground;
-    const share = (each: Offering) =>
-      entry.needs?.isBackground ? { ...each, capacity: limitBackground(each.capacity) } : each;
+    const share = (each: Offering) => ({ ...each, capacity: adjustCapacity(each.capacity, entry) });
     const askable = (isInTurn ? takers : [])
       .map(share)
       .filter(
@@ -355,6 +354,12 @@ export class TaskScheduler {
 function isFromFailedExecution(note: Note, from: PeerId, { failures, running, attempts }: TaskState): boolean {
   if (note.type === 'result') return !note.ok;
   return failures.has(from) && !running.has(from) && note.attempt <= attempts;
+}
+
+/** Returns the load below which a node is offered this task. */
+function adjustCapacity(capacity: number, { needs, priority, assignment: { subject } }: TaskEntry): number {
+  if (needs?.isBackground) return limitBackground(capacity);
+  return isInteractive({ subject, priority }) ? 2 * capacity : capacity;
 }
 
 function pinnedPeer(gate: OfferGate): PeerId | undefined {

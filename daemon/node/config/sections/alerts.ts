@@ -27,7 +27,7 @@ const schema = z
       )
       .default([])
       .describe(
-        'Repositories whose pull requests and code investigations may read: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that has the role `general` and a forge credential: it reads for all clusters. Diagnoses may quote the code.',
+        'Repositories whose pull requests and code the triage general may read, for alerts and for operators’ questions: `owner/name` with * and **, on Gitea `host/owner/name`. Set it on one node that has the role `general` and a forge credential: it reads for all clusters. Diagnoses and answers may quote the code.',
       ),
     incidents: z
       .enum(['on', 'off'])

@@ -30,7 +30,7 @@ const OfferSchema = z.preprocess(
         .positive()
         .default(DEFAULT_CAPACITY)
         .describe(
-          'Maximum number of running and queued tasks. With a larger value, tasks may queue longer on one node.',
+          'Maximum number of running and queued tasks. With a larger value, tasks may queue longer on one node. As many questions of operators are accepted in addition.',
         ),
       concurrency: z
         .int()

@@ -3,6 +3,7 @@ import { IssueBodySchema } from '../../../../protocols/effects/effect-bodies.ts'
 import { parseEffectKey, withMarker } from '../../../../protocols/effects/marker.ts';
 import { MeshError } from '../../../../protocols/errors.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
+import { buildSlotId } from '../../../../protocols/ids.ts';
 import type { Result } from '../../../../protocols/work/result.ts';
 import type { EffectAdapters } from '../../../../roles/ports/effects.ts';
 import type { Forge, ForgeIssue } from '../../../../roles/ports/forge/forge.ts';
@@ -80,13 +81,20 @@ export async function bootInvestigator(options: BootOptions = {}): Promise<Gener
 
 let numbers = 0;
 
-/** Records an event as aggregator and owner do, and offers it. @param at when it was received */
-export async function offerAlert(node: GeneralNode, event: MeshEvent, at = 0, general = TRIAGE): Promise<void> {
+/** Records an event as aggregator and owner do, and offers it. @param at when it was received @param others get a task too, but no offer */
+export async function offerAlert(
+  node: GeneralNode,
+  event: MeshEvent,
+  at = 0,
+  general = TRIAGE,
+  others: readonly string[] = [],
+): Promise<void> {
   const offer = offerOf({ general, subject: event.subject, number: numbers++ });
   const { id: eventId, subject, kind } = event;
-  const { slot, number, deadline } = offer;
+  const { number, deadline } = offer;
   const candidates = [{ peer: node.card.peer, cluster: node.card.cluster, score: 1, rank: 0, reason: '' }];
-  const plan = { slots: [{ slot, general, candidates }], waiting: [], rule: '', strategy: '', priority: 'high' };
+  const slots = [general, ...others].map((each) => ({ slot: buildSlotId(each), general: each, candidates }));
+  const plan = { slots, waiting: [], rule: '', strategy: '', priority: 'high' };
   await node.replica.append({ type: 'event', at, event });
   await node.replica.append({
     type: 'distribution',

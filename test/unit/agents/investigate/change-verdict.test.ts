@@ -2,10 +2,14 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodeQuerySchema } from '../../../../agents/runtime/tools/code-tools.ts';
 import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';
+import { createQuestionEvent } from '../../../../operator/asking/ask.ts';
+import { quoteEvent } from '../../../../operator/asking/conversation.ts';
 import { formatDiagnosis } from '../../../../operator/notices/messages/alert-notice.ts';
 import { buildResultNotice } from '../../../../operator/notices/messages/result-notice.ts';
+import { GENERAL_QUESTION_TYPE, INTERNAL_QUESTION_TYPE } from '../../../../protocols/node-tools.ts';
 import { HOUR_MS } from '../../../../protocols/time.ts';
 import type { CodeRead } from '../../../../protocols/work/code-read.ts';
+import { loadEventHistory } from '../../../../roles/replica/queries/event-histories.ts';
 import { cardOf } from '../../../fakes/cards.ts';
 import { type BootOptions, type GeneralNode, until } from '../../../fakes/general-node.ts';
 import { eventRecord } from '../../../fakes/records.ts';
@@ -72,6 +76,22 @@ test('investigator / verdict / the result and its notice name the suspect, also 
     buildResultNotice(event, result).text,
     /throws\.\n\nSuspect: pull request acme\/api#1 .* in `src\/prices.ts:12` https:\S+\nEvidence: .*\nNext: .*\n• high/,
   );
+});
+
+test('investigator / verdict / a follow-up is told which commits the diagnosis compared', async () => {
+  const [node, event] = [await boot({ model: new ScriptedModel(READ, BLAME) }), alertEvent([{ repository }])];
+  await answerAlert(node, event);
+  const [quote] = quoteEvent(await loadEventHistory(event.id, { journal: node.replica, tables: node.disk }));
+  assert.equal(quote?.text.split('\n')[0], `Compared with code_changes: acme/api from ${from} to ${to}.`);
+});
+
+test('investigator / verdict / only an operator’s question has the code tools, not a general’s (T11)', async () => {
+  const question = createQuestionEvent({ question: 'What else went out?' }, [], { org: 'acme', at: 0, unique: '1' });
+  for (const type of [question.type, GENERAL_QUESTION_TYPE, INTERNAL_QUESTION_TYPE]) {
+    const model = new ScriptedModel(READ, { value: ANSWER });
+    await answerAlert(await boot({ model }), { ...question, type });
+    assert.equal(JSON.stringify(model.requests.at(-1)?.messages).includes(QUOTE), type === question.type, type);
+  }
 });
 
 test('investigator / verdict / a pull request that was not deployed is not presented as the suspect', async () => {

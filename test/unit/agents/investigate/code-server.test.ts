@@ -5,9 +5,11 @@ import { MAX_ATTESTATION_AGE_MS, signRequest } from '../../../../agents/investig
 import { CODE_READ_TIMEOUT_MS } from '../../../../agents/investigate/code/reader.ts';
 import { CodeServer, MAX_SERVED_CALLS } from '../../../../agents/investigate/code/server.ts';
 import { CodeSources } from '../../../../agents/investigate/code/sources.ts';
+import { createQuestionEvent } from '../../../../operator/asking/ask.ts';
 import type { MeshEvent } from '../../../../protocols/events/event.ts';
 import { buildSlotId } from '../../../../protocols/ids.ts';
 import { PROTOCOLS } from '../../../../protocols/names.ts';
+import { GENERAL_QUESTION_TYPE, INTERNAL_QUESTION_TYPE } from '../../../../protocols/node-tools.ts';
 import type { NodeCard } from '../../../../protocols/presence.ts';
 import type { MeshRecord, NewRecord } from '../../../../protocols/records/record.ts';
 import { decodeFrame, encodeFrame } from '../../../../protocols/wire/frames.ts';
@@ -31,6 +33,7 @@ const SIGNAL = new AbortController().signal;
 const EU = cardOf('eu');
 const HUB = cardOf('hub', { roles: ['orchestrator'] });
 const FILE = { kind: 'file', commit: 'c0ffee1', path: 'a.ts' };
+const QUESTION = createQuestionEvent({ question: 'What else went out?' }, [], { org: 'acme', at: 0, unique: '1' });
 const NOT_ASSIGNED = /no record that this investigation is open and runs on your node/;
 
 /** Starts `home`, whose logs hold an event that is offered to `eu`. The callers believe that it serves everything. */
@@ -124,10 +127,27 @@ test('investigator / code server / serves only the node that runs the investigat
   assert.match(await ask({ self: us }), NOT_ASSIGNED);
 });
 
-test('investigator / code server / serves no other task, and no other org', async () => {
-  for (const other of [await setUp(meshEvent()), await setUp(alertEvent([{}]), 'priority-general')]) {
+test('investigator / code server / serves an operator’s question, only to the node that answers it', async () => {
+  const { start, ask } = await setUp(QUESTION);
+  await start();
+  for (const connected of [true, false]) assert.match(await ask({ connected }), /charge/);
+  assert.match(await ask({ self: cardOf('us') }), NOT_ASSIGNED);
+});
+
+test('investigator / code server / serves no other task, and no other org (T11)', async () => {
+  const lent = {
+    ...QUESTION,
+    data: { ...QUESTION.data, lentTo: { org: 'globex', general: TRIAGE, task: 't', rule: 'r', event: 'e' } },
+  };
+  const asked = [GENERAL_QUESTION_TYPE, INTERNAL_QUESTION_TYPE].map((type) => ({ ...QUESTION, type }));
+  const others = await Array.fromAsync([meshEvent(), lent, ...asked], (event) => setUp(event));
+  for (const other of [
+    ...others,
+    await setUp(alertEvent([{}]), 'priority-general'),
+    await setUp(QUESTION, 'security-general'),
+  ]) {
     await other.start();
-    assert.match(await other.ask(), /only to the investigation of a firing alert/);
+    assert.match(await other.ask(), /only to the triage general, for a firing alert or an operator's question/);
   }
   const { start, ask } = await setUp();
   const partner = cardOf('partner', { org: 'globex' });

@@ -94,6 +94,14 @@ for (const general of [TRIAGE, 'priority-general']) {
   }
 }
 
+test('investigator / the priority general asks no model about an alert that is also investigated', async () => {
+  const [model, event] = [new ScriptedModel(ANSWER), alertEvent([{}])];
+  const node = await bootInvestigator({ model });
+  await offerAlert(node, event, 0, 'priority-general', [TRIAGE]);
+  const { passed } = await awaitResult(node, event);
+  assert.deepEqual([model.requests.length, passed], [0, 'another general investigates this alert']);
+});
+
 test('investigator / an alert that flaps for an hour is investigated twice, and again for a replay', async () => {
   const model = new ScriptedModel(ANSWER);
   const node = await bootInvestigator({ model });

@@ -21,7 +21,13 @@ import { rendezvousOwner } from '../../../../roles/policy/rendezvous.ts';
 import { buildOrderRecords } from '../../../../roles/policy/session-order.ts';
 import type { Member } from '../../../../roles/ports/mesh/roster.ts';
 import type { NoticeChannel } from '../../../../roles/ports/notice-channel.ts';
-import { actionRecord, approvalAskedRecord, approvalRecord, conversationRecord } from '../../../fakes/agent-records.ts';
+import {
+  actionRecord,
+  approvalAskedRecord,
+  approvalRecord,
+  askedRecord,
+  conversationRecord,
+} from '../../../fakes/agent-records.ts';
 import { peerNamed } from '../../../fakes/cards.ts';
 import { type Door, OutsideWorld } from '../../../fakes/effect-world.ts';
 import { settled } from '../../../fakes/manual-runtime.ts';
@@ -85,9 +91,10 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
     fields: Partial<MeshEvent> & { readonly id: EventId },
     generals: readonly Worker[] = [['security-general']],
     alerts?: GroupChange['alerts'],
+    worker = peer,
   ): Promise<{ eventId: EventId }> {
     const record = records.eventRecord(1, { alerts }, fields);
-    const decision = records.distributionRecord(1, [peer], { eventId: fields.id, subject: record.event.subject });
+    const decision = records.distributionRecord(1, [worker], { eventId: fields.id, subject: record.event.subject });
     const candidates = decision.slots[0]?.candidates ?? [];
     const slots = generals.map(([general, cluster]) => ({
       slot: buildSlotId(general, cluster),
@@ -564,7 +571,7 @@ test('notices / a runbook whose URL was truncated or has a secret is not linked'
 });
 
 const RANKINGS = [
-  { id: 'is part of the investigation’s reply', order: [PRIORITY, TRIAGE], text: /^triage.*\nPriority: priority/ },
+  { id: 'adds no reply before the investigation', order: [PRIORITY, TRIAGE], text: /^triage.*\nDetails/ },
   { id: 'adds no reply after the investigation', order: [TRIAGE, PRIORITY], text: /^triage.*\nDetails/ },
   { id: 'is a reply if nobody investigates', order: [PRIORITY], text: /^priority.*\nDetails/ },
 ];
@@ -580,15 +587,6 @@ for (const { id, order, text } of RANKINGS) {
   });
 }
 
-test('notices / the priority of an alert is in the reply although another cluster ranked it', async () => {
-  const scene = await startScene();
-  await scene.boot();
-  const task = await scene.alert(1, 'firing', [PRIORITY, TRIAGE]);
-  await scene.answer(task, PRIORITY, 'Priority: critical.', { cluster: 'elsewhere' });
-  await scene.answer(task, TRIAGE, 'The disk is full.');
-  assert.match(scene.notices()[1]?.text ?? '', /^The disk is full\.\nPriority: critical\.\n/);
-});
-
 test('notices / the priority of an alert is a reply once its investigation has failed permanently', async () => {
   const scene = await startScene();
   await scene.boot();
@@ -599,6 +597,60 @@ test('notices / the priority of an alert is a reply once its investigation has f
   const replies = scene.titles().slice(1);
   assert.deepEqual(replies.map((title) => title.split(' ')[1]).sort(), ['Failed:', 'priority-general']);
 });
+
+const QUESTION_ID = buildQuestionId('slack-1');
+const THREAD = { entry: 'ops', channel: 'C1', root: '7.1', message: '7.1' };
+const QUESTION = {
+  id: QUESTION_ID,
+  subject: QUESTION_ID,
+  kind: 'question',
+  data: { question: { text: 'Roll back.', thread: THREAD } },
+} as const;
+const ANSWERER = memberOf('ingest', { notices: ['ops'], roles: ['aggregator'], takesMentions: true });
+const LOAD = { name: 'triage-general', running: 2, queued: 8, capacity: 10, failureRate: 0 };
+
+const DELAYS = [
+  { cause: 'triage-general is busy', load: LOAD },
+  { cause: 'the model is not available', load: { ...LOAD, rest: { since: 0, retryAt: 0, service: 'model' } } },
+  { cause: 'triage-general is paused after several failures', load: { ...LOAD, rest: { since: 0, retryAt: 0 } } },
+  { cause: 'no node is available for triage-general', load: LOAD, draining: true },
+  { cause: 'no orchestrator is running', load: LOAD, hasOwner: false },
+];
+for (const { cause, load, draining = false, hasOwner = true } of DELAYS) {
+  test(`notices / the thread of a late question says that ${cause}`, async () => {
+    const scene = await startScene({ askers: ['U1'] });
+    await scene.boot();
+    await scene.receive(QUESTION, [TRIAGE], undefined, peerNamed('eu'));
+    const { presence, ...worker } = memberOf('eu', { roles: ['general'] });
+    const owners = hasOwner ? [memberOf('owner', { roles: ['orchestrator'] })] : [];
+    await scene.setMembers(ANSWERER, ...owners, { ...worker, presence: { ...presence, draining, load: [load] } });
+    for (let minute = 0; minute < 3; minute++) await scene.runtime.advance(MINUTE_MS);
+    await settled();
+    assert.deepEqual(scene.titles(), ['7.1 No answer yet']);
+    assert.ok(scene.notices()[0]?.text.includes(`because ${cause}`), scene.notices()[0]?.text);
+  });
+}
+
+for (const subject of [QUESTION_ID, buildQuestionId('1')]) {
+  test(`notices / the thread of a question says how to approve what ${subject} waits for`, async () => {
+    const scene = await startScene({ askers: ['U1'], waiting: false });
+    await scene.boot();
+    await scene.setMembers(ANSWERER);
+    const task = await scene.receive(QUESTION, [TRIAGE]);
+    if (subject !== QUESTION_ID) {
+      await scene.write(askedRecord(1, task));
+      await scene.receive({ id: subject, subject, kind: 'question' }, [TRIAGE]);
+    }
+    await scene.write(approvalAskedRecord(1, { eventId: subject, subject, what: 'rollback of checkout' }));
+    await scene.runtime.advance(20_000);
+    await settled();
+    assert.deepEqual(scene.titles(), ['7.1 Waiting for approval']);
+    assert.match(
+      scene.notices()[0]?.text ?? '',
+      new RegExp(`rollback of checkout\n.*approvals approve ${subject} CODE`),
+    );
+  });
+}
 
 for (const dashboardUrl of ['https://x.test/mesh', 'https://x.test/mesh/', 'https://x.test/mesh/ui/']) {
   test(`notices / the details are a link to the dashboard at ${dashboardUrl}`, async () => {

@@ -167,3 +167,10 @@ test('general / task-queue / background tasks run despite an endless stream of h
   assert.equal(taken, 'patient');
   assert.equal(now, 3 * AGEING_MS + 60_000);
 });
+
+test('general / task-queue / a question overtakes tasks of any age, but a stream of questions does not starve them', () => {
+  const queue = queueOf(1, task('a', 0, 'critical'), task('b', 0, 'critical'));
+  now += 2 * AGEING_MS;
+  for (const name of ['x', 'y', 'z']) queue.add(task(`question:${name}`, 0, 'blocker'));
+  assert.equal(subjects(drain(queue)), 'question:x0 a0 question:y0 b0 question:z0');
+});
