@@ -5,7 +5,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { isRequestedInvestigation } from '#protocols/work/thread-command.ts';
+import { isRequestedInvestigation, type Opened } from '#protocols/work/thread-command.ts';
 import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
 import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
@@ -34,7 +34,7 @@ const MAX_CLOSED_ISSUES = 10;
 /** A message for people, and the open issue or pull request that it names. */
 export interface IssueOutcome {
   readonly text: string;
-  readonly opened?: { readonly url: string; readonly number: number };
+  readonly opened?: Opened;
 }
 
 interface IssueScope {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import type { MeshEvent } from '../events/event.ts';
 import { EventIdSchema, SlotIdSchema } from '../ids.ts';
+import type { Result } from './result.ts';
 
 /** What a channel can allow its askers to do in an incident's thread. `help` is always allowed. */
 export const THREAD_COMMANDS = ['revert', 'issue', 'investigate'] as const;
@@ -25,8 +26,13 @@ export function parseForgeCommand({ type, data }: Pick<MeshEvent, 'type' | 'data
   return isCommand ? ForgeCommandSchema.safeParse(data.facts).data : undefined;
 }
 
-/** The `data` of its answer, unless it was refused. */
-export const OpenedSchema = z.object({ url: z.string(), number: z.int() });
+const OpenedSchema = z.object({ url: z.string(), number: z.int() });
+export type Opened = z.infer<typeof OpenedSchema>;
+
+/** Returns the pull request or issue that a command has opened or found. A model's word for that never counts. */
+export function parseOpened({ engine, answer }: Pick<Result, 'engine' | 'answer'>): Opened | undefined {
+  return engine === 'model' ? undefined : OpenedSchema.safeParse(answer.data).data;
+}
 
 /** Follows `replay:` in the id of an investigation that a person requested. */
 export const INVESTIGATE_ID_PREFIX = 'investigate-';

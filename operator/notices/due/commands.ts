@@ -7,7 +7,7 @@ import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { type ForgeCommand, OpenedSchema, parseForgeCommand } from '#protocols/work/thread-command.ts';
+import { type ForgeCommand, parseForgeCommand, parseOpened } from '#protocols/work/thread-command.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
@@ -36,9 +36,9 @@ export function offerCommands(event: MeshEvent, task: Task, result: Result, scop
   return words === '' ? [] : [`Mention me here with a question, or with a command: ${words}.`];
 }
 
-export function buildCommandNotice({ name, repository }: ForgeCommand, { answer }: Result): Notice {
-  const opened = OpenedSchema.safeParse(answer.data).data;
-  const text = shorten(answer.summary, MAX_TEXT_CHARACTERS);
+export function buildCommandNotice({ name, repository }: ForgeCommand, result: Result): Notice {
+  const opened = parseOpened(result);
+  const text = shorten(result.answer.summary, MAX_TEXT_CHARACTERS);
   if (opened === undefined) return { title: `No ${name} was opened`, text, colour: COLOURS.grey };
   const title = `${name === 'revert' ? 'Revert' : 'Issue'}: ${repository}#${opened.number}`;
   return { title, text, url: opened.url, colour: COLOURS.blue };
@@ -64,7 +64,7 @@ export async function listRevertEnds({ event, receivedAt = 0 }: EventHistory, sc
     const { event: sent, tasks } = await loadEventHistory(id as EventId, scope);
     const thread = sent?.data.question?.thread;
     const isHere = sent && parseForgeCommand(sent)?.repository.toLowerCase() === event.repository.toLowerCase();
-    const opened = tasks.flatMap(({ done }) => OpenedSchema.safeParse(done?.result.answer.data).data ?? []);
+    const opened = tasks.flatMap(({ done }) => (done && parseOpened(done.result)) ?? []);
     if (
       !isHere ||
       thread?.entry === undefined ||

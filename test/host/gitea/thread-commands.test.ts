@@ -1,3 +1,5 @@
+import { runCli } from '../../../daemon/commands/cli/cli.ts';
+import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 import assert from 'node:assert/strict';
 import { after, describe, it, test } from 'node:test';
 import { type IncidentMesh, startIncidentMesh } from '../../support/incident-mesh.ts';
@@ -69,14 +71,16 @@ describe('commands in the thread of an alert', async () => {
     assert.deepEqual(await listAll(), before);
   });
 
-  it('host / commands / Slack and the API open one issue, and `investigate` posts a second diagnosis', async () => {
+  it('host / commands / Slack and the CLI open one issue, and `investigate` posts a second diagnosis', async () => {
     const { ops, eventId } = await startIncident('ticket');
     await mention('issue', ops);
     const [reply] = await awaitReplies(ops.thread, /^Issue: /);
     const client = mesh.client('orchestrator');
-    const asked = await client.issue({ id: eventId });
-    const { answer } = await until('the answer', async () => (await client.explain(asked.eventId)).tasks[0]?.result);
-    assert.equal(reply?.text.includes(answer.summary.replaceAll('`', '')), true);
+    const terminal = fakeTerminal();
+    const words = ['incident', 'issue', eventId, '--socket', mesh.node('orchestrator').socket];
+    assert.equal(await runCli(words, terminal), 0);
+    const [url = assert.fail()] = /http\S+\/issues\/\d+/.exec(reply?.text ?? '') ?? [];
+    assert.ok(terminal.out().includes(url), terminal.out());
     const [issue, ...others] = await list('issues?type=issues');
     assert.deepEqual([issue?.title, others], ['Alert Fails_ticket: ticket', []]);
     assert.match(issue?.body ?? '', /A new file throws.*in cluster `eu`/s);
