@@ -38,6 +38,8 @@ interface RouteCase {
   /** Part of the answer. */
   readonly gives: object;
   readonly open?: true;
+  /** Default: 200. */
+  readonly status?: number;
 }
 
 const ROUTES: readonly RouteCase[] = [
@@ -157,7 +159,13 @@ const ROUTES: readonly RouteCase[] = [
   },
   { method: 'POST', path: OPERATOR_API.revert.path, body: { id: EVENT_ID }, status: 202, gives: { eventId: EVENT_ID } },
   { method: 'POST', path: OPERATOR_API.issue.path, body: { id: EVENT_ID }, status: 202, gives: { eventId: EVENT_ID } },
-  { method: 'POST', path: OPERATOR_API.investigate.path, body: { id: EVENT_ID }, status: 202, gives: { eventId: EVENT_ID } },
+  {
+    method: 'POST',
+    path: OPERATOR_API.investigate.path,
+    body: { id: EVENT_ID },
+    status: 202,
+    gives: { eventId: EVENT_ID },
+  },
   { method: 'POST', path: OPERATOR_API.replay.path, body: { id: EVENT_ID }, gives: { eventId: 'replay:1' } },
   { method: 'POST', path: OPERATOR_API.replay.path, body: { id: EVENT_ID, dryRun: true }, gives: { hops: 0 } },
   { path: `${OPERATOR_API.ping.path}?peer=boss`, gives: { name: 'boss', rttMs: 1 } },
@@ -211,7 +219,7 @@ test('http / routes / each answers what it is for', async (t) => {
   for (const route of ROUTES) {
     await t.test(`http / routes / ${route.method ?? 'GET'} ${route.path}`, async () => {
       const answer = await send(url, route, BEARER);
-      assert.equal(answer.status, 200, answer.text);
+      assert.equal(answer.status, route.status ?? 200, answer.text);
       assert.match(String(answer.headers['content-type']), /^application\/json/);
       assert.partialDeepStrictEqual(answer.json(), route.gives);
     });

@@ -1,8 +1,8 @@
-import { runCli } from '../../../daemon/commands/cli/cli.ts';
-import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 import assert from 'node:assert/strict';
 import { after, describe, it, test } from 'node:test';
+import { runCli } from '../../../daemon/commands/cli/cli.ts';
 import { type IncidentMesh, startIncidentMesh } from '../../support/incident-mesh.ts';
+import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 
 interface Item {
   readonly number: number;

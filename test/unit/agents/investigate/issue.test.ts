@@ -75,7 +75,7 @@ test('investigator / issue / of an alert without a repository goes to the fallba
 test('investigator / issue / an outage of the forge costs the issue, not the answer', async () => {
   const world = Object.assign(new IssueForge(), { isDown: true });
   const { answer } = await answerAlert(await bootInvestigator(optionsFor(world)), alertEvent([SHOP]));
-  assert.match(answer.recommendations[1] ?? '', /Cannot confirm .* Run `mindmesh replay .*the forge is down/);
+  assert.match(answer.recommendations[1] ?? '', /Cannot confirm .* Run `mindmesh incident issue .*the forge is down/);
 });
 
 test('investigator / issue / another alert name in a group gets its own', async () => {

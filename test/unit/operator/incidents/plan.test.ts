@@ -19,7 +19,11 @@ function diagnose(change: ChangeVerdict, cluster = 'eu'): Diagnosis {
 }
 
 /** Returns where the command would write and for which task, or why it is refused. */
-function plan(name: 'revert' | 'issue', fields: Partial<NodeCard>, diagnoses = [diagnose({ verdict: 'suspect', suspect })]) {
+function plan(
+  name: 'revert' | 'issue',
+  fields: Partial<NodeCard>,
+  diagnoses = [diagnose({ verdict: 'suspect', suspect })],
+) {
   const self = cardOf('home', { offers: ['security-general'], ...ABLE, ...fields });
   const outcome = planForgeCommand(name, diagnoses, { self, roster: { members: () => [] }, cards: [self] });
   return outcome instanceof MeshError ? outcome.message : `${outcome.command.repository} ${outcome.command.slot}`;
@@ -27,7 +31,12 @@ function plan(name: 'revert' | 'issue', fields: Partial<NodeCard>, diagnoses = [
 
 test('commands / revert / needs one node of this version with the credential, the effect and the repository (T15)', () => {
   assert.equal(plan('revert', {}), 'acme/api triage-general@eu');
-  for (const lack of [{ asksGitHub: undefined }, { effects: [] }, { servesCode: ['acme/web'] }, { level: NODE_LEVEL - 1 }])
+  for (const lack of [
+    { asksGitHub: undefined },
+    { effects: [] },
+    { servesCode: ['acme/web'] },
+    { level: NODE_LEVEL - 1 },
+  ])
     assert.match(plan('revert', lack), /no node may open a pull request in acme\/api/);
 });
 
@@ -38,7 +47,8 @@ test('commands / revert / takes the latest diagnosis that has a confirmed suspec
 });
 
 test('commands / issue / goes to the alert’s repository if alerts.issues lists it, and else to the fallback', () => {
-  const open = (repositories: string[], fallback?: string) => plan('issue', { alertIssues: { repositories, fallback } });
+  const open = (repositories: string[], fallback?: string) =>
+    plan('issue', { alertIssues: { repositories, fallback } });
   assert.match(open(['acme/*'], 'acme/ops'), /^acme\/api /);
   assert.match(open(['acme/web'], 'acme/ops'), /^acme\/ops /);
   assert.match(open(['acme/web']), /no node may open an issue/);
