@@ -1,5 +1,6 @@
 import { findNewestCampaign } from '#agents/automate/campaigns/lookup.ts';
 import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
+import { loadIncidentEnding } from '#agents/investigate/endings/load.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { loadEventJudgements } from '#agents/review/queries/judgements.ts';
 import type { Distributions, MindosStatus } from '#protocols/api/mindos.ts';
@@ -44,6 +45,7 @@ import { type DescribeQueue, loadQueues } from './work/queued-tasks.ts';
 export interface QueriesOptions {
   readonly self: PeerId;
   readonly retentionMs?: number;
+  readonly clusterLabel?: string;
 }
 
 export interface QueriesParts {
@@ -74,12 +76,14 @@ const RECENT_DISTRIBUTIONS = 10;
 export class Queries {
   readonly #self: PeerId;
   readonly #retentionMs: number;
+  readonly #clusterLabel: string | undefined;
   readonly #parts: QueriesParts;
   readonly #watch: EventWatch;
 
-  constructor({ self, retentionMs = Number.POSITIVE_INFINITY }: QueriesOptions, parts: QueriesParts) {
+  constructor({ self, retentionMs = Number.POSITIVE_INFINITY, clusterLabel }: QueriesOptions, parts: QueriesParts) {
     this.#self = self;
     this.#retentionMs = retentionMs;
+    this.#clusterLabel = clusterLabel;
     this.#parts = parts;
     this.#watch = new EventWatch({}, parts);
   }
@@ -158,6 +162,9 @@ export class Queries {
       contextFull: await loadContextFull(history, this.#parts.tables),
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       campaign: await loadCampaignView(history, this.#parts, this.#parts.runtime.wall() - this.#retentionMs),
+      ending:
+        history.event &&
+        (await loadIncidentEnding(history.event, { ...this.#parts, clusterLabel: this.#clusterLabel })),
       owner,
     });
     return view && review && isUnfinished(review) ? { ...view, review } : view;

@@ -9,6 +9,7 @@ import { clipMarkdown } from '#roles/text/markdown/clip-markdown.ts';
 import { createStepContext } from '../context/task/step-context.ts';
 import { getDocumentChars } from '../review/default-workflow/prompt.ts';
 import { measureContext } from '../runtime/loop/think.ts';
+import { recallEndings, toRecallDocument } from './endings/recall.ts';
 import type { LeadsState } from './first-leads.ts';
 import { type IncidentSummary, MAX_INCIDENT_CHARS, summarizeIncident, toIncidentDocument } from './incident-summary.ts';
 import { describeLastDeployment, LastDeploymentSchema } from './last-deployment.ts';
@@ -18,6 +19,7 @@ import { loadRunbook, toRunbookDocument } from './runbook.ts';
 /** What code finds out about an alert before the model is asked. */
 const BriefSchema = LastDeploymentSchema.extend({
   incident: z.string().optional(),
+  history: z.string().optional(),
   examined: z.array(EventIdSchema).optional(),
   runbook: z.union([z.object({ text: z.string() }), z.object({ problem: z.string() })]).optional(),
 });
@@ -31,6 +33,8 @@ const INCIDENT_REQUEST =
 
 /** Limits the model's summary, so that the verdict on changes still fits into a notice. */
 const MAX_SUMMARY_CHARS = 800;
+/** Share of the documents that earlier endings may take. Their heading and fence take up to half as much again. */
+const HISTORY_SHARE = 0.2;
 
 /**
  * Adds the brief to the prompt and to the result. It is loaded once and kept in the checkpoints, so that the prompt is
@@ -63,28 +67,31 @@ async function loadBrief(context: TaskContext, clusters: readonly string[], part
     parts.model && loadRunbook(context, parts),
   ]);
   if (parts.model === undefined) return deployment;
-  const summary = await summarizeForPrompt(context, parts, runbook && 'text' in runbook);
-  return { ...deployment, runbook, incident: summary?.text, examined: summary?.examined };
+  const { tokens } = await measureContext(createStepContext(context, parts), parts.model);
+  const history = await recallEndings(context.event, Math.floor(getDocumentChars(tokens) * HISTORY_SHARE), parts);
+  const summary = await summarizeForPrompt(context, parts, runbook && 'text' in runbook, history !== '');
+  return { ...deployment, runbook, history, incident: summary?.text, examined: summary?.examined };
 }
 
-/** The prompt must not truncate the list of alerts, which shares its space with the leads and the runbook. */
+/** The prompt must not truncate the list of alerts, which shares its space with the leads, the runbook and the history. */
 export async function summarizeForPrompt(
   context: TaskContext,
   parts: InvestigatorParts,
   hasRunbook = false,
+  hasHistory = false,
 ): Promise<IncidentSummary | undefined> {
   const step = createStepContext(context, parts);
   if (!getGeneralAnswerer(step.manifest).usesTools) return summarizeIncident(context, parts);
   if (parts.model === undefined) return undefined;
   const { tokens } = await measureContext(step, parts.model);
-  const all = getDocumentChars(tokens);
+  const all = getDocumentChars(tokens) * (hasHistory ? 1 - 1.5 * HISTORY_SHARE : 1);
   const leads = Math.min(context.documents?.[0]?.text.length ?? 0, all / (hasRunbook ? 3 : 2));
   const maxChars = Math.floor((all - leads) * (hasRunbook ? 0.35 : 0.75));
   return summarizeIncident(context, parts, Math.min(maxChars, MAX_INCIDENT_CHARS));
 }
 
 function addToContext(context: TaskContext, clusters: readonly string[], brief: Brief): TaskContext {
-  const { cameBefore, runbook, incident } = brief;
+  const { cameBefore, runbook, incident, history } = brief;
   const { event } = context;
   const facts = {
     ...event.data.facts,
@@ -95,6 +102,7 @@ function addToContext(context: TaskContext, clusters: readonly string[], brief: 
     ...(context.documents ?? []),
     ...(incident ? [toIncidentDocument(incident, INCIDENT_REQUEST)] : []),
     ...(runbook ? [toRunbookDocument(runbook)] : []),
+    ...(history ? [toRecallDocument(history)] : []),
   ];
   return { ...context, event: { ...event, data: { ...event.data, facts } }, documents };
 }

@@ -74,7 +74,7 @@ function isOfService({ repository, data }: MeshEvent, services: readonly string[
   return services.some((service) => names.some((name) => name.includes(toWords(service))));
 }
 
-function isDeployment(event: MeshEvent): event is Deployment {
+export function isDeployment(event: MeshEvent): event is Deployment {
   return event.data.deployment !== undefined && !IDLE_STATES.has(event.data.deployment.state);
 }
 

@@ -20,6 +20,7 @@ export interface ChangeQuery {
   readonly since: number;
   /** Default: no limit. */
   readonly until?: number;
+  readonly omitsAlerts?: boolean;
 }
 
 export interface RecentChanges {
@@ -49,7 +50,7 @@ export async function listRecentChanges(query: ChangeQuery, parts: EventHistoryP
   return { changes: [...latest.values()], ...scan };
 }
 
-async function findRows({ repository, since }: ChangeQuery, { tables }: EventHistoryParts) {
+async function findRows({ repository, since, omitsAlerts }: ChangeQuery, { tables }: EventHistoryParts) {
   const rows: { readonly kind: RecentChange['kind']; readonly row: Row<'events'> }[] = [];
   const counts = { deployment: 0, merge: 0, alert: 0 };
   let scanned = 0;
@@ -57,7 +58,7 @@ async function findRows({ repository, since }: ChangeQuery, { tables }: EventHis
   for await (const [, row] of eachRow(tables, 'events')) {
     if (row.at < since || ++scanned > MAX_SCANNED_ROWS) break;
     const kind = classify(row);
-    if (kind === undefined) continue;
+    if (kind === undefined || (kind === 'alert' && omitsAlerts)) continue;
     hasDeployments ||= kind === 'deployment';
     const isWanted =
       kind === 'alert' ||

@@ -57,7 +57,7 @@ export async function composeServers(
   const { card, replica, store, roster, runtime, openCount } = core;
   const parts = { journal: replica, tables: store.tables, roster, runtime, openEvents: () => openCount.value };
   const queries = new Queries(
-    { self: card.peer, retentionMs: config.node.retention },
+    { self: card.peer, retentionMs: config.node.retention, clusterLabel: config.alerts.clusterLabel },
     {
       ...parts,
       orchestrator: roles.orchestrator,

@@ -42,6 +42,7 @@ export interface ExplainFacts {
   /** Verdicts on remarks for this event. */
   readonly judgements?: readonly Judgement[];
   readonly campaign?: ExplainView['campaign'];
+  readonly ending?: ExplainView['ending'];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
 }
@@ -61,7 +62,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
     ...describeRequester(event),
     ...describeQuestion(event),
-    ...omitUndefined({ campaign: facts.campaign, campaignId: getCampaignId(event) }),
+    ...omitUndefined({ campaign: facts.campaign, ending: facts.ending, campaignId: getCampaignId(event) }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,

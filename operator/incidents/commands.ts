@@ -1,3 +1,4 @@
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import type { AskResult } from '#protocols/api/ask.ts';
 import type { IncidentRequest } from '#protocols/api/incidents.ts';
 import { MeshError } from '#protocols/errors.ts';
@@ -14,7 +15,6 @@ import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import { isEnded } from '#roles/replica/tables/event-history.ts';
 import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
 import { createReplayEvent } from '../events/replay.ts';
-import { isInvestigation } from '../notices/alerts/investigations.ts';
 import { listDiagnoses, loadIncidentEvents, planForgeCommand, refuse } from './plan.ts';
 
 export interface CommandRequest {

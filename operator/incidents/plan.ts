@@ -1,4 +1,5 @@
 import { findAlertRepository } from '#agents/investigate/alert-repository.ts';
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import { ALERT_MEMORY_MS } from '#agents/investigate/incidents/incidents.ts';
 import { getAlertDecision, loadIncident } from '#agents/investigate/incidents/queries.ts';
 import { MeshError } from '#protocols/errors.ts';
@@ -14,7 +15,6 @@ import type { Roster } from '#roles/ports/mesh/roster.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow, loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
-import { isInvestigation } from '../notices/alerts/investigations.ts';
 import { isReplay } from '../notices/alerts/notifications.ts';
 
 export interface Diagnosis {

@@ -7,6 +7,7 @@ import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { ROLES } from '../names.ts';
 import { GeneralLoadSchema } from '../presence.ts';
 import { AlertOutcomeSchema } from '../records/alert-decision.ts';
+import { AlertEndingSchema } from '../records/alert-ending.ts';
 import { VariantSchema, WeighingSchema } from '../records/experiment-records.ts';
 import { CandidateSchema } from '../records/record.ts';
 import { AuthorPermissionSchema } from '../repositories/permission.ts';
@@ -531,6 +532,8 @@ export const ExplainViewSchema = z.object({
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
   /** For an alert: its incident, and whether it is investigated. */
   alert: AlertOutcomeSchema.optional(),
+  /** For an alert whose incident has ended: what happened while it fired. */
+  ending: AlertEndingSchema.optional(),
   /** Partners that were not asked, because the policy does not share the event. */
   keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   /** Generals that a route chose, and that were not started. */

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
+import { KeptEndingSchema } from './alert-ending.ts';
 import { AuditLineSchema } from './audit-line.ts';
 import { ExposureSchema } from './experiment-records.ts';
 import { RecordVersionSchema } from './version-schema.ts';
@@ -59,6 +60,8 @@ export const OutcomesRecordSchema = z.object({
   trials: z.array(ExposureSchema).optional(),
   /** People's decisions, which the audit keeps as long as outcomes. */
   decisions: z.array(AuditLineSchema).optional(),
+  /** How alerts have ended. */
+  endings: z.array(KeptEndingSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
 import { compareText, computeDigest } from '#protocols/ids.ts';
-import type { Alert } from '#roles/policy/alerts.ts';
+import type { Alert, AlertLabels } from '#roles/policy/alerts.ts';
 import {
   LINK_LABELS,
   listAlertClusters,
@@ -46,6 +46,15 @@ export function listAlertKeys(event: MeshEvent, clusterLabel = DEFAULT_CLUSTER_L
     ...listResolvedAlerts(event).map((alert) => toKey('resolved', formatIdentity(toLabels(alert, event)))),
   ];
   return [...new Set(keys)];
+}
+
+/** Returns a hash of an alert's name, cluster, namespace and workload. Without a workload, its node or target counts. */
+export function computeRecallKey(own: AlertLabels, clusterLabel = DEFAULT_CLUSTER_LABEL): string {
+  const labels = new Map(Object.entries(own).map(([name, value]) => [name, [value]]));
+  const targets = [own.job ?? '', own.instance ?? ''];
+  const subjects = [listWorkloads(labels), listObjectNames(labels)].find(({ length }) => length > 0) ?? targets;
+  const parts = [own.alertname, own[clusterLabel], listNamespaces(labels), [...new Set(subjects)].sort()];
+  return computeDigest([JSON.stringify(parts)], 20);
 }
 
 /** Returns the hashes of one kind. Those of `alert` and `resolved` are equal for one alert. */

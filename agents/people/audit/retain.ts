@@ -1,7 +1,5 @@
-import { hasCode } from '#protocols/errors.ts';
-import { LIMITS } from '#protocols/names.ts';
 import type { AuditLine } from '#protocols/records/audit-line.ts';
-import type { Journal } from '#roles/ports/store/journal.ts';
+import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { computeFirstKeptDay } from '#roles/replica/retention/expire-usage.ts';
 import { remove, type Sweep } from '#roles/replica/tables/projection.ts';
 import { decodeRows, eachPage } from '#roles/replica/tables/rows.ts';
@@ -21,35 +19,6 @@ export async function retainDecisions({ cutoff, now, tables, replica, journal }:
     const expired = rows.filter(([, { line }]) => isExpired(line));
     if (expired.length > 0) await replica.note(expired.map(([key]) => remove('people_decisions', key)));
     const due = rows.flatMap(([, { line, at }]) => (at <= cutoff && !isExpired(line) ? [line] : []));
-    if (journal !== undefined) await appendDecisions(due, now, journal);
+    if (journal !== undefined) await appendOutcomeItems('decisions', due, now, journal);
   }
-}
-
-/** Appends as many records as these lines need. */
-export async function appendDecisions(
-  lines: readonly AuditLine[],
-  at: number,
-  journal: Pick<Journal, 'append'>,
-): Promise<void> {
-  try {
-    for (const decisions of splitIntoRecords(lines))
-      await journal.append({ type: 'outcomes', at, remarks: [], decisions });
-  } catch (error) {
-    // This node has no valid credential, which is reported as a separate concern.
-    if (!hasCode(error, 'record-refused')) throw error;
-  }
-}
-
-function* splitIntoRecords(lines: readonly AuditLine[]): Generator<AuditLine[]> {
-  const part: AuditLine[] = [];
-  let bytes = 0;
-  for (const line of lines) {
-    part.push(line);
-    bytes += Buffer.byteLength(JSON.stringify(line));
-    // The other half leaves room for the line that crossed the mark.
-    if (bytes < LIMITS.recordBytes / 2) continue;
-    yield part.splice(0);
-    bytes = 0;
-  }
-  if (part.length > 0) yield part;
 }

@@ -1,4 +1,3 @@
-import { appendDecisions } from '#agents/people/audit/retain.ts';
 import { listNarrowedReviews, listReplacedRoutes } from '#agents/review/routing/narrowed-reviews.ts';
 import { listArrivalActions } from '#operator/definitions/audit.ts';
 import { checkDefinitions } from '#operator/definitions/concerns.ts';
@@ -13,6 +12,7 @@ import { isRepositoryPaused } from '#roles/policy/definitions/pause.ts';
 import { hasLeft } from '#roles/replica/queries/nodes/current-members.ts';
 import { loadKnownNodes } from '#roles/replica/queries/nodes/known-nodes.ts';
 import { selectAbsentNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
+import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { listConnections } from '#roles/replica/tables/connections.ts';
 import { parseLeadingRepository } from '#roles/replica/tables/repository-names.ts';
 import { composeListConnected } from '../forges/connected.ts';
@@ -40,7 +40,12 @@ export function composeDefinitionsApi(parts: HealthParts, routes: RoutesInForce)
     const applied = await api.applyDefinitions(request);
     // The audit keeps the decision for longer than the mesh keeps a replaced set.
     if (applied.isNew)
-      await appendDecisions(listArrivalActions(applied.set.id, definitions), timestamp(runtime), replica);
+      await appendOutcomeItems(
+        'decisions',
+        listArrivalActions(applied.set.id, definitions),
+        timestamp(runtime),
+        replica,
+      );
     return applied;
   };
   return { ...api, applyDefinitions };

@@ -1,3 +1,4 @@
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import { plural } from '#lib/plural.ts';
 import { truncate } from '#lib/truncate.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
@@ -10,7 +11,6 @@ import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { isInvestigation } from '../../notices/alerts/investigations.ts';
 import { deriveMessageKey, NOTICE_SLOT } from '../../notices/message.ts';
 import { CONVERSATION_LIMITS, type DatedQuote, fitQuotes, loadConversation, quoteEvent } from '../conversation.ts';
 import { readAlertClusters } from './alert-cluster.ts';

@@ -1,37 +1,20 @@
+import { hasOpenInvestigation, isInvestigation, pickDiagnosis } from '#agents/investigate/diagnosis.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { describeLimit, REPETITION } from '#protocols/display/alert-text.ts';
-import { hasTrait } from '#protocols/generals.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
-import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { isFiringAlert, isInvestigated, ranksAlerts } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
-import { isEnded } from '#roles/replica/tables/event-history.ts';
 import type { MessageScope } from '../message.ts';
 import type { InvestigationState } from '../messages/alert-notice.ts';
 import { findNotification } from './notifications.ts';
 import type { ThreadMember } from './thread.ts';
 
-export function isInvestigation({ general }: Pick<Task, 'general'>): boolean {
-  return hasTrait(general, 'investigates-alerts');
-}
-
 /** compat: 0.5.0 ranks an alert that another general investigates. Returns those tasks, which get no message. */
 export function listRankings({ event, tasks }: EventHistory): readonly Task[] {
   return event !== undefined && isFiringAlert(event) && isInvestigated(tasks) ? tasks.filter(ranksAlerts) : [];
-}
-
-/** Returns the result of a task if a model wrote its answer. */
-function getModelResult({ done }: Task): Result | undefined {
-  const result = done?.result;
-  const isAnswered =
-    result !== undefined &&
-    getAnswerer(result).judges &&
-    result.passed === undefined &&
-    result.incomplete?.state !== 'not-done';
-  return isAnswered ? result : undefined;
 }
 
 /** A model that answers within this time spares the channel a second message. */
@@ -54,22 +37,12 @@ function getLeadsResult(eventId: EventId, task: Task, scope: MessageScope): Resu
   return result?.isFromLeads ? result : undefined;
 }
 
-/**
- * Prefers a model's complete investigation, then strong leads, then the most confident. One for another cluster than
- * the alert's does not count.
- */
-function pickDiagnosis(
+function findDiagnosis(
   { eventId, tasks }: EventHistory,
   cluster: string | undefined,
   scope: MessageScope,
 ): Result | undefined {
-  const rank = ({ incomplete, answer, isFromLeads }: Result) =>
-    isFromLeads ? 2 * answer.confidence : (incomplete === undefined ? 2 : 0) + answer.confidence;
-  const isElsewhere = (task: Task) => cluster !== undefined && (task.cluster ?? cluster) !== cluster;
-  const results = tasks
-    .filter((task) => isInvestigation(task) && !isElsewhere(task))
-    .flatMap((task) => getModelResult(task) ?? getLeadsResult(eventId, task, scope) ?? []);
-  return results.sort((a, b) => rank(b) - rank(a))[0];
+  return pickDiagnosis(tasks, cluster, (task) => getLeadsResult(eventId, task, scope));
 }
 
 /** Finds out what became of the alerts of a thread. Many of them share an investigation, which is read once. */
@@ -90,7 +63,7 @@ export class Investigations {
     if (!this.#scope.channel.results.includes(row.kind)) return undefined;
     for (const replay of replays.toReversed()) {
       const history = await this.load(replay.eventId);
-      const result = pickDiagnosis(history, cluster, this.#scope);
+      const result = findDiagnosis(history, cluster, this.#scope);
       // Leads must not displace a model's diagnosis of the original.
       if (result === undefined || result.isFromLeads) continue;
       const original = history.event && (await findNotification(history.event, this.#scope));
@@ -100,7 +73,7 @@ export class Investigations {
     if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
     if (decision?.reason === 'repeated') return skip(REPETITION);
     const history = await this.load(decision?.coveredBy ?? eventId);
-    const result = pickDiagnosis(history, cluster, this.#scope);
+    const result = findDiagnosis(history, cluster, this.#scope);
     if (result !== undefined) {
       // Several alerts of one notification may not all fit into the prompt either.
       const isWhole = history.eventId === eventId && (alerts.length === 1 || result.examined === undefined);
@@ -121,9 +94,9 @@ export class Investigations {
 const LATE_ANSWER_MS = 5 * MINUTE_MS;
 
 /** Returns the wall-clock time at which the investigation of an alert is late; undefined if none is open. */
-export function findLateTime({ event, tasks, distribution, receivedAt = 0 }: EventHistory): number | undefined {
-  const isOpen = [...tasks.filter((task) => !isEnded(task)), ...(distribution?.waiting ?? [])].some(isInvestigation);
-  return isOpen && event && isFiringAlert(event)
+export function findLateTime(history: EventHistory): number | undefined {
+  const { event, distribution, receivedAt = 0 } = history;
+  return hasOpenInvestigation(history) && event && isFiringAlert(event)
     ? (distribution?.alert?.startsAt ?? receivedAt) + LATE_ANSWER_MS
     : undefined;
 }

@@ -14,6 +14,7 @@ import { Investigations } from './investigations.ts';
 import { compareByArrival, isResolved } from './notifications.ts';
 import type { ThreadMember } from './thread.ts';
 import { loadThread } from './thread.ts';
+import { withEnding } from './thread-ending.ts';
 
 /** Older replies are no longer edited, because an alert may flap hundreds of times in one thread. */
 const MAX_EDITED_REPLIES = 40;
@@ -56,7 +57,7 @@ export async function loadThreadMessages(id: EventId, scope: MessageScope): Prom
   const lists = buildAlertLists(needsLists ? [...latest.values()] : []).map((notice, i) => {
     return { eventId: root.eventId, name: nameList(i, scope), notice, root, isLive: true };
   });
-  const end = waitMs === undefined && !first.isReply ? findEndMessage(root, view) : undefined;
+  const end = waitMs === undefined && !first.isReply ? await findEndMessage(root, view) : undefined;
   return { announcements: [root, ...replies], end, lists, waitMs };
 }
 
@@ -121,7 +122,10 @@ async function describe(
   return { alerts, event: alerts[0] && (await investigations.load(alerts[0].eventId)).event };
 }
 
-function findEndMessage(root: Message, { latest, scope }: ThreadView): Message | undefined {
+async function findEndMessage(
+  root: Message,
+  { members, latest, investigations, scope }: ThreadView,
+): Promise<Message | undefined> {
   const alerts = [...latest.values()];
   const ends = alerts.flatMap(({ end }) => end?.row ?? []).sort(compareByArrival);
   const last = ends.at(-1);
@@ -134,5 +138,7 @@ function findEndMessage(root: Message, { latest, scope }: ThreadView): Message |
     [name, `${name} incident`].some((each) => getMessageRow({ eventId, name: each }, scope.tables)?.done)
   )
     return undefined;
-  return { eventId, name: `${name} end ${root.eventId}`, notice: buildEndNotice(alerts), root };
+  const message = { eventId, name: `${name} end ${root.eventId}`, root };
+  if (getMessageRow(message, scope.tables)?.done) return undefined;
+  return { ...message, notice: await withEnding(buildEndNotice(alerts), members, investigations, scope) };
 }

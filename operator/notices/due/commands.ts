@@ -1,3 +1,4 @@
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import { REVERT_BRANCH_PREFIX } from '#agents/runtime/outputs/release/revert-change.ts';
 import { describeLimit } from '#protocols/display/alert-text.ts';
@@ -13,7 +14,6 @@ import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts'
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import { buildCommandId } from '../../incidents/commands.ts';
 import { isDiagnosis, planForgeCommand } from '../../incidents/plan.ts';
-import { isInvestigation } from '../alerts/investigations.ts';
 import { toInline } from '../alerts/summaries.ts';
 import type { Message, MessageScope } from '../message.ts';
 import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';

@@ -1,3 +1,4 @@
+import { summarizeDiagnosis } from '#agents/investigate/diagnosis.ts';
 import { plural } from '#lib/plural.ts';
 import { truncate } from '#lib/truncate.ts';
 import { describeLimit } from '#protocols/display/alert-text.ts';
@@ -7,12 +8,11 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { countAlerts, listStartedAlerts } from '#roles/policy/alerts.ts';
-import { takeFirstSentence } from '#roles/text/markdown/first-sentence.ts';
 import { maskSecrets } from '#roles/text/secrets/redact.ts';
 import { TRUNCATION_MARK } from '#roles/text/truncate.ts';
 import type { ShownAlert } from '../alerts/summaries.ts';
 import { toInline } from '../alerts/summaries.ts';
-import { formatStep, isUnsure } from './answer-text.ts';
+import { formatStep } from './answer-text.ts';
 import { linkTo } from './event-notice.ts';
 import { COLOURS, MAX_PREVIEW_CHARACTERS, shorten } from './style.ts';
 
@@ -206,24 +206,14 @@ export function buildLimitNotice(
 
 /** The first sentence of an investigation, and its verdict on the changes before the alert. */
 export function formatDiagnosis(result: Result): string {
-  const { answer, incomplete, change, isFromLeads } = result;
-  const isUnconfirmed = change?.verdict === 'unconfirmed';
-  // Such a summary starts with a paragraph for the verdict.
-  const text = isUnconfirmed ? answer.summary.replace(/^.*\n\n/, '') : answer.summary;
-  const sentence = takeFirstSentence(maskSecrets(text)).replaceAll(/\s+/g, ' ');
-  const label = isFromLeads
-    ? 'Diagnosis without a model'
-    : incomplete === undefined
-      ? 'Diagnosis'
-      : 'Partial diagnosis';
-  const diagnosis = shorten(sentence, MAX_DIAGNOSIS_CHARACTERS);
+  const { change } = result;
+  const { label, sentence } = summarizeDiagnosis(result);
+  const diagnosis = `${label}: ${shorten(sentence, MAX_DIAGNOSIS_CHARACTERS)}`;
   const verdict =
     change === undefined || change.verdict === 'unexamined'
       ? []
       : [shorten(formatChangeHeadline(change), MAX_DIAGNOSIS_CHARACTERS)];
-  const lines = isUnconfirmed
-    ? [...verdict, `${label} (unconfirmed): ${diagnosis}`]
-    : [`${label}${isUnsure(result) ? ' (unsure)' : ''}: ${diagnosis}`, ...verdict];
+  const lines = change?.verdict === 'unconfirmed' ? [...verdict, diagnosis] : [diagnosis, ...verdict];
   return lines.join('\n');
 }
 

@@ -1,3 +1,4 @@
+import { isUnsure } from '#agents/investigate/diagnosis.ts';
 import { bySeverityDesc } from '#agents/runtime/rules/signal.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
@@ -5,8 +6,6 @@ import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Answer, Result } from '#protocols/work/result.ts';
 import { closeBlocks } from '#roles/text/markdown/passages.ts';
 
-/** The prompts ask for less if the model is missing information. */
-const MIN_CONFIDENCE = 0.5;
 const INDENTATION = '    ';
 /** As in "In cluster us, …", "In us, …", "… in the us cluster" and `--context us`. */
 const NAMES_CLUSTER = /(?<![\w/-])clusters?(?![\w/-])|^(?:in|on) \S+[,:]|--(?:context|cluster|kubeconfig)\b/i;
@@ -16,11 +15,6 @@ export function describeShortfall({ incomplete, ...by }: Result): readonly strin
   if (incomplete === undefined)
     return getAnswerer(by).judges || by.isFromLeads ? [] : ['Only fixed rules were applied; no model was used.'];
   return [`${incomplete.state === 'partial' ? 'Partly done' : 'Not done'}, because ${formatCause(incomplete)}.`];
-}
-
-/** Fixed rules and incomplete results state their limits in other words. */
-export function isUnsure(result: Result): boolean {
-  return getAnswerer(result).judges && result.incomplete === undefined && result.answer.confidence < MIN_CONFIDENCE;
 }
 
 export function describeDoubt(result: Result): readonly string[] {

@@ -1,7 +1,10 @@
+import { MAX_READ_NOTIFICATIONS } from '../../../agents/investigate/endings/load.ts';
+import { RECALL_LIMITS } from '../../../agents/investigate/endings/recall.ts';
 import { INVESTIGATION_DELAYS_MS, MAX_INCIDENT_INVESTIGATIONS } from '../../../agents/investigate/incidents/decide.ts';
 import { INCIDENT_AGE_MS, INCIDENT_GAP_MS } from '../../../agents/investigate/incidents/membership.ts';
 import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/runtime/tools/node/kube/leads/find.ts';
 import { MAX_CHARS, MAX_LEADS } from '../../../agents/runtime/tools/node/kube/leads/fit.ts';
+import { ENDING_LIMITS } from '../../../protocols/records/alert-ending.ts';
 import { MAX_TRACKED_ALERTS } from '../../../roles/policy/alerts.ts';
 import { STANDING_ALERT_MS } from '../../../roles/replica/tables/events.ts';
 import { count, duration, type Limits } from './limit.ts';
@@ -25,6 +28,27 @@ export const INCIDENT_LIMITS: Limits = {
       'Reminders of an unchanged group',
       `\`node.retention\` plus ${duration(STANDING_ALERT_MS)}`,
       'Its alerts count as new.',
+    ],
+    [
+      'Changes in an ending',
+      count(ENDING_LIMITS.changes),
+      'The rest are only counted. Reverts are listed before all others.',
+    ],
+    ['Diagnosis in an ending', count(ENDING_LIMITS.textChars, 'characters'), 'It is truncated.'],
+    [
+      'Notifications of a group that are read for a kept ending',
+      count(MAX_READ_NOTIFICATIONS),
+      'An alert that started before them has no diagnosis in its ending.',
+    ],
+    [
+      'Kept endings',
+      `${count(ENDING_LIMITS.days, 'days')}, ${count(ENDING_LIMITS.perAlert)} for each alert, ${count(ENDING_LIMITS.total)} in total`,
+      'The oldest are deleted.',
+    ],
+    [
+      'Endings in the prompt of an investigation',
+      `${count(RECALL_LIMITS.perAlert)} for each alert, in ${count(RECALL_LIMITS.chars, 'characters')}`,
+      'The oldest are omitted. A small context window gets fewer.',
     ],
     ['Leads', `${count(MAX_LEADS)}, in ${count(MAX_CHARS, 'characters')}`, 'The least likely are only counted.'],
     [

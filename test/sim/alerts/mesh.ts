@@ -5,6 +5,7 @@ import type { NodeCard } from '../../../protocols/presence.ts';
 import { DAY_MS, HOUR_MS } from '../../../protocols/time.ts';
 import { readDelivery } from '../../../roles/aggregator/delivery.ts';
 import { mergeRoutes } from '../../../roles/orchestrator/routing/routes.ts';
+import type { DeliveryRequest } from '../../../roles/ports/ingest.ts';
 import type { Model } from '../../../roles/ports/models/model.ts';
 import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { MemoryForge } from '../../fakes/memory-forge.ts';
@@ -12,7 +13,7 @@ import { replyWith } from '../../fakes/scripted-model.ts';
 import { SimChat } from '../../fakes/sim-chat.ts';
 import { Transcript, type Webhook } from '../../support/alerting/transcript.ts';
 import { bearerRequest } from '../../support/alerts.ts';
-import { SECRET } from '../../support/deliveries.ts';
+import { requestOf, SECRET } from '../../support/deliveries.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
@@ -29,6 +30,14 @@ export const NODES: readonly NodeSpec[] = [
   { name: 'two', cluster: 'eu', role: 'aggregator', offers: [], card: OPS },
   { name: 'agents', cluster: 'eu', role: 'general', offers: ['triage-general', 'priority-general'], card: AGENTS },
 ];
+/** A general that starts with an empty disk when a test calls `join`. */
+const NEWCOMER: NodeSpec = {
+  name: 'newcomer',
+  cluster: 'eu',
+  role: 'general',
+  offers: ['triage-general', 'priority-general'],
+  card: AGENTS,
+};
 const RETRY_MS = 2_000;
 /** One sweep of the retention replaces all those of this much skipped time. */
 const SWEEP_MS = 11 * HOUR_MS;
@@ -41,6 +50,7 @@ export class AlertMesh {
   readonly transcript: Transcript = new Transcript(() => wallAt(this.clock.now) + this.#skippedMs);
   /** What the nodes have logged as errors. */
   readonly troubles: string[] = [];
+  readonly endingRecords = new Set<string>();
   /** When a node last stored an event or a task's result, or wrote to the channel. */
   activeAt = 0;
   readonly #chance: Chance;
@@ -50,7 +60,10 @@ export class AlertMesh {
   #sweptAt = 0;
   #firstEvent: { readonly id: EventId; readonly at: number } | undefined;
 
-  constructor(seed: number) {
+  readonly #hasChat: boolean;
+
+  constructor(seed: number, { hasChat = true, keepMs = 7 * DAY_MS } = {}) {
+    this.#hasChat = hasChat;
     const { clock, transcript } = this;
     this.#chance = chanceOf(seed).fork('outside');
     const model: Model = {
@@ -62,6 +75,7 @@ export class AlertMesh {
     };
     const probe: Probe = {
       committed: (_node, record) => {
+        if (record.type === 'outcomes' && record.endings) this.endingRecords.add(JSON.stringify(record));
         if (record.type === 'event') this.#firstEvent ??= { id: record.event.id, at: record.at };
         if (record.type === 'event' || record.type === 'done') this.activeAt = clock.now;
       },
@@ -71,15 +85,18 @@ export class AlertMesh {
       ended: (node, problem) => this.troubles.push(`trouble: ${node} ended: ${problem}`),
     };
     const office = {
-      routes: mergeRoutes([]),
+      // No general here works on merges.
+      routes: mergeRoutes([]).map((route) =>
+        route.generals.includes('deployment-general') ? { ...route, generals: [] } : route,
+      ),
       adapters: {},
       skipsTime: true,
       forge: new MemoryForge({}),
       generals: { model, templates, manifests },
     };
     this.#world = new World(
-      NODES,
-      { seed, mode: 'copied', keepMs: 7 * DAY_MS, office },
+      [...NODES, NEWCOMER],
+      { seed, mode: 'copied', keepMs, office },
       { clock, probe, trace: new Trace() },
     );
     this.#chat.onPost = this.#chat.onEdit = () => {
@@ -103,7 +120,19 @@ export class AlertMesh {
 
   send(body: Webhook['body']): void {
     this.transcript.webhooks.push({ at: this.transcript.now(), body });
-    this.#deliver(body);
+    this.#deliver(bearerRequest('alertmanager', body));
+  }
+
+  sendFromGitHub(event: string, payload: object): void {
+    this.#deliver(requestOf(JSON.stringify(payload), { event, delivery: `delivery-${this.transcript.now()}` }));
+  }
+
+  join(): void {
+    this.#boot(NEWCOMER.name);
+  }
+
+  node(name: string): SimNode {
+    return this.#world.host(name).node ?? assert.fail(`${name} is down`);
   }
 
   kill(name: string, downMs: number): void {
@@ -124,13 +153,13 @@ export class AlertMesh {
   }
 
   /** Goes to any ready aggregator, as through a load balancer, until one has acknowledged it. */
-  #deliver(body: Webhook['body']): void {
+  #deliver(sent: DeliveryRequest): void {
     const ready = this.#world.running().filter((node) => node.aggregator && findOwnPresence(node)?.ready);
     const node = ready[this.#chance.whole(0, ready.length - 1)];
-    const request = { ...bearerRequest('alertmanager', body), receivedAt: this.transcript.now() };
-    const cancel = this.clock.after(RETRY_MS, () => this.#deliver(body));
+    const request = { ...sent, receivedAt: this.transcript.now() };
+    const cancel = this.clock.after(RETRY_MS, () => this.#deliver(sent));
     void node?.aggregator
-      ?.admit(readDelivery(request, { secrets: [SECRET], org: 'acme' }), 'alertmanager')
+      ?.admit(readDelivery(request, { secrets: [SECRET], org: 'acme' }), sent.source)
       .then(({ status }) => status !== 'refused' && node.isAlive() && cancel());
   }
 
@@ -142,7 +171,7 @@ export class AlertMesh {
     // A node announces itself once its log is open.
     const attach = (): unknown =>
       node && (findOwnPresence(node) ? this.#chat.attach(name) : node.runtime.after(10, attach));
-    if (node?.aggregator) attach();
+    if (node?.aggregator && this.#hasChat) attach();
   }
 }
 

@@ -31,7 +31,7 @@ export async function runAlerts({ seed, webhooks, kills = [] }: Plan) {
 }
 
 /** Skips the time in which the mesh is idle. */
-async function passUntil(mesh: AlertMesh, at: number): Promise<void> {
+export async function passUntil(mesh: AlertMesh, at: number): Promise<void> {
   const { clock, transcript } = mesh;
   const left = () => at - transcript.now();
   while (left() > 0) {

@@ -464,6 +464,24 @@ test('notices / the first message links the runbook, and keeps the newest diagno
   expectRoot('Resolved', 'Partial diagnosis: The disk is full.');
 });
 
+test('notices / the ending has no diagnosis that is about another channel’s alerts, or that the channel does not get', async () => {
+  const cases = [
+    [{}, true],
+    [{ labels: ['team=web'] }, false],
+    [{ results: [] }, false],
+  ] as const;
+  for (const [channel, isShown] of cases) {
+    const scene = await startScene(channel);
+    await scene.boot();
+    const both = scene.group.fire({ alertname: 'Full', team: 'web' }, { alertname: 'Full', team: 'bank' });
+    await scene.answer(await scene.notify(both, [TRIAGE]), TRIAGE, 'The ledger is full.');
+    await scene.notify(scene.group.resolve());
+    const { text } = scene.notices().at(-1) ?? assert.fail();
+    assert.match(text, /^Fired for /);
+    assert.equal(text.includes('Diagnosis: The ledger is full.'), isShown);
+  }
+});
+
 test('notices / the answer to a replay is a reply in the thread of its alert, and the newest diagnosis', async () => {
   const scene = await startScene();
   await scene.boot();

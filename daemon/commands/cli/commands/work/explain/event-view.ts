@@ -8,6 +8,7 @@ import {
   toEventDisplayState,
 } from '#protocols/display/alert-text.ts';
 import { formatCampaignState } from '#protocols/display/campaign-text.ts';
+import { formatEnding } from '#protocols/display/ending-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '#protocols/display/explain-text.ts';
 import { describeLearning } from '#protocols/display/learning-text.ts';
 import { generalOfSlot } from '#protocols/ids.ts';
@@ -46,6 +47,7 @@ export const explainRendering: Rendering<ExplainViewWithText> = {
           renderNotes('effects', view.unposted, display),
           renderWaiting(view.waiting, display),
           renderOutcome(view, display),
+          renderEnding(view, display),
           renderUnfinishedReview(view, display),
         ]
           .filter((part) => part !== '')
@@ -137,6 +139,12 @@ function renderSharedEffects({ effects = [], names = {} }: ExplainView, { paint 
   if (effects.length === 0) return '';
   const lines = effects.map((effect) => `${effectLine(effect, names)}\n`);
   return `${paint.bold('For all tasks')}\n${indent(lines.join(''))}`;
+}
+
+function renderEnding({ ending }: ExplainView, { paint }: Display): string {
+  if (ending === undefined) return '';
+  const lines = formatEnding(ending).map((line) => `${sanitize(line)}\n`);
+  return `${paint.bold('The alerts have ended')}\n${indent(lines.join(''))}`;
 }
 
 function renderUnfinishedReview({ review }: ExplainView, display: Display): string {

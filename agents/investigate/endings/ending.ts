@@ -1,0 +1,100 @@
+import { nameChange } from '#protocols/display/change-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import { compareText } from '#protocols/ids.ts';
+import { type AlertEnding, ENDING_LIMITS, type EndingChange } from '#protocols/records/alert-ending.ts';
+import { withoutHost } from '#protocols/repositories/repository-name.ts';
+import { readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
+import type { Result } from '#protocols/work/result.ts';
+import type { AlertLabels } from '#roles/policy/alerts.ts';
+import { summarizeDiagnosis } from '../diagnosis.ts';
+import { isDeployment } from '../last-deployment.ts';
+import { toPlainLine } from '../plain-line.ts';
+
+/** One alert, from its start to its end. Times are wall-clock milliseconds. */
+export interface EndedAlert {
+  readonly labels: AlertLabels;
+  readonly startedAt: number;
+  readonly endedAt: number;
+  readonly result?: Result;
+}
+
+/** A merge or a deployment. */
+export interface ChangeEvent {
+  readonly event: MeshEvent;
+  /** Whether its repository is in `alerts.repositories`, whose content the readers of diagnoses may see. */
+  readonly isListed: boolean;
+}
+
+const MAX_NAME_CHARS = 160;
+
+/**
+ * Says what happened while some alerts fired. Of too many changes it keeps reverts, then those of the alerts' and the
+ * suspect's repositories, then the latest.
+ * @param alerts at least one
+ */
+export function buildEnding(alerts: readonly EndedAlert[], events: readonly ChangeEvent[]): AlertEnding {
+  const ordered = alerts.toSorted((a, b) => a.startedAt - b.startedAt);
+  const startedAt = ordered[0]?.startedAt ?? 0;
+  let [endedAt, hasPauses] = [startedAt, false];
+  for (const each of ordered)
+    [endedAt, hasPauses] = [Math.max(endedAt, each.endedAt), hasPauses || each.startedAt > endedAt];
+  const result = (ordered.findLast((each) => getSuspect(each.result)) ?? ordered.find((each) => each.result))?.result;
+  const suspect = getSuspect(result);
+  const named = alerts.map(({ labels }) => readRepositoryName(labels.repository ?? ''));
+  const own = new Set([...named, ...named.map(withoutHost), suspect?.repository].map((name) => name?.toLowerCase()));
+  const all = events
+    .flatMap(({ event, isListed }) => {
+      const isOwn = own.has(event.repository.toLowerCase());
+      const change = isOwn || isListed ? toChange(event, isListed) : undefined;
+      const isMeanwhile = change !== undefined && change.at >= startedAt && change.at <= endedAt;
+      return isMeanwhile ? [{ change, rank: (change.kind === 'revert' ? 2 : 0) + Number(isOwn) }] : [];
+    })
+    .sort((a, b) => b.rank - a.rank || compareChanges(b.change, a.change));
+  const changes = all.slice(0, ENDING_LIMITS.changes).map(({ change }) => change);
+  return {
+    startedAt,
+    endedAt,
+    ...(hasPauses && { hasPauses }),
+    ...(result && { diagnosis: formatDiagnosis(result) }),
+    ...(suspect && { suspect: toLink(nameChange(suspect), suspect.url) }),
+    changes: changes.sort(compareChanges),
+    ...(all.length > changes.length && { omitted: all.length - changes.length }),
+  };
+}
+
+function getSuspect(result: Result | undefined) {
+  return result?.change?.verdict === 'suspect' ? result.change.suspect : undefined;
+}
+
+function formatDiagnosis(result: Result): string {
+  const { label, sentence } = summarizeDiagnosis(result);
+  return `${label}: ${toPlainLine(sentence, ENDING_LIMITS.textChars)}`;
+}
+
+function compareChanges(a: EndingChange, b: EndingChange): number {
+  return a.at - b.at || compareText(a.name, b.name);
+}
+
+/** The label of an alert can name any repository, so it reveals no text of a private one. */
+function toChange(event: MeshEvent, isListed: boolean): EndingChange | undefined {
+  const { repository, data } = event;
+  const at = Date.parse(event.time);
+  const isReadable = isListed || data.private === false;
+  if (isDeployment(event)) {
+    const { sha, environment, state, url } = event.data.deployment;
+    const name = `${repository}@${sha.slice(0, 7)} to ${environment}${state === 'success' ? '' : ` (${state})`}`;
+    return { at, kind: 'deployment', ...toLink(name, isReadable ? url : undefined) };
+  }
+  if (data.pullRequest === undefined || event.kind !== 'pr_merged') return undefined;
+  const { number, title, url, head } = data.pullRequest;
+  // Anybody can name a branch of a fork.
+  const isRevert = head.ref.startsWith('revert/') && (head.repository ?? repository) === repository;
+  const link = toLink(`${repository}#${number}`, url);
+  return { at, kind: isRevert ? 'revert' : 'merge', ...link, ...(isReadable && { title: toPlainLine(title) }) };
+}
+
+/** A URL that would be masked or truncated leads nowhere. */
+function toLink(name: string, url = ''): Pick<EndingChange, 'name' | 'url'> {
+  const isIntact = /^https?:\S+$/.test(url) && toPlainLine(url, ENDING_LIMITS.textChars) === url;
+  return { name: toPlainLine(name, MAX_NAME_CHARS), ...(isIntact && { url }) };
+}
