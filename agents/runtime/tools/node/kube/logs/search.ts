@@ -59,7 +59,8 @@ export const TAIL_LINES = 2_000;
 const MAX_ERROR_LINES = 5;
 
 export function describeFailure({ failure, kubeletError }: SearchedLog): string | undefined {
-  return failure?.facts.problem ?? (kubeletError ? `the kubelet reports: ${kubeletError}` : undefined);
+  if (failure) return String(failure.facts.problem);
+  return kubeletError ? `the kubelet reports: ${kubeletError}` : undefined;
 }
 
 /** Searches logs side by side, so that one unreachable kubelet delays no other. */
