@@ -246,7 +246,10 @@ function findingLines({ severity, title, detail, where, line }: Finding, paint: 
     severity === 'critical' || severity === 'high' ? paint.red : severity === 'medium' ? paint.yellow : paint.dim;
   const mark = severity.padEnd('critical '.length);
   const location = where === undefined ? '' : ` [${sanitize(where)}${line === undefined ? '' : `:${line}`}]`;
-  const lines = detail.split('\n').map((each) => sanitize(each)).filter(Boolean);
+  const lines = detail
+    .split('\n')
+    .map((each) => sanitize(each))
+    .filter(Boolean);
   const head = `${sanitize(title)}${location}`;
   if (lines.length <= 1) return wrapHanging(colour(mark), `${head}: ${lines.join('')}`, width);
   const below = lines.flatMap((each) => wrapHanging(' '.repeat(mark.length + 2), each, width));

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { plural } from '#lib/plural.ts';
 
 /** Something abnormal in a cluster. Its texts are masked and bounded, but untrusted. */
-export const LeadSchema = z.object({
+const LeadSchema = z.object({
   /** A weak lead is something that a healthy namespace may have too. */
   isStrong: z.boolean(),
   /** `Deployment shop/orders` */
