@@ -42,12 +42,17 @@ export function isDiagnosis(result: Result): boolean {
   return getAnswerer(result).judges || result.isFromLeads === true;
 }
 
-/** The latest comes first. */
+/** The latest comes first. A new investigation of an alert replaces the earlier one, whose suspect it may have cleared. */
 export function listDiagnoses(histories: readonly EventHistory[]): Diagnosis[] {
   const all = histories.flatMap(({ event, tasks }) =>
     tasks.filter(isInvestigation).flatMap(({ slot, done }) => (event && done ? { ...done, event, slot } : [])),
   );
-  return all.filter(({ result }) => isDiagnosis(result)).sort((a, b) => b.at - a.at);
+  const sorted = all.filter(({ result }) => isDiagnosis(result)).sort((a, b) => b.at - a.at);
+  const byAlert = Map.groupBy(sorted, ({ event, result }) => `${event.causationid ?? event.id} ${result.cluster}`);
+  // Leads judge no change, so they clear no suspect.
+  return [...byAlert.values()].flatMap((group) =>
+    group.slice(0, group.findIndex(({ result }) => !result.isFromLeads) + 1 || 1),
+  );
 }
 
 export interface MeshView {

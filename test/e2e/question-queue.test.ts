@@ -60,7 +60,7 @@ test('e2e / questions / with 30 investigations queued, each question takes the n
     await waitFor('its acceptance', async () => (await client.explain(eventId)).tasks[0]?.state === 'accepted');
     calls[index]?.end();
     await awaitCalls(index + 3);
-    assert.ok(calls[index + 2]?.text.includes(question), calls[index + 2]?.text.slice(-1_000));
+    assert.ok(calls[index + 2]?.text.includes(question), calls[index + 2]?.text.slice(-1_000) ?? '');
   }
   assert.ok(calls.every(({ text }) => !text.includes('You are priority-general')));
 });

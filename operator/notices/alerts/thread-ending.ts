@@ -15,7 +15,7 @@ export async function withEnding(
   scope: MessageScope,
 ): Promise<Notice> {
   const { labels, results } = scope.channel;
-  const whole = new Set(members.flatMap(({ row, isFiltered }) => (isFiltered ? [] : [row.eventId])));
+  const whole = new Set<string>(members.flatMap(({ row, isFiltered }) => (isFiltered ? [] : [row.eventId])));
   const shown = members.flatMap((member) => member.alerts.map((alert) => ({ member, alert })));
   const alerts = await Array.fromAsync(shown, async ({ member, alert }) => {
     const { result } =

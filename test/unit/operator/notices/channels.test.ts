@@ -645,7 +645,7 @@ for (const { cause, load, draining = false, hasOwner = true } of DELAYS) {
     for (let minute = 0; minute < 3; minute++) await scene.runtime.advance(MINUTE_MS);
     await settled();
     assert.deepEqual(scene.titles(), ['7.1 No answer yet']);
-    assert.ok(scene.notices()[0]?.text.includes(`because ${cause}`), scene.notices()[0]?.text);
+    assert.ok(scene.notices()[0]?.text.includes(`because ${cause}`), scene.notices()[0]?.text ?? '');
   });
 }
 
