@@ -163,7 +163,7 @@ const CommitBodySchema = CommitHeaderSchema.extend({
 export type CommitBody = z.input<typeof CommitBodySchema>;
 
 /**
- * A commit that reverts `before..commit`, file by file. Rejected if a file has changed since. `before` is by default the
+ * A commit that reverts `before..commit`. Rejected if that conflicts with a later commit. `before` is by default the
  * first parent of `commit`.
  */
 const RevertSchema = CommitHeaderSchema.extend({ commit: ShaSchema, before: ShaSchema.optional() });

@@ -12,6 +12,7 @@ import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
 import { exactSuite, MARKER, refOf } from './exact.suite.ts';
 
 const SIGNAL = new AbortController().signal;
+const clones = { withClone: () => assert.fail('only a revert requires a clone') };
 const repository = 'acme/app';
 
 describe('effects / commits and review requests at GitHub', () => {
@@ -22,7 +23,7 @@ describe('effects / commits and review requests at GitHub', () => {
   });
   after(() => lab.stop());
 
-  const asApp = (github: GitHub = lab.client('app')) => toExactAdapter(writeBranch, { github, isSigned: true });
+  const asApp = (github: GitHub = lab.client('app')) => toExactAdapter(writeBranch, { github, clones, isSigned: true });
   const tip = async (branch: string) => (await lab.bare().tip(branch)) ?? '';
   const show = (format: string, sha: string) => lab.bare().text(['log', '-1', `--format=${format}`, sha]);
   /** A branch of a person, and a commit for it. */
@@ -41,7 +42,7 @@ describe('effects / commits and review requests at GitHub', () => {
   test('the commit of an App is verified, and that of a token is not', async () => {
     const [one, two] = [await prepare(), await prepare()];
     const signed = refOf(await asApp().create(one.target, MARKER, one.body, SIGNAL)).id;
-    const byToken = toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), isSigned: false });
+    const byToken = toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), clones, isSigned: false });
     const plain = refOf(await byToken.create(two.target, MARKER, two.body, SIGNAL)).id;
     assert.deepEqual([await isVerified(lab.bare(), signed), await isVerified(lab.bare(), plain)], [true, false]);
     assert.equal(await show('%an', signed), 'my-mesh[bot]');
@@ -74,7 +75,10 @@ describe('effects / commits and review requests at GitHub', () => {
   });
 
   test('the sign-off names the author of the commit, and is a trailer', async () => {
-    for (const adapter of [asApp(), toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), isSigned: false })]) {
+    for (const adapter of [
+      asApp(),
+      toExactAdapter(writeBranch, { github: lab.client('mesh-bot'), clones, isSigned: false }),
+    ]) {
       const { target, body } = await prepare({ signOff: true });
       const { id } = refOf(await adapter.create(target, MARKER, body, SIGNAL));
       assert.equal(await show('%(trailers:key=Signed-off-by,valueonly)', id), await show('%an <%ae>', id));

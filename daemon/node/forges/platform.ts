@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { toForgeHost } from '#protocols/repositories/repository-name.ts';
-import type { GitAuth, Platforms } from '#roles/ports/forge/platform.ts';
+import type { GitAccess, GitAuth, Platforms } from '#roles/ports/forge/platform.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { createGitHubPlatform } from '../../adapters/forges/github/platform.ts';
 import { GitClones } from '../../adapters/git/diffs/git-clones.ts';
@@ -23,21 +23,21 @@ export async function composePlatform(config: Config, parts: PlatformParts): Pro
       { dir: join(node.dataDir, name), baseUrl },
       { credentials: (repository) => git.credentials(repository, 'read'), clock: parts.runtime },
     );
+  const clonesIn = (name: string, access: GitAccess) => (baseUrl: string, git: GitAuth) =>
+    new GitClones(
+      { dir: join(node.dataDir, name), baseUrl },
+      { credentials: (repository) => git.credentials(repository, access), clock: parts.runtime },
+    );
   const first = await createGitHubPlatform(
     { github, effects, sweptHooks: listSweptHooks(config) },
-    { ...parts, createDiffs: diffsIn('diffs') },
+    { ...parts, createDiffs: diffsIn('diffs'), createClones: clonesIn('reverts', 'read') },
   );
   const { url } = gitea;
   if (url === undefined) return joinPlatforms(first);
   const { createGiteaPlatform } = await import('../../adapters/forges/gitea/platform.ts');
-  const createClones = (baseUrl: string, git: GitAuth) =>
-    new GitClones(
-      { dir: join(node.dataDir, 'gitea-branches'), baseUrl },
-      { credentials: (repository) => git.credentials(repository, 'write'), clock: parts.runtime },
-    );
   const second = await createGiteaPlatform(
     { gitea: { ...gitea, url }, effects },
-    { ...parts, createDiffs: diffsIn('gitea-diffs'), createClones },
+    { ...parts, createDiffs: diffsIn('gitea-diffs'), createClones: clonesIn('gitea-branches', 'write') },
   );
   return joinPlatforms(first, new Map([[toForgeHost(url), second]]));
 }

@@ -10,6 +10,8 @@ export interface Clones {
 export interface Clone {
   /** Runs git and returns its output. */
   run(args: readonly [string, ...string[]], input?: string): Promise<string>;
+  /** Like `run`, but returns the exit code of a command that fails. */
+  attempt(args: readonly [string, ...string[]]): Promise<{ code: number; stdout: string; problem: string }>;
   /** Fetches objects by their ids, with the options given. */
   fetch(ids: readonly string[], ...options: readonly string[]): Promise<void>;
 }

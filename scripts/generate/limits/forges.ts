@@ -2,6 +2,7 @@ import { LARGE_CHANGE } from '../../../agents/runtime/loop/model-class.ts';
 import { READ_LIMITS, WRITE_LIMITS } from '../../../daemon/adapters/forges/github/octokit.ts';
 import { MAX_CREATIONS_PER_HOUR } from '../../../daemon/adapters/forges/github/rate-limit.ts';
 import { MAX_MERGED_COMMITS } from '../../../daemon/adapters/forges/shared/branches/base-before-merge.ts';
+import { MAX_MERGED_BYTES } from '../../../daemon/adapters/forges/shared/branches/merge-revert.ts';
 import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-thread.ts';
 import { MAX_LENGTH } from '../../../daemon/adapters/forges/shared/truncate.ts';
 import { DEFAULT_BOUNDS } from '../../../daemon/adapters/git/diffs/git-clones.ts';
@@ -25,6 +26,7 @@ export const FORGE_LIMITS: Limits = {
     ['Reads from GitHub, per node', count(60_000 / READ_LIMITS.intervalMs, 'a minute'), 'Reads are queued.'],
     ['New posts on GitHub, per node', count(MAX_CREATIONS_PER_HOUR, 'an hour'), 'The work waits.'],
     ['Pull request to revert', count(MAX_MERGED_COMMITS - 1, 'commits'), 'The revert is refused.'],
+    ['Files whose lines a revert merges, in total', size(MAX_MERGED_BYTES), 'The revert is refused.'],
     ['Text of a comment or review', characters(MAX_LENGTH), 'The text is truncated.'],
     [
       'Diff that is read with git',

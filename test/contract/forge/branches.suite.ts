@@ -161,7 +161,7 @@ export function branchesSuite(lab: ForgeLab): void {
     const late = await adapter.create({ repository, branch: nameBranch() }, MARKER, await revert(), SIGNAL);
     assert.deepEqual(late, {
       outcome: 'conflict',
-      problem: `${one} was modified by a later commit`,
+      problem: `it conflicts with a later commit in ${one}`,
       fix: 'Revert it manually.',
     });
   });

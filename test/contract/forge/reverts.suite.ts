@@ -122,9 +122,9 @@ export function revertsSuite(lab: ForgeLab, { methods, deleteBranch, updateBranc
   });
 
   for (const [id, later, expected] of [
-    ['changed', { edited: 'later\n' }, /edited was modified by a later commit\. Revert it manually\.$/],
-    ['moved', { added: null, moved: 'added\n' }, /added was moved by a later commit/],
-    ['replaced', { 'removed/inner': 'x\n' }, /other files in the place of .*removed/],
+    ['changed', { edited: 'later\n' }, /conflicts with a later commit in changed\/edited\. Revert it manually\.$/],
+    ['moved', { added: null, moved: 'added\n' }, /conflicts with a later commit in moved\/moved\./],
+    ['replaced', { 'removed/inner': 'x\n' }, /conflicts with a later commit in replaced\/removed\./],
     ['undone', { edited: 'before\n', added: null, removed: 'removed\n' }, /it is already reverted/],
   ] as const)
     test(`reverts / no branch for a change whose files were ${id} since`, async () => {
@@ -134,6 +134,52 @@ export function revertsSuite(lab: ForgeLab, { methods, deleteBranch, updateBranc
       const number = await mergeChange(below({ edited: 'after\n', added: 'added\n', removed: null }));
       await push(below(later));
       await assertRefused(number, expected);
+    });
+
+  /** The change sets `image`, and later commits set `replicas`. */
+  const values = (image: string, replicas: number, rest = 'last: é') =>
+    `\uFEFFimage: ${image}\r\nname: shop\nport: 80\r\nreplicas: ${replicas}\r\n${rest}`;
+
+  test('reverts / later edits of other lines stay byte for byte, also in a moved file, and a repeat is the same commit', async () => {
+    const rest = 'key: a line that makes git recognize the file after its move\n'.repeat(5);
+    await push({ 'lines/values': values('v1', 1), 'lines/old': values('v1', 1, rest) });
+    const number = await mergeChange({
+      'lines/values': values('v2', 1),
+      'lines/old': values('v2', 1, rest),
+      'lines/added': 'x\n',
+    });
+    await push({
+      'lines/values': { executable: values('v2', 3) },
+      'lines/old': null,
+      'lines/new': values('v2', 3, rest),
+    });
+    const [branch, at] = [`revert/${number}`, '2026-11-21T10:00:00Z'];
+    const crash = { class: 'exact', create: () => Promise.reject(new Error('crash')) } as const;
+    await assert.rejects(revert(number, { at }, { adapters: { ...lab.effects, 'pull-request': crash } }), /crash/);
+    const first = await tipOf(branch);
+    await deleteBranch(branch);
+    openedOf(await revert(number, { at }, { node: lab.peer }));
+    assert.equal(await tipOf(branch), first);
+    const bare = await lab.bare();
+    assert.equal(await diff('main', branch), 'lines/added\nlines/new\nlines/values');
+    assert.equal(await bare.textOf(branch, 'lines/values'), values('v1', 3));
+    assert.equal(await bare.textOf(branch, 'lines/new'), values('v1', 3, rest));
+    assert.match(await bare.text(['ls-tree', branch, 'lines/values']), /^100755 /);
+  });
+
+  for (const [id, rest, later, expected] of [
+    ['already reverted', Buffer.from('x'), 'v1', /it is already reverted/],
+    ['not UTF-8', Buffer.from('é', 'latin1'), 'v2', /which is not UTF-8\. Revert it manually\.$/],
+    ['too large', Buffer.alloc(4 * 2 ** 20, 'x'), 'v2', /exceed 4194304 bytes\. Revert it manually\.$/],
+  ] as const)
+    test(`reverts / no branch if a file with later edits of other lines is ${id}`, async () => {
+      const path = nameBranch();
+      const write = (image: string, replicas: number) =>
+        push({ [path]: Buffer.concat([Buffer.from(values(image, replicas)), rest]) });
+      await write('v1', 1);
+      const commit = await write('v2', 1);
+      await write(later, 3);
+      await assertRefused(commit, expected);
     });
 
   test('reverts / no branch for a change that is not merged, or whose branch no longer exists', async () => {

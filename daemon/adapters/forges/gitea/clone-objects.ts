@@ -109,6 +109,10 @@ export class CloneObjects implements GitObjects {
     await this.#push(branch, sha, from);
   }
 
+  withClone<T>(work: (clone: Clone) => Promise<T>): Promise<T> {
+    return work(this.#clone);
+  }
+
   /** @param from the tip that the branch must have; empty if it must not exist */
   async #push(branch: string, sha: string, from: string): Promise<void> {
     const ref = `refs/heads/${branch}`;

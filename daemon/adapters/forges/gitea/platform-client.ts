@@ -1,4 +1,3 @@
-import type { Clones } from '#roles/ports/forge/clones.ts';
 import type { GitAuth, PlatformClient } from '#roles/ports/forge/platform.ts';
 import type { Config } from '../../../node/config/config.ts';
 import type { Secret } from '../../../node/config/secret.ts';
@@ -19,16 +18,11 @@ export interface GiteaPlatformOptions extends Pick<Config, 'effects'> {
   readonly gitea: GiteaOptions;
 }
 
-export interface GiteaPlatformParts extends PlatformParts {
-  /** Creates the clones that push commits. Absent if this process does not write branches. */
-  readonly createClones?: (siteUrl: string, git: GitAuth) => Clones;
-}
-
 /** Create only one per process, so that each diff is fetched once and reviews are written sequentially. */
 export function createPlatformClient(
   { gitea, effects }: GiteaPlatformOptions,
   token: Secret,
-  parts: GiteaPlatformParts,
+  parts: PlatformParts,
 ): PlatformClient {
   const { siteUrl } = createGiteaAddresses(gitea.url);
   const api = new GiteaClient(gitea, parts);

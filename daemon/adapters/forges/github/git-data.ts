@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { hasCode } from '#protocols/errors.ts';
+import type { Clone, Clones } from '#roles/ports/forge/clones.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../shared/branches/git-objects.ts';
 import { ifFound } from '../shared/rest.ts';
 import type { GitHub, GitHubParameters } from './client.ts';
@@ -34,10 +35,15 @@ const TreeSchema = z.object({
  */
 export class GitData implements GitObjects {
   readonly #github: GitHub;
+  readonly #clones: Clones;
   readonly #repoRef: RepoRef;
   readonly #signal: AbortSignal;
 
-  constructor(options: { readonly place: RepoRef; readonly signal: AbortSignal }, parts: { readonly github: GitHub }) {
+  constructor(
+    options: { readonly place: RepoRef; readonly signal: AbortSignal },
+    parts: { readonly github: GitHub; readonly clones: Clones },
+  ) {
+    this.#clones = parts.clones;
     this.#github = parts.github;
     this.#repoRef = options.place;
     this.#signal = options.signal;
@@ -116,6 +122,10 @@ export class GitData implements GitObjects {
   async moveBranch(branch: string, sha: string): Promise<void> {
     const ref = { ref: `heads/${branch}`, sha, force: false };
     await this.#request('PATCH /repos/{owner}/{repo}/git/refs/{ref}', ref, RefSchema);
+  }
+
+  withClone<T>(work: (clone: Clone) => Promise<T>): Promise<T> {
+    return this.#clones.withClone(`${this.#repoRef.owner}/${this.#repoRef.repo}`, this.#signal, work);
   }
 
   async #request<T>(route: string, parameters: GitHubParameters, schema: z.ZodType<T>): Promise<T> {

@@ -24,7 +24,7 @@ const MAX_GIT_TOKENS = 1_024;
 /** Create only one per process, so that rate limits are shared and each diff is fetched once. */
 export function createPlatformClient(
   options: PlatformOptions,
-  { runtime, version, learnSecret, createDiffs }: PlatformParts,
+  { runtime, version, learnSecret, createDiffs, createClones }: PlatformParts,
 ): PlatformClient {
   const github = new GitHubClient(options.github, { log: runtime.log, version });
   const key = options.github.app?.privateKey ?? options.github.token;
@@ -66,7 +66,11 @@ export function createPlatformClient(
     },
     loadEffects: async () => {
       const { createGitHubEffects } = await import('./effects/adapters.ts');
-      return createGitHubEffects(options, { github, self });
+      return createGitHubEffects(options, {
+        github,
+        self,
+        clones: createClones?.(toSiteUrl(options.github.baseUrl), git),
+      });
     },
   };
 }

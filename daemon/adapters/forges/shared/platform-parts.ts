@@ -1,3 +1,4 @@
+import type { Clones } from '#roles/ports/forge/clones.ts';
 import type { Diffs } from '#roles/ports/forge/diffs.ts';
 import type { GitAuth } from '#roles/ports/forge/platform.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -10,4 +11,6 @@ export interface PlatformParts {
   readonly learnSecret: (secret: string) => string;
   /** Creates the git reader for diffs that the API omits. */
   readonly createDiffs: (siteUrl: string, git: GitAuth) => Diffs;
+  /** Creates the clones in which commits are built. Absent if this process does not write branches. */
+  readonly createClones?: (siteUrl: string, git: GitAuth) => Clones;
 }

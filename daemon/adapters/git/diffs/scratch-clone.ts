@@ -2,6 +2,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { MeshError } from '#protocols/errors.ts';
 import { gitTimeoutError } from '#roles/policy/failure.ts';
+import type { Clone } from '#roles/ports/forge/clones.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { Git, type GitCredential, REMOTE_COMMANDS } from '../git.ts';
 import { measureBytes } from '../measure-bytes.ts';
@@ -20,10 +21,7 @@ export interface ScratchCloneOptions {
 }
 
 /** A partial clone without files and index, so that no `.gitattributes` of the repository is ever in effect. */
-export interface ScratchClone {
-  run(args: readonly [string, ...string[]], input?: string): Promise<string>;
-  /** Fetches objects by their ids, from the server and with the options given. */
-  fetch(ids: readonly string[], ...options: readonly string[]): Promise<void>;
+export interface ScratchClone extends Clone {
   /** Returns the contents of fetched files by path. */
   read(files: readonly TreeFile[]): Promise<ReadonlyMap<string, Buffer>>;
 }
@@ -56,6 +54,10 @@ export async function withScratchClone<T>(
       [lastCommand] = args;
       return git.run(args, { credential, signal, input, env: ENV });
     };
+    const attempt: ScratchClone['attempt'] = (args) => {
+      [lastCommand] = args;
+      return git.attempt(args, { credential, signal, env: ENV });
+    };
     const fetch: ScratchClone['fetch'] = async (ids, ...extraArgs) => {
       const baseArgs = ['--quiet', '--no-tags', '--no-write-fetch-head', '--no-recurse-submodules'];
       await run(['fetch', ...baseArgs, ...extraArgs, '--stdin', 'origin'], ids.map((id) => `${id}\n`).join(''));
@@ -67,7 +69,7 @@ export async function withScratchClone<T>(
     await run(['config', 'remote.origin.url', url]);
     // Otherwise the server omits the files of commits that we already have, although we fetched them without files.
     await run(['config', 'fetch.negotiationAlgorithm', 'noop']);
-    return work({ run, fetch, read: (files) => readBlobs(git, files, signal) });
+    return work({ run, attempt, fetch, read: (files) => readBlobs(git, files, signal) });
   }).finally(clear);
 }
 

@@ -1,4 +1,5 @@
 import type { EffectAdapters } from '#roles/ports/effects.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
 import type { Config } from '../../../../node/config/config.ts';
 import { selectAllowed } from '../../shared/effects/allowed.ts';
 import { CheckStatusEffect } from '../../shared/effects/check-status.ts';
@@ -28,9 +29,9 @@ import { ThreadReplyEffect } from './thread-reply.ts';
 /** Returns adapters for the effects that the configuration allows. */
 export function createGitHubEffects(
   { effects, github: { app, baseUrl } }: Pick<Config, 'effects' | 'github'>,
-  parts: OwnParts,
+  parts: OwnParts & { readonly clones: Clones | undefined },
 ): EffectAdapters {
-  const { github } = parts;
+  const { github, clones } = parts;
   const account = toOwnAccount(parts);
   const addresses = createGitHubAddresses(baseUrl);
   const check = app === undefined ? new CheckStatusEffect(addresses, account) : new CheckRunEffect(addresses, parts);
@@ -47,7 +48,7 @@ export function createGitHubEffects(
     'sub-issue': toExactAdapter(linkSubIssue, github),
     'check-run': check,
     status: toExactAdapter(setStatus, account),
-    branch: toExactAdapter(writeBranch, { github, isSigned: app !== undefined }),
+    ...(clones && { branch: toExactAdapter(writeBranch, { github, clones, isSigned: app !== undefined }) }),
     'pull-request': toExactAdapter(openPull, parts),
     description: toExactAdapter(updateDescription, account),
     'ready-for-review': toExactAdapter(markReady, github),

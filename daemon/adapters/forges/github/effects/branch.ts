@@ -1,5 +1,6 @@
 import { BranchBodySchema, BranchTargetSchema } from '#protocols/effects/effect-bodies.ts';
 import type { CreationOutcome } from '#roles/ports/effects.ts';
+import type { Clones } from '#roles/ports/forge/clones.ts';
 import { setBranch } from '../../shared/branches/set-branch.ts';
 import type { Creation } from '../../shared/effects/exact.ts';
 import { decodeInput, splitRepository } from '../../shared/rest.ts';
@@ -8,6 +9,7 @@ import { GitData } from '../git-data.ts';
 
 interface BranchParts {
   readonly github: GitHub;
+  readonly clones: Clones;
   /** True for an App, whose commits GitHub signs. */
   readonly isSigned: boolean;
 }
@@ -19,11 +21,11 @@ interface BranchParts {
  * https://docs.github.com/rest/git/refs
  */
 export async function writeBranch(
-  { github, isSigned }: BranchParts,
+  { github, clones, isSigned }: BranchParts,
   { target, marker, body, signal }: Creation,
 ): Promise<CreationOutcome> {
   const { repository, branch } = decodeInput('branch', BranchTargetSchema, target);
   const spec = decodeInput('branch', BranchBodySchema, body);
-  const git = new GitData({ place: splitRepository(repository), signal }, { github });
+  const git = new GitData({ place: splitRepository(repository), signal }, { github, clones });
   return setBranch(git, branch, spec, { marker, isSigned });
 }

@@ -1,4 +1,5 @@
 import type { CommittedFile } from '#protocols/effects/effect-bodies.ts';
+import type { Clone } from '#roles/ports/forge/clones.ts';
 
 /** A tree entry to write: with its content, with the sha of an existing object, or with null to delete the file. */
 export interface TreeEntry {
@@ -43,6 +44,7 @@ export interface GitObjects {
   createBranch(branch: string, sha: string): Promise<void>;
   /** Fast-forwards a branch whose tip is `from`. */
   moveBranch(branch: string, sha: string, from: string): Promise<void>;
+  withClone<T>(work: (clone: Clone) => Promise<T>): Promise<T>;
 }
 
 export function toTreeEntry({ path, text, executable = false }: CommittedFile): TreeEntry {

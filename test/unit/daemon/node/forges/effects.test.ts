@@ -8,7 +8,7 @@ import { EFFECT_CLASSES } from '../../../../../roles/ports/effects.ts';
 import { configOf, faultOf } from '../config/loading.ts';
 
 const github: GitHub = { request: async () => assert.fail('nothing is asked for') };
-const parts = { github, self: async () => 'mesh-bot' };
+const parts = { github, clones: { withClone: () => assert.fail('nothing is cloned') }, self: async () => 'mesh-bot' };
 const TOKEN = { GITHUB_TOKEN: 't' };
 
 async function kindsOf(effects: string): Promise<string[]> {

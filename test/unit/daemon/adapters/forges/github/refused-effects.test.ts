@@ -185,7 +185,7 @@ for (const status of [403, 404]) {
       files: [{ path, text: 'on: push\n' }],
     });
     const create = (path: string) =>
-      toExactAdapter(writeBranch, { ...parts, isSigned: false }).create(
+      toExactAdapter(writeBranch, { ...parts, clones: { withClone: () => assert.fail() }, isSigned: false }).create(
         { repository, branch: 'b' },
         MARKER,
         { expected: null, commit: commit(path) },
