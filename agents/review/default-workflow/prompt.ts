@@ -1,4 +1,5 @@
 import type { CodePlace } from '#protocols/work/code-place.ts';
+import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { TOOL_ACCESS } from '#roles/policy/allowed-tools.ts';
 import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
 import { fitEarlier } from '../../context/prompts/earlier.ts';
@@ -77,7 +78,7 @@ export async function buildPrompt(
   const directory = names.includes('ask_general') ? transcript.directory : undefined;
   const documents = formatDocuments(step.task.documents ?? [], getDocumentChars(maxTokens));
   const place = formatPlace(transcript, step.parts.self.cluster, directory !== undefined);
-  const earlier = [documents, formatRequest(step), formatEarlier(transcript), place, directory]
+  const earlier = [documents, formatRequest(step), formatEarlier(transcript, step), place, directory]
     .filter(Boolean)
     .join('\n\n');
   const fixed = arrangeMessages(prompts, small, earlier);
@@ -135,9 +136,13 @@ function formatRequest({ task: { team, general } }: StepContext): string {
   return `The code reviewer requested you for this reason. Examine it, and the rest of your field:\n${fenceUntrusted('REASON', reason)}`;
 }
 
-function formatEarlier({ memory, reviewing }: AnalysisState): string {
+function formatEarlier({ memory, reviewing }: AnalysisState, { task }: StepContext): string {
   if (memory === '') return reviewing?.news ?? '';
-  return `Your earlier answers about the same subject. Do not repeat them, and report only what is new:\n${fenceUntrusted('MEMORY', memory)}`;
+  // Each diagnosis is read alone, and the latest one decides what `revert` undoes.
+  const request = isFiringAlert(task.event)
+    ? 'They may be wrong or outdated. Check again, and give your whole answer even if it is the same'
+    : 'Do not repeat them, and report only what is new';
+  return `Your earlier answers about the same subject. ${request}:\n${fenceUntrusted('MEMORY', memory)}`;
 }
 
 interface PromptShape {
