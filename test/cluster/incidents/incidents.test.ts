@@ -138,7 +138,13 @@ describe('six incidents in a cluster with Prometheus and Alertmanager', () => {
   const awaitNotice = (service: Service) =>
     waitFor(
       `the notice about ${service}`,
-      () => slack.messages().find(({ text }) => text.includes(`Look at ${service}.`) && text.includes('Likely cause')),
+      // The alert's own message repeats the next step.
+      () =>
+        slack
+          .messages()
+          .find(
+            ({ threadTs, text }) => threadTs && text.includes(`Look at ${service}.`) && text.includes('Likely cause'),
+          ),
       WAIT_MS,
     );
 
