@@ -67,8 +67,8 @@ const TABLE = {
     tools: ['bwrap', 'chromium', 'curl', 'openssl', '/etc/protocols'],
   },
   'cluster-journey': {
-    about: 'Helm installs on one real Kubernetes cluster, and on two',
-    minutes: 3,
+    about: 'Helm installs on one real Kubernetes cluster, and on two; an incident from the alert to the revert',
+    minutes: 4,
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.', 'cluster/chart/'],
     tools: [...CLUSTER, 'curl'],
