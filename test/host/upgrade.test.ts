@@ -96,11 +96,14 @@ async function upgradeInOrder(scene: UpgradeScene, [first, ...others]: (typeof O
       const counts = [pulls.length, branches.length, count('/mindmesh ok '), count('Opened the draft pull request')];
       assert.deepEqual(counts, [1, 1, 1, 1], onIssue.join('\n---\n'));
     }
-    const inChannel = listInChannel().map(({ title, thread }) => [title, thread]);
-    assert.deepEqual(inChannel, [
-      ['Firing: DatabaseDown', undefined],
-      ['Resolved: DatabaseDown', incident.id],
-    ]);
+    const inChannel = listInChannel();
+    assert.deepEqual(
+      inChannel.map(({ thread }) => thread),
+      [undefined, incident.id],
+    );
+    assert.equal(inChannel[0]?.title, 'Firing: DatabaseDown');
+    // The second alert is announced a minute after the first, or when it ends, whichever comes first.
+    assert.match(inChannel[1]?.title ?? '', /^(Also firing|Resolved): DatabaseDown$/);
     assert.equal(listReplies(/^triage-general/).length, alerts.length);
     const approvals = transcript.posts.filter(({ title }) => title.startsWith('Approval required'));
     assert.equal(approvals.length, stories.length);
