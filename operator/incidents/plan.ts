@@ -106,6 +106,6 @@ export function planForgeCommand(
       )
     : refuse(
         'no node may open an issue for this alert',
-        `Set effects.issues to "on", and name a repository in alerts.issues, ${where}.`,
+        `Set effects.issues to "on" and alerts.issues.fallback to a repository, ${where}. alerts.issues.repositories applies only if the alert has the label repository.`,
       );
 }

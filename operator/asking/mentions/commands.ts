@@ -52,9 +52,9 @@ export async function prepareCommand(
   const alert = root === message ? undefined : (await findAlert(mention, parts))?.event;
   // Below the alert of another tool, the word is a good question.
   if (alert === undefined && name === 'investigate' && root !== message) return undefined;
+  if (alert === undefined) return { hint: `Send ${name} in the thread of an alert that mindmesh has posted.` };
   if (!commands.includes(name))
     return { hint: `This channel does not allow ${name}. Whoever runs mindmesh can add it to the channel’s commands.` };
-  if (alert === undefined) return { hint: `Send ${name} in the thread of an alert that mindmesh has posted.` };
   if (mention.isEdited) return { hint: `An edited message is no command. Send ${name} as a new message.` };
   const request = { name, unique: digestHalf(channel, message), thread: { entry, channel, root, message } };
   try {

@@ -8,9 +8,11 @@ import { listAlertClusters } from '#roles/policy/alerts.ts';
 import type { ChatMentions, Mention, ThreadMessage } from '#roles/ports/chat-mentions.ts';
 import { newestFirst, tableKey } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { isReplay } from '../../notices/alerts/notifications.ts';
 import { deriveMessageKey, NOTICE_SLOT } from '../../notices/message.ts';
 import { CONVERSATION_LIMITS, type DatedQuote, fitQuotes, loadConversation, quoteEvent } from '../conversation.ts';
 import { readAlertClusters } from './alert-cluster.ts';
@@ -37,6 +39,7 @@ interface ThreadParts extends EventHistoryParts {
 
 /** An alert is stored shortly before its message is posted, by a clock that may differ from the chat's. */
 const CLOCK_SLACK_MS = MINUTE_MS;
+const MAX_QUOTED_REPLAYS = 2;
 const MAX_SEARCHED_EVENTS = 1_000;
 export const UNREAD_LIMITS = { names: 5, chars: 80 } as const;
 const UNREADABLE_NOTE = 'Some messages of this thread could not be read. Say so if the question refers to them.';
@@ -57,19 +60,20 @@ export async function loadThread(
         findAlert(mention, parts),
       ])
     : [{ messages: [], isWhole: true }, []];
-  const investigations = alert?.tasks.filter(isInvestigation) ?? [];
-  const diagnoses = investigations.map(
-    ({ slot }) => alert && deriveMessageKey({ eventId: alert.eventId, name: `${channelName} result ${slot}` }),
+  const diagnosed = alert ? await loadDiagnosed(alert, parts) : [];
+  const investigations = diagnosed.flatMap(({ tasks }) => tasks);
+  const diagnoses = diagnosed.flatMap(({ eventId, tasks }) =>
+    tasks.map(({ slot }) => deriveMessageKey({ eventId, name: `${channelName} result ${slot}` })),
   );
   const posts = [
     ...questions.flatMap(({ effects = [] }) => effects),
-    ...(alert?.effects?.filter(({ key }) => diagnoses.includes(key)) ?? []),
+    ...diagnosed.flatMap(({ effects = [] }) => effects).filter(({ key }) => diagnoses.includes(key)),
   ].map(({ done }) => done?.ref.id);
   const asked = [mention.id, ...questions.map(({ event }) => event?.data.question?.thread?.message)];
   const shown = [...messages.filter(({ id }) => !posts.includes(id)), { ...mention, author: 'the asker' }];
   const quotes = [
     ...questions.flatMap(quoteEvent),
-    ...(alert ? quoteEvent({ ...alert, tasks: investigations }) : []),
+    ...diagnosed.flatMap(quoteEvent),
     ...(isWhole ? [] : [{ at: mention.at, author: 'mindmesh', text: UNREADABLE_NOTE }]),
     ...shown.flatMap((message) => quoteMessage(message, asked.includes(message.id))),
   ];
@@ -89,6 +93,17 @@ export async function loadThread(
     return [...(clusters ?? ofAlert.filter((cluster) => served.includes(cluster)).slice(0, 1))];
   };
   return { earlier, unread: unread.length > 0 ? unread : undefined, general, chooseClusters };
+}
+
+/** Returns an alert and its latest replays, each with only its investigations. */
+async function loadDiagnosed(alert: EventHistory, parts: EventHistoryParts): Promise<EventHistory[]> {
+  const ids = alert.event ? await loadSubjectEventIds(alert.event.subject, parts.tables) : [];
+  const replays = await Array.fromAsync(ids.filter(isReplay), (id) => loadEventHistory(id, parts));
+  const latest = replays
+    .filter(({ event }) => event?.causationid === alert.eventId)
+    .sort((a, b) => (a.receivedAt ?? 0) - (b.receivedAt ?? 0))
+    .slice(-MAX_QUOTED_REPLAYS);
+  return [alert, ...latest].map((history) => ({ ...history, tasks: history.tasks.filter(isInvestigation) }));
 }
 
 /** A question is still asked if its thread cannot be read in time. */

@@ -71,7 +71,9 @@ export class Investigations {
     }
     const skip = (reason: string) => ({ skipped: { reason, eventId } });
     if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
-    if (decision?.reason === 'repeated') return skip(REPETITION);
+    const { askers = [], commands = [] } = this.#scope.channel;
+    const hasCommand = askers.length > 0 && commands.includes('investigate');
+    if (decision?.reason === 'repeated') return { skipped: { reason: REPETITION, eventId, hasCommand } };
     const history = await this.load(decision?.coveredBy ?? eventId);
     const result = findDiagnosis(history, cluster, this.#scope);
     if (result !== undefined) {

@@ -32,14 +32,15 @@ const MAX_CAPTION_CHARACTERS = 160;
 const MAX_SUMMARY_CHARACTERS = 1_200;
 const MAX_DIAGNOSIS_CHARACTERS = 300;
 const MAX_STEP_CHARACTERS = 600;
+const COMMAND_HINT = ' If something has changed since, mention me with `investigate`.';
 
 /** What became of an alert: it has a diagnosis, gets none, or waits for its investigation. */
 export interface InvestigationState {
   readonly result?: Result;
   /** Whether the result is also about alerts that the message does not have. */
   readonly isShared?: boolean;
-  /** With the event to replay. */
-  readonly skipped?: { readonly reason: string; readonly eventId?: EventId };
+  /** With the event to replay, and whether the thread's command `investigate` does that. */
+  readonly skipped?: { readonly reason: string; readonly eventId?: EventId; readonly hasCommand?: boolean };
   /** Why it has no diagnosis yet. */
   readonly pending?: string;
 }
@@ -142,7 +143,7 @@ function describeInvestigations(alerts: readonly AlertState[]): readonly string[
     return [
       formatDiagnosis(result),
       ...result.answer.recommendations
-        .slice(0, 1)
+        .slice(0, findEnd(alerts) === undefined ? 1 : 0)
         .map((step) => shorten(formatStep(step, result, true), MAX_STEP_CHARACTERS)),
     ];
   const formatShare = (some: readonly Pick<AlertState, 'unlisted'>[]) =>
@@ -156,7 +157,8 @@ function describeInvestigations(alerts: readonly AlertState[]): readonly string[
   return [
     ...(diagnosed.length > 0 ? [`Investigated${formatShare(diagnosed)}: see the answers in the thread.`] : []),
     ...[...skipped].map(
-      ([reason, all]) => `Not investigated${formatShare(all)}: ${reason}.${formatReplay(all[0]?.eventId)}`,
+      ([reason, all]) =>
+        `Not investigated${formatShare(all)}: ${reason}.${all[0]?.hasCommand ? COMMAND_HINT : formatReplay(all[0]?.eventId)}`,
     ),
     ...(pending.length > 0 ? [`Not investigated yet${formatShare(pending)}: ${pending.at(-1)?.pending}.`] : []),
   ];

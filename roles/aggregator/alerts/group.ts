@@ -4,6 +4,7 @@ import { plural } from '#lib/plural.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { SEVERITIES } from '#protocols/events/event-constants.ts';
 import type { AlertsState } from '#protocols/records/record.ts';
+import { DAY_MS } from '#protocols/time.ts';
 import { MAX_TRACKED_ALERTS, readSeverity, UNKNOWN_SEVERITY } from '../../policy/alerts.ts';
 import { truncateText } from '../../text/truncate.ts';
 import { getCount, getObject, getObjects, getString } from '../json.ts';
@@ -97,11 +98,14 @@ export function isResolved(alert: JsonObject): boolean {
 /** How Go writes a missing time. */
 const GO_ZERO_TIME = '0001-01-01T00:00:00.000Z';
 
-/** Returns the RFC 3339 time at which an alert last began or ended; undefined if none is given. */
-export function findLastChange({ alerts }: AlertGroup): string | undefined {
+/** A later time is not due to the sender's clock: `amtool` starts an alert at its given end, for example. */
+const MAX_CLOCK_LEAD_MS = DAY_MS;
+
+/** Returns the RFC 3339 time at which an alert last began or ended; undefined if none is given, or only future ones. */
+export function findLastChange({ alerts }: AlertGroup, now: number): string | undefined {
   const times = alerts.map((alert) => toRfc3339(isResolved(alert) ? alert.endsAt : alert.startsAt));
   return times
-    .filter((time) => time !== undefined && time !== GO_ZERO_TIME)
+    .filter((time) => time !== undefined && time !== GO_ZERO_TIME && Date.parse(time) <= now + MAX_CLOCK_LEAD_MS)
     .sort()
     .at(-1);
 }

@@ -58,7 +58,7 @@ function createNormalizer(sender: string, type: string): AlertNormalizer {
         type: `${type}.${isFiring ? 'firing' : 'resolved'}`,
         // Built only from parts that never change within a group, or the order of its events would be lost.
         subject: clip.text(`${sender}/${name === '' ? '' : `${name}/`}${group.fingerprint}`, 'title', 'subject'),
-        time: findLastChange(described) ?? new Date(receivedAt).toISOString(),
+        time: findLastChange(described, receivedAt) ?? new Date(receivedAt).toISOString(),
         kind: hasNews && !isQuiet(severity) ? 'needs_attention' : 'status_changed',
         org,
         repository: '',

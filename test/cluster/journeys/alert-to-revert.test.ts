@@ -14,7 +14,7 @@ import { type Running, Terminal } from '../../journeys/terminal.ts';
 import { readPrompts } from '../../support/alerting/detective.ts';
 import { readAlertmanagerLines } from '../../support/init-rig.ts';
 import { startSlackLab } from '../../support/slack-lab.ts';
-import { startForge } from '../clusters/forge.ts';
+import { type Change, startForge } from '../clusters/forge.ts';
 import { writeReaderConfig } from '../incidents/reader-access.ts';
 import { Namespace } from '../namespace.ts';
 import { startValueTracer } from './value-tracer.ts';
@@ -69,7 +69,7 @@ describe('cluster / journeys / from an alert to its revert', { timeout: 600_000 
   });
 
   test('a merged pull request breaks the service, and the diagnosis names it', async () => {
-    const changes = [
+    const changes: Change[] = [
       { author: 'alice', title: 'Describe the shop', files: { 'README.md': '# Shop\n' } },
       {
         author: 'bob',
