@@ -195,5 +195,13 @@ describe('questions in Slack', () => {
     await mention('since when exactly?', { thread });
     const prompt = await waitFor('the prompt', () => model.prompts.find((each) => each.includes('when exactly')));
     assert.equal(prompt.match(/All 97/g)?.length, 1);
+
+    // Slack has only the start of a long finding, so its end must come from the records.
+    findings[0] = { severity: 'high', title: 'Lock', detail: `A lock is held ${'and held '.repeat(100)}by vacuum.` };
+    await mention('investigate', { thread });
+    await waitFor('the second diagnosis', () => slack.messages().find(({ text }) => text.includes('A lock is held')));
+    await mention('by whom exactly?', { thread });
+    const next = await waitFor('the prompt', () => model.prompts.find((each) => each.includes('by whom exactly')));
+    assert.match(next, /held by vacuum/);
   });
 });

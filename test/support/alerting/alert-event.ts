@@ -20,7 +20,9 @@ export function alertEvent(
   const alerts = all.map((each) => ({ labels: each, summary: '7 % of requests fail', ...(startsAt && { startsAt }) }));
   const payload = notification(alerts, { groupKey: group, commonLabels: Object.fromEntries(shared) });
   const id = buildEventId('alertmanager', `notification-${++notifications}`);
-  const normalized = normalizeAlertmanager('', id, JSON.parse(JSON.stringify(payload)), { org: 'acme', receivedAt: 0 });
+  const sent = JSON.parse(JSON.stringify(payload));
+  const receivedAt = Date.parse(sent.alerts[0]?.startsAt) || 0;
+  const normalized = normalizeAlertmanager('', id, sent, { org: 'acme', receivedAt });
   assert.ok(normalized.status === 'event');
   return normalized.event;
 }

@@ -274,3 +274,7 @@ test('aggregator / alerts / a ticket is not urgent, and the priority counts if t
   assert.equal(read({ severity: '', priority: 'P5' }), 'info');
   assert.equal(read({ severity: 'critical', priority: 'P5' }), 'critical');
 });
+
+test('aggregator / alerts / an alert that starts in the future has the time of its arrival', () => {
+  assert.equal(Date.parse(eventOf(notification([{ startsAt: '2099-01-01T00:00:00Z' }])).time), RECEIVED_AT);
+});
