@@ -21,7 +21,7 @@ const OF_POLICIES = /^orgs:/m;
 const OF_SETS = /^paused:/m;
 /** Settings of other programs. */
 const OF_OTHERS =
-  /^(?:configMapGenerator|apiVersion|model_list|on|receivers|repos|review(?:-comments)?|scrape_configs):/m;
+  /^(?:configMapGenerator|apiVersion|model_list|on|receivers|repos|route|review(?:-comments)?|scrape_configs):/m;
 
 /** A snippet is part of the settings of a node that is in a mesh and may write at GitHub. */
 const ENVIRONMENT = {
