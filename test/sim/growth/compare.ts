@@ -43,9 +43,18 @@ export function usesModel(outcome: Outcome): boolean {
 /** Stricter than a comparison of events: what one general gains does not make up for what another loses. */
 function compareTasks(before: Outcome, after: Outcome): Loss[] {
   return [...new Set(before.tasks.map(({ general }) => general))].flatMap((general): Loss[] => {
+    if (isRankingReplaced(after, general)) return [];
     const [was, is] = [rankEnd(before, general), rankEnd(after, general)];
     return is < was ? [{ kind: 'task', general, text: `${general} was ${ENDS[was]}, and is ${ENDS[is]}` }] : [];
   });
+}
+
+/** The priority general gets an alert only while no node can investigate it. */
+function isRankingReplaced({ item, tasks }: Outcome, general: string): boolean {
+  const generals = tasks.map((each) => each.general);
+  return (
+    item.work.is === 'alert' && general === 'priority' && generals.includes('triage') && !generals.includes(general)
+  );
 }
 
 /** A general's worst task counts. For an alert that names a cluster, the best answer does, as in its thread. */

@@ -63,7 +63,8 @@ const ChannelSchema = z
       .default(['investigate'])
       .describe(
         'Commands that the askers may use in the thread of an alert. `revert` opens a pull request, and `issue` opens an issue.',
-      ),
+      )
+      .register(RESTRICTIONS),
   })
   .refine(
     ({ slack, discord }) => (slack === undefined) !== (discord === undefined),
