@@ -118,7 +118,7 @@ test('chart / released / values that allow too much keep their meaning, with a w
   }
 });
 
-test('chart / released / an upgrade grants no permission, also where a sandbox or pull requests were enabled', () => {
+test('chart / released / an upgrade grants only the reading of metrics, also where a sandbox or pull requests were enabled', () => {
   const listRights = (objects: readonly Manifest[]) =>
     objects.flatMap((object): object[] => {
       if (/Role|ServiceAccount/.test(object.kind)) return [{ ...object, metadata: refOf(object) }];
@@ -127,6 +127,13 @@ test('chart / released / an upgrade grants no permission, also where a sandbox o
       return [{ metadata: refOf(object), serviceAccountName, automountServiceAccountToken }];
     });
   const agents = { sandbox: { enabled: 'always' }, effects: { pullRequests: 'on' } };
-  for (const values of [...Object.values(INSTALLS), { ...HOME, settings: { agents } }])
-    assert.deepEqual(listRights(render(followAdvice(values))), listRights(render(values, { chart: RELEASED })));
+  const metrics = { apiGroups: ['metrics.k8s.io'], resources: ['pods', 'nodes'], verbs: ['get', 'list'] };
+  const addMetrics = (object: Manifest & { rules?: readonly object[] }) =>
+    object.kind === 'ClusterRole' && object.metadata.name.endsWith('cluster-reader')
+      ? { ...object, rules: [...(object.rules ?? []), metrics] }
+      : object;
+  for (const values of [...Object.values(INSTALLS), { ...HOME, settings: { agents } }]) {
+    const before = render(values, { chart: RELEASED });
+    assert.deepEqual(listRights(render(followAdvice(values))), listRights(before.map(addMetrics)));
+  }
 });
