@@ -98,6 +98,7 @@ function checkClaims({ inventory, workloads, names }: Scene): Draft[] {
         ...volumes
           .slice(0, MAX_VOLUMES)
           .map((each) => `PersistentVolume ${readName(each)} ${inventory.summarize('persistentvolumes', each).text}`),
+        volumes.length > MAX_VOLUMES && `Only ${MAX_VOLUMES} of ${volumes.length} volumes are shown.`,
         inventory.hasRead('storageclasses') && `StorageClasses: ${formatSome(classes) || 'none'}`,
         blocked[0]?.fault?.text,
       ],

@@ -1,3 +1,4 @@
+import { plural } from '#lib/plural.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { readText } from '../../fields.ts';
@@ -78,7 +79,12 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
   const drafts = runChecks(scene);
   const leads = fitLeads(drafts, redact, reading.maxLeads);
   const first = workloads.find((each) => formatSubject(each) === leads[0]?.object);
-  const unread = gaps.list().slice(0, MAX_UNREAD);
+  const allUnread = gaps.list();
+  const more = allUnread.length - MAX_UNREAD;
+  const unread = [
+    ...allUnread.slice(0, MAX_UNREAD),
+    ...(more > 0 ? [`more, for ${plural(more, 'other reason')}`] : []),
+  ];
   return {
     scope: describeScope(namespaces, names),
     leads,

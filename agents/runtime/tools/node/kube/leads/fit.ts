@@ -1,3 +1,4 @@
+import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
 import { truncateMiddle } from '#lib/truncate.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
@@ -32,6 +33,7 @@ export function fitLeads(drafts: readonly Draft[], redact: Redact, maxLeads = MA
       remaining -= line.length;
       evidence.push(line);
     }
+    if (evidence.length < lines.size) evidence.push(`[${plural(lines.size - evidence.length, 'more line')}]`);
     const [object = '', command = ''] = [formatSubject(draft.subject), formatCommand(draft)].map((text) =>
       maskText(text, redact),
     );

@@ -52,7 +52,8 @@ export function describeSpec(
     const parts = [inventory.summarize('nodes', node).text, ...labels.map(([key, value]) => `label ${key}=${value}`)];
     return `Node ${readName(node)} ${joinParts(parts)}`;
   });
-  return [...placement, ...demands, ...offers];
+  const more = nodes.length > MAX_NODES ? [`Only ${MAX_NODES} of ${nodes.length} nodes are shown.`] : [];
+  return [...placement, ...demands, ...more, ...offers];
 }
 
 function formatPicked(title: string, object: JsonObject, fields: readonly string[]): string[] {

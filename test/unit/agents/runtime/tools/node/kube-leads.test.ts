@@ -140,6 +140,12 @@ test('leads / a mismatch is strong only if a recent error supports it', async ()
   }
 });
 
+test('leads / omitted nodes are counted, so that nobody concludes that none fits', async () => {
+  const nodes = Array.from({ length: 9 }, (_, at) => buildNode(`node${at}`));
+  const { text } = await runLeads([...buildApp('a', buildUnscheduled('9 Insufficient cpu')), ...nodes]);
+  assert.match(text, /Only 4 of 9 nodes are shown/);
+});
+
 test('leads / a Service with a wrong selector is compared with the workload of its name', async () => {
   const { leads } = await runLeads(buildApp('web', { service: { selector: { app: 'wbe' } } }));
   assert.match(leads[0]?.title ?? '', /^Service shop\/web selects no Pod with app=wbe, .* which has app=web\.$/);
@@ -186,6 +192,7 @@ test('leads / for 1 000 Pods with 300 failing, the text stays short and only pag
   const [small, large] = [await run(40, 1), await run(500, 2)];
   // Names and numbers take about three characters for each token.
   assert.ok(large.text.length < 6_000, `${large.text.length} characters`);
+  assert.match(large.text, /\[\d+ more lines?\]/);
   assert.equal(large.omitted, 142);
   assert.equal(large.firstPages, small.firstPages);
 });
