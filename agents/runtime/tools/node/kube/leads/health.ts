@@ -70,7 +70,10 @@ function assessJob(workload: Workload, pods: Pick<Health, 'failing' | 'fault'>, 
   const isLaterSuccess = (each: JsonObject) =>
     readObjects(each, 'metadata.ownerReferences').length === 0 &&
     getAge(findCondition(each, 'Complete', 'True'), 'lastTransitionTime', inventory.now) <= age;
-  const isMild = kind === 'Job' && (age > DAY_MS || inventory.list('jobs', workload.namespace).some(isLaterSuccess));
+  const isMild =
+    kind === 'Job'
+      ? age > DAY_MS || inventory.list('jobs', workload.namespace).some(isLaterSuccess)
+      : readText(workload.object, 'spec.suspend') === 'true';
   return {
     ...pods,
     state: `failed${name} (${readText(failed, 'reason')})`,

@@ -39,6 +39,8 @@ test('leads / what healthy namespaces have is no strong lead, also for a named w
     buildItem('cronjobs', 'backup'),
     buildJob('backup-1', 120, 'Failed', 'backup'),
     buildJob('backup-2', 60, 'Complete', 'backup'),
+    buildItem('cronjobs', 'retired', { spec: { suspend: true } }),
+    buildJob('retired-1', 10_000, 'Failed', 'retired'),
     buildJob('import', 10_000, 'Failed'),
     buildJob('migrate-1', 5, 'Failed'),
     buildJob('migrate-2', 3, 'Complete'),
