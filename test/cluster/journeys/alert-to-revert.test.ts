@@ -79,7 +79,8 @@ describe('cluster / journeys / from an alert to its revert', { timeout: 600_000 
     ];
     for (const change of changes) await forge.merge('shop', await forge.propose('shop', change));
     await type(take('deploy'));
-    await terminal.until('the crash', async () => /Error|CrashLoop/.test(await type('kubectl get pods -n shop')));
+    // The status does not tell: the old Pod also shows `Error` when it is killed, before the new one has a log.
+    await terminal.until('a restart', async () => / [1-9] \(\w+ ago\)/.test(await type('kubectl get pods -n shop')));
     await type(take('--end=2099'));
     ({ ts: thread } = await terminal.until('the alert', () => slack.messages().find(isFiring)));
     const { text } = await awaitReply(/^triage-general/);
