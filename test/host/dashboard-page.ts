@@ -50,6 +50,7 @@ export class DashboardPage {
 
   /** Follows the menu. */
   async show(view: string, tab?: string): Promise<void> {
+    await this.page.mouse.move(0, 0);
     await this.page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view }).click();
     await this.page.getByRole('heading', { level: 1 }).waitFor();
     if (tab !== undefined) await this.page.locator('.tabs').getByRole('link', { name: tab }).click();
@@ -59,8 +60,10 @@ export class DashboardPage {
     return this.page.locator('.card').filter({ hasText: text });
   }
 
-  press(name: string, within: Page | Locator = this.page): Promise<void> {
-    return within.getByRole('button', { name, exact: true }).click();
+  /** Moves the pointer first, so that the page does not take the click for the second of a double click. */
+  async press(name: string, within: Page | Locator = this.page): Promise<void> {
+    await this.page.mouse.move(0, 0);
+    await within.getByRole('button', { name, exact: true }).click();
   }
 
   /** Presses in the dialog that has opened. */

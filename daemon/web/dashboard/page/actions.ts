@@ -1,5 +1,7 @@
 import { signal } from '@preact/signals';
-import { type ApiRequest, type ApiResponse, call, type EndpointName } from './api.ts';
+import { useState } from 'preact/hooks';
+import { type ApiRequest, type ApiResponse, call, describeError, type EndpointName, send } from './api.ts';
+import { extendClickPause } from './second-click.ts';
 
 export interface Toast {
   readonly text: string;
@@ -13,7 +15,7 @@ export const notice = signal<Toast | undefined>(undefined);
 
 let dismissTimer: ReturnType<typeof setTimeout> | undefined;
 
-export function showToast(text: string, isProblem = false): void {
+function showToast(text: string, isProblem = false): void {
   notice.value = { text, isProblem };
   clearTimeout(dismissTimer);
   // An error stays until it is dismissed.
@@ -24,19 +26,43 @@ export function dismiss(): void {
   notice.value = undefined;
 }
 
-/** Calls an endpoint and shows the outcome as a notice. */
+export function showProblem(text: string): void {
+  showToast(text, true);
+}
+
+/** Calls an endpoint and reports its success. For the `run` of an `ActionButton` or `ActionForm`. @throws ApiError */
 export async function runAction<N extends EndpointName>(
   name: N,
   request: ApiRequest<N>,
   successText: string | ((answer: ApiResponse<N>) => string),
-): Promise<ApiResponse<N> | undefined> {
-  try {
-    const answer = await call(name, request);
-    showToast(typeof successText === 'string' ? successText : successText(answer));
-    return answer;
-  } catch (error) {
-    const { message, fix = '' } = error as Error & { readonly fix?: string };
-    showToast(`${message}. ${fix}`, true);
-    return undefined;
-  }
+): Promise<ApiResponse<N>> {
+  const answer = await call(name, request);
+  showToast(typeof successText === 'string' ? successText : successText(answer));
+  return answer;
+}
+
+/** Like `runAction`, for the one endpoint outside the operator API. @throws ApiError */
+export async function setGeneralEnabled(
+  { name, cluster }: Readonly<Record<'name' | 'cluster', string>>,
+  isEnabled: boolean,
+): Promise<void> {
+  const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
+  await send('PUT', path, { status: isEnabled ? 'active' : 'inactive' });
+  showToast(isEnabled ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
+}
+
+/** Every action starts here: one at a time for each control, and a failure is reported with its fix. */
+export function useAction(
+  report = showProblem,
+): [isBusy: boolean, start: (run: () => Promise<unknown>) => Promise<void>] {
+  const [isBusy, setBusy] = useState(false);
+  const start = async (run: () => Promise<unknown>) => {
+    if (isBusy) return;
+    setBusy(true);
+    dismiss();
+    await run().catch((error: unknown) => report(describeError(error)));
+    extendClickPause();
+    setBusy(false);
+  };
+  return [isBusy, start];
 }

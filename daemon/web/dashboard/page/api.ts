@@ -66,6 +66,15 @@ export class ApiError extends Error {
   }
 }
 
+/** The message and the fix, as sentences. */
+export function describeError(error: unknown): string {
+  const parts = error instanceof ApiError ? [error.message, error.fix] : [String(error)];
+  return parts
+    .filter(Boolean)
+    .map((part) => part.replace(/\.?$/, '.'))
+    .join(' ');
+}
+
 let handleUnauthenticated: (() => void) | undefined;
 
 /** Sets the function that is called for every response with status 401. */
@@ -112,20 +121,28 @@ function toQueryString(request: object): string {
 
 /** @throws ApiError */
 export async function send<T>(method: string, path: string, body?: unknown): Promise<T> {
-  const response = await open(path, {
+  const response = await fetchResponse(path, {
     method,
     ...(body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
   });
   return response.status === 204 ? (undefined as T) : response.json();
 }
 
-/** @throws ApiError */
-export async function open(path: string, init: RequestInit): Promise<Response> {
+/** Sends a GET request. @throws ApiError */
+export function open(path: string, { signal }: Pick<RequestInit, 'signal'>): Promise<Response> {
+  return fetchResponse(path, { signal });
+}
+
+async function fetchResponse(path: string, init: RequestInit): Promise<Response> {
   const headers = new Headers(init.headers);
   headers.set(PAGE_HEADER, '1');
   const response = await fetch(`${ROOT}${path}`, { ...init, headers }).catch((error: unknown) => {
     if (init.signal?.aborted) throw error;
-    throw new ApiError(0, { detail: 'the node is unreachable', fix: 'The page retries automatically.' });
+    // The node may have got the request before the connection broke.
+    const fix = init.method
+      ? 'When it is back, check whether this took effect, and if not, try again.'
+      : 'The page retries automatically.';
+    throw new ApiError(0, { detail: 'the node is unreachable', fix });
   });
   if (response.ok) return response;
   if (response.status === 401) handleUnauthenticated?.();

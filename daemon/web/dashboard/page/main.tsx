@@ -4,8 +4,10 @@ import { dismiss } from './actions.ts';
 import { listenToKeys } from './keys.ts';
 import { connect } from './live.ts';
 import { me, restoreSession } from './me.ts';
+import { ActionDialog } from './parts/action-button.tsx';
 import { Empty } from './parts/query-result.tsx';
 import { interceptLinks, route } from './router.ts';
+import { ignoreSecondClicks } from './second-click.ts';
 import { Shell } from './shell.tsx';
 import './style.css';
 import { Automations } from './views/automations.tsx';
@@ -72,10 +74,12 @@ function Dashboard() {
   return (
     <Shell>
       {Detail ? <Detail key={id} id={id} /> : List ? <List /> : <Empty title={`Page not found: ${view}`} />}
+      <ActionDialog />
     </Shell>
   );
 }
 
+ignoreSecondClicks();
 interceptLinks();
 listenToKeys();
 await restoreSession();

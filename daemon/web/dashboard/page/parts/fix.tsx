@@ -11,10 +11,17 @@ const VIEWS: ReadonlyMap<string, string> = new Map([
 
 /** The fix for a problem. Its commands are shown as code, and link to the view with the same content. */
 export function Fix({ children }: { readonly children: string }) {
-  const parts = children.split(/`([^`]+)`/);
   return (
-    <>Fix: {parts.map((part, at) => (at % 2 === 0 ? <Text key={at}>{part}</Text> : <Code key={at} text={part} />))}</>
+    <>
+      Fix: <CodeText>{children}</CodeText>
+    </>
   );
+}
+
+/** Untrusted text in which backticks mark code. */
+export function CodeText({ children }: { readonly children: string }) {
+  const parts = children.split(/`([^`]+)`/);
+  return <>{parts.map((part, at) => (at % 2 === 0 ? <Text key={at}>{part}</Text> : <Code key={at} text={part} />))}</>;
 }
 
 function Code({ text }: { readonly text: string }) {

@@ -1,8 +1,7 @@
 import type { GeneralView } from '#protocols/api/operator.ts';
 import { countUsableReplicas, describeIdleReplicas } from '#protocols/display/capability-text.ts';
 import { formatGeneralSource, hasOwnGenerals } from '#protocols/display/set-text.ts';
-import { showToast } from '../../actions.ts';
-import { send } from '../../api.ts';
+import { setGeneralEnabled } from '../../actions.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
 import { State } from '../../parts/state.tsx';
 import { renderHiddenHeader, Table } from '../../parts/table.tsx';
@@ -31,15 +30,7 @@ function General({ general }: { readonly general: GeneralView }) {
   const { name, cluster, status, current_load: load, max_load: maxLoad } = general;
   const isOff = general.isSwitchedOff === true;
   const hasNoNode = status === 'inactive' && !isOff;
-  const toggle = async () => {
-    const path = `/generals/${encodeURIComponent(cluster)}/${encodeURIComponent(name)}/status`;
-    try {
-      await send('PUT', path, { status: isOff ? 'active' : 'inactive' });
-      showToast(isOff ? `${name} is enabled.` : `${name} is disabled: it gets no new tasks.`);
-    } catch (error) {
-      showToast((error as Error).message, true);
-    }
-  };
+  const toggle = () => setGeneralEnabled(general, isOff);
   return (
     <tr>
       <td>
