@@ -7,6 +7,7 @@ import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import { mayReadCode } from '#roles/policy/allowed-tools.ts';
 import { isFromOtherOrg } from '#roles/policy/orgs/questions.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
+import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import { LentTexts } from '#roles/replica/queries/lent-texts.ts';
 import { type Redact, redactJson } from '#roles/text/secrets/redact.ts';
 import { selectProposal, selectRepositoryTask } from './automate/proposals/handler.ts';
@@ -40,6 +41,8 @@ import { withChatOutput } from './runtime/outputs/chat.ts';
 export interface HandlerParts extends AllAgentParts {
   /** The demo repository, which is read from its own forge. */
   readonly sample?: { readonly repository: string; readonly forge: Forge };
+  /** Only in the demo: the cluster of the alerts that name that repository. */
+  readonly loadSampleCluster?: () => Promise<ClusterReader>;
 }
 
 type AllAgentParts = DevelopmentParts & ProductOwnerParts & InvestigatorParts & DeploymentParts;
@@ -74,6 +77,7 @@ export function createAgentHandler(nodeParts: HandlerParts): AgentHandler {
       selectForgeCommand(parts),
       selectQuestion(parts),
       selectSample(nodeParts),
+      selectSampleAlert(nodeParts),
       selectProposal(parts),
       selectRepositoryTask(answer, parts),
       selectFixCommand(createFixAgents(parts), parts),
@@ -120,6 +124,18 @@ function selectQuestion(parts: InvestigatorParts): HandlerSelector {
 function selectSample({ sample, ...parts }: HandlerParts): HandlerSelector {
   const handler = sample && createAgentHandler({ ...withoutAccess(parts), forge: sample.forge, offline: 'findings' });
   return ({ event }) => (event.repository === sample?.repository ? handler : undefined);
+}
+
+/** Uses no model, so that the demo spends nothing on its alert, and none of the node's own tools. */
+function selectSampleAlert({ sample, loadSampleCluster, ...parts }: HandlerParts): HandlerSelector {
+  return async ({ event }) => {
+    if (!loadSampleCluster || !sample || event.data.alert?.labels.repository !== sample.repository) return undefined;
+    return createAgentHandler({
+      ...withoutAccess(parts),
+      model: undefined,
+      nodeTools: { cluster: await loadSampleCluster() },
+    });
+  };
 }
 
 /**

@@ -99,6 +99,9 @@ export async function composeGeneral(
     reviewDefaults: core.orgSettings.reviewDefaults,
     reads,
     sample: SAMPLE_REPOSITORY,
+    loadSampleCluster: config.node.demo
+      ? async () => (await import('../adapters/kube/sample-incident.ts')).loadSampleCluster()
+      : undefined,
     addressesOf: (repository) => platform.of(repository).addresses,
     threads: await platform.client?.loadThreads(),
     ...access,

@@ -10,6 +10,7 @@ import { after, before, describe, it } from 'node:test';
 import { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
 import { isAlive } from '../../daemon/commands/cli/client/dev-pointer.ts';
 import type { DevReport } from '../../daemon/commands/dev/report.ts';
+import { sumBy } from '../../lib/sum.ts';
 import { GENERALS } from '../../protocols/generals.ts';
 import { releasedDaemon } from '../../scripts/build/released-daemon.ts';
 
@@ -65,7 +66,8 @@ describe('mindmesh dev --json', () => {
     assert.match(metrics, new RegExp(`^mindos_llm_generals_total ${generals.length}$`, 'm'));
     assert.match(metrics, new RegExp(`^mindos_llm_generals_active ${generals.length}$`, 'm'));
     assert.match(metrics, /^mindos_llm_generals_busy 0$/m);
-    assert.match(metrics, /^mindos_distributions_total\{strategy="\w+"\} 1$/m);
+    const counts = metrics.match(/(?<=^mindos_distributions_total\{strategy="\w+"\} )\d+$/gm) ?? [];
+    assert.equal(sumBy(counts, Number), 2, 'the pull request and the alert');
   });
 
   it('e2e / dev / routes that change something require the token', async () => {

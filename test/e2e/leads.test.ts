@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { ANSWER } from '../fakes/scripted-model.ts';
+import { startApiServer } from '../support/alerting/api-server.ts';
 import { buildBrokenShop, CRASH_LINE, serveObjects } from '../support/alerting/broken-shop.ts';
 import { notification } from '../support/alerts.ts';
 import { completeChat } from '../support/model-servers/chat.ts';
@@ -19,25 +15,9 @@ const DEADLINE_MS = 90_000;
 /** Serves the broken shop as a Kubernetes API, and returns the path of its kubeconfig. */
 async function serveShop(t: TestContext): Promise<string> {
   const objects = buildBrokenShop(Date.now());
-  const server = createServer(({ url = '' }, response) => {
-    const body = serveObjects(objects, url.replace(/\?.*/, ''));
-    response.writeHead(body ? 200 : 404).end(typeof body === 'string' ? body : JSON.stringify(body ?? {}));
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const dir = await mkdtemp(join(tmpdir(), 'mindmesh-leads-'));
-  t.after(() => {
-    server.close().closeAllConnections();
-    return rm(dir, { recursive: true });
-  });
-  const cluster = { server: `http://127.0.0.1:${Object(server.address()).port}`, 'insecure-skip-tls-verify': true };
-  const config = {
-    clusters: [{ name: 'c', cluster }],
-    users: [{ name: 'u', user: {} }],
-    contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-    'current-context': 'x',
-  };
-  await writeFile(join(dir, 'config'), JSON.stringify(config));
-  return join(dir, 'config');
+  const server = await startApiServer((path) => serveObjects(objects, path));
+  t.after(server.stop);
+  return server.kubeconfig;
 }
 
 test('e2e / leads / are the diagnosis while the model is down, until it answers after kill -9 (W15)', async (t) => {

@@ -8,7 +8,7 @@ import { type Newcomer, newcomer, startTyped, typed } from './newcomer.ts';
 import { onSystemdMachine } from './systemd-machine.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
-const ANSWERED = /A sample pull request was sent to 5 generals, as 5 tasks; 5 are done/;
+const ANSWERED = /A sample pull request was sent to 5 generals, as 5 tasks; 5 are done.*A sample alert.*OOMKilled/s;
 const MEGABYTE = 1e6;
 
 describe('what people install', () => {

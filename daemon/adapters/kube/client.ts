@@ -3,6 +3,7 @@ import * as z from 'zod';
 import type { ClusterKind, ClusterLocation } from '#roles/ports/node-tools.ts';
 import { deadlineSignal } from '../network/timers.ts';
 import type { PodProcess } from '../sandbox/shared/pods.ts';
+import { formatApiPath } from './api-path.ts';
 import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
 import {
   type Connections,
@@ -227,14 +228,4 @@ function encodeSegment(name: string): string {
 function describeRequest(method: Method, { resource, name, part }: KubeRequest): string {
   const plural = typeof resource === 'object' ? resource.plural : resource;
   return `${method} ${[plural, name, part].filter(Boolean).join('/')}`;
-}
-
-export function formatApiPath({
-  group,
-  version,
-}: {
-  readonly group: string;
-  readonly version: string;
-}): `/api${string}` {
-  return group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
 }

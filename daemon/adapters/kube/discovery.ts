@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { type ClusterKind, type Discovery, formatKind, namesSecrets } from '#roles/ports/node-tools.ts';
+import { formatApiPath } from './api-path.ts';
 import type { KubeClient } from './client.ts';
-import { formatApiPath } from './client.ts';
 
 /** https://kubernetes.io/docs/concepts/overview/kubernetes-api/#discovery-api */
 const GroupsSchema = z.object({

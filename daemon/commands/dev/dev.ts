@@ -10,7 +10,7 @@ import { DevMesh } from './mesh.ts';
 import { buildOrgsReport, renderOrgs } from './orgs-report.ts';
 import { DEMO_NODES, withDemoRouting } from './plan.ts';
 import { buildDevReport, renderReport } from './report.ts';
-import { followEvent, sendSample } from './sample.ts';
+import { followEvent, sendSamplesOnce } from './sample.ts';
 import { type DevSettings, loadDevSettings, withoutGithub } from './settings.ts';
 import { SocketPaths } from './socket-paths.ts';
 import { prepareTwoOrgs, runTwoOrgsDemo, type TwoOrgs } from './two-orgs.ts';
@@ -101,14 +101,14 @@ async function runMesh(
   print: (text: string) => void,
 ): Promise<void> {
   await startAll(mesh, dir, print);
-  const eventId = options.sample ? await sendSample(mesh) : undefined;
-  const sample = eventId === undefined ? undefined : await followEvent(mesh, eventId);
-  const report = await buildDevReport(mesh, dir, eventId);
+  const eventIds = options.sample ? await sendSamplesOnce(mesh) : [];
+  const [pull, alert] = await Promise.all(eventIds.map((eventId) => followEvent(mesh, eventId)));
+  const report = await buildDevReport(mesh, dir, eventIds[0]);
   const webhook = { url: `${report.aggregator.url}/webhook/github`, secretFile: join(dir, 'webhook-secret') };
   await crashes.start();
   await writeDevPointer({ sockets: { ...report.sockets }, webhook, crashSocket: crashes.socket });
   process.stdout.write(
-    options.json ? `${JSON.stringify(report)}\n` : await renderReport(report, sample, commandLine()),
+    options.json ? `${JSON.stringify(report)}\n` : await renderReport(report, { pull, alert }, commandLine()),
   );
 }
 

@@ -9,13 +9,7 @@ import type { SampleFile } from '../../adapters/forges/sample/sample-change.ts';
 const MAX_FINDINGS = 8;
 
 /** Returns lines that show what the generals found in the sample, and how to find more. */
-export function formatFindings(
-  { tasks, settled, reviewedFor = [] }: ExplainView,
-  files: readonly SampleFile[],
-): string[] {
-  const [earlier] = reviewedFor;
-  if (earlier !== undefined)
-    return [`The sample was already reviewed in an earlier run with this data directory: ${earlier.eventId}`];
+export function formatFindings({ tasks, settled }: ExplainView, files: readonly SampleFile[]): string[] {
   const results = tasks.flatMap(({ result }) => result ?? []);
   const rows = formatRows(
     results.flatMap(({ answer }) => answer.findings),

@@ -51,7 +51,7 @@ async function getDashboardLinks(mesh: DevMesh): Promise<DevReport['dashboard']>
 /** Renders the human-readable report. @param command how to invoke the CLI from here */
 export async function renderReport(
   report: DevReport,
-  sample: ExplainView | undefined,
+  { pull, alert }: { readonly pull?: ExplainView; readonly alert?: ExplainView },
   command: string,
 ): Promise<string> {
   const rows: [string, string][] = [
@@ -69,7 +69,8 @@ export async function renderReport(
   return [
     `\n${Object.keys(report.pids).length} nodes are up. This is a demo: it requires no account, and writes to no repository.`,
     ...lines,
-    ...(sample === undefined ? [] : await formatSample(sample, command)),
+    ...(pull === undefined ? [] : await formatSample(pull, command)),
+    ...(alert === undefined ? [] : formatAlert(alert, report.dashboard.url)),
     '',
     'Try these in a second terminal, to see the nodes, the routes, and tasks that survive a killed node:',
     `  ${command} peers ${TO_DEMO}`,
@@ -88,5 +89,16 @@ async function formatSample(sample: ExplainView, command: string): Promise<strin
     `A sample pull request was sent to ${plural(generals.size, 'general')}, as ${plural(sample.tasks.length, 'task')}; ${done} are done.`,
     ...formatFindings(sample, await loadSampleFiles()),
     `Details: ${command} explain ${joinShellWords([sample.subject])} ${TO_DEMO}`,
+  ];
+}
+
+function formatAlert({ tasks, subject }: ExplainView, dashboard: string): string[] {
+  const [lead] = tasks.flatMap(({ result }) => result?.answer.findings ?? []);
+  const lines = lead ? [lead.title, ...lead.detail.split('\n')] : ['The investigation has no result yet.'];
+  return [
+    '',
+    'A sample alert was investigated in a sample cluster, without a model:',
+    ...lines.map((line) => `  ${line}`),
+    `Open the dashboard first, then the incident: ${dashboard}/ui/results/${encodeURIComponent(subject)}`,
   ];
 }

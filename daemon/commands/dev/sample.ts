@@ -2,10 +2,13 @@ import { createHmac, randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { asObject } from '#lib/json.ts';
 import { sumBy } from '#lib/sum.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
-import { buildEventId, type EventId } from '#protocols/ids.ts';
+import { type EventId, EventIdSchema } from '#protocols/ids.ts';
+import type { Source } from '#protocols/names.ts';
 import { loadSampleFiles, SAMPLE_PULL } from '../../adapters/forges/sample/sample-change.ts';
+import { loadSampleIncident } from '../../adapters/kube/sample-incident.ts';
 import type { DevMesh } from './mesh.ts';
 
 const EXAMPLE_FILE = join(import.meta.dirname, '../../../templates/samples/pull-request-opened.json');
@@ -15,6 +18,19 @@ const ANSWER_TIMEOUT_MS = 8_000;
 const POLL_MS = 50;
 
 type Payload = Readonly<Record<string, unknown>>;
+
+/** Sends the pull request and the alert, unless an earlier run with this data directory did. Returns their events. */
+export async function sendSamplesOnce(mesh: DevMesh): Promise<readonly [pull: EventId, alert: EventId]> {
+  const { notification } = await loadSampleIncident();
+  const client = mesh.client('orchestrator');
+  const pulls = await client.events({ subject: `${SAMPLE_PULL.repository}#${SAMPLE_PULL.number}` });
+  const [alert] = await client.events({ kind: 'needs_attention', search: notification.groupLabels.alertname });
+  const authorization = `Bearer ${mesh.secret}`;
+  return Promise.all([
+    pulls.at(-1)?.eventId ?? sendSample(mesh),
+    alert?.eventId ?? postWebhook(mesh, 'alertmanager', JSON.stringify(notification), { authorization }),
+  ]);
+}
 
 /** Opens the pull request whose diff and files the generals can read without a network. */
 export async function sendSample(mesh: DevMesh, sample = SAMPLE_PULL): Promise<EventId> {
@@ -43,21 +59,28 @@ export async function loadExamplePayload(): Promise<Payload> {
 /** Sends the payload as GitHub would: signed, with a new delivery id. */
 export async function sendPullRequestEvent(mesh: DevMesh, payload: Payload): Promise<EventId> {
   const body = JSON.stringify(payload);
-  const delivery = randomUUID();
   const signature = createHmac('sha256', mesh.secret).update(body).digest('hex');
-  const response = await fetch(`${mesh.url('aggregator')}/webhook/github`, {
+  return postWebhook(mesh, 'github', body, {
+    'x-github-event': 'pull_request',
+    'x-github-delivery': randomUUID(),
+    'x-hub-signature-256': `sha256=${signature}`,
+  });
+}
+
+async function postWebhook(
+  mesh: DevMesh,
+  source: Source,
+  body: string,
+  headers: Record<string, string>,
+): Promise<EventId> {
+  const response = await fetch(`${mesh.url('aggregator')}/webhook/${source}`, {
     method: 'POST',
     body,
-    headers: {
-      'content-type': 'application/json',
-      'x-github-event': 'pull_request',
-      'x-github-delivery': delivery,
-      'x-hub-signature-256': `sha256=${signature}`,
-    },
+    headers: { 'content-type': 'application/json', ...headers },
   });
   if (response.status !== 202)
     throw new Error(`the sample webhook failed with status ${response.status}: ${await response.text()}`);
-  return buildEventId('github', delivery);
+  return EventIdSchema.parse(asObject(await response.json()).event_id);
 }
 
 export interface FollowOptions {

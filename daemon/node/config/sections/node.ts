@@ -79,7 +79,7 @@ const schema = z
       .boolean()
       .default(false)
       .describe(
-        'Marks a node of the demo or a tutorial, which serves no real repository. The node does not warn that it has no model, GitHub credential, effects or check for missed webhooks. `mindmesh dev` sets this.',
+        'Marks a node of the demo or a tutorial, which serves no real repository. The node does not warn that it has no model, GitHub credential, effects or check for missed webhooks, and it investigates the sample alert in the sample cluster. `mindmesh dev` sets this.',
       ),
   })
   .prefault({});

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatApiPath, type KubeRequest } from '../../../../daemon/adapters/kube/client.ts';
+import { formatApiPath } from '../../../../daemon/adapters/kube/api-path.ts';
+import type { KubeRequest } from '../../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../../daemon/adapters/kube/cluster-errors.ts';
 import { KubeClusterReader } from '../../../../daemon/adapters/kube/cluster-reader.ts';
 import { loadGenerals } from '../../../../daemon/adapters/templates/generals.ts';

@@ -23,11 +23,11 @@ export const NODE_COMMANDS: CommandTable = [
   },
   {
     name: 'dev',
-    summary: 'Run a local demo mesh and send it a sample event',
+    summary: 'Run a local demo mesh and send it sample events',
     featured: 'start',
     options: [
       { name: 'headless', type: 'switch', help: 'suppress progress output' },
-      { name: 'no-sample', type: 'switch', help: 'do not send the sample event' },
+      { name: 'no-sample', type: 'switch', help: 'do not send the sample events' },
       { name: 'keep', type: 'switch', help: 'keep the data on exit' },
       {
         name: 'ports',
