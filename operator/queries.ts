@@ -28,6 +28,7 @@ import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '#roles/replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '#roles/replica/tables/events.ts';
 import { eachRow, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
+import { loadFollowUpIds } from './asking/follow-up.ts';
 import { loadAskedTrees } from './asking/tree.ts';
 import { loadContextFull } from './events/context-full.ts';
 import { buildExplainView, type Circuit, type ExplainFacts } from './events/explain-view.ts';
@@ -147,7 +148,9 @@ export class Queries {
     const review = history.event && (await loadReviewView(history.event.subject, withOfflineNodes(this.#parts)));
     const mayBeQueued = history.tasks.some(({ state }) => state === 'offered' || state === 'accepted');
     const describeQueue = mayBeQueued ? await this.loadQueues() : undefined;
+    const followUps = await loadFollowUpIds(eventId, this.#parts.tables);
     const view = buildExplainView(history, {
+      followUps: followUps.length > 0 ? followUps : undefined,
       names,
       offers,
       runs,

@@ -43,6 +43,7 @@ export interface ExplainFacts {
   readonly judgements?: readonly Judgement[];
   readonly campaign?: ExplainView['campaign'];
   readonly ending?: ExplainView['ending'];
+  readonly followUps?: ExplainView['followUps'];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
   readonly owner?: PeerId;
 }
@@ -63,6 +64,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     ...describeRequester(event),
     ...describeQuestion(event),
     ...omitUndefined({ campaign: facts.campaign, ending: facts.ending, campaignId: getCampaignId(event) }),
+    ...(facts.followUps && { followUps: facts.followUps }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,
     receivedBy: position.origin,

@@ -1,7 +1,10 @@
+import { findPlace } from '#agents/investigate/incidents/place.ts';
 import type { EventState } from '#protocols/api/event-state.ts';
 import type { EventLine } from '#protocols/api/operator.ts';
+import { formatPlace } from '#protocols/display/alert-text.ts';
 import { AlertOutcomeSchema } from '#protocols/records/alert-decision.ts';
 import { combineIncompleteStates } from '#protocols/work/incomplete.ts';
+import { readAlertLabels } from '#roles/policy/alerts.ts';
 import { getEventTitle } from '#roles/policy/title.ts';
 import {
   combineTaskOutcomes,
@@ -52,5 +55,6 @@ function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'inc
 function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {
   if (event === undefined || event.data.lentTo?.sealed !== undefined) return {};
   const title = getEventTitle(event);
-  return title === event.type ? {} : { title };
+  const place = formatPlace(findPlace([readAlertLabels(event)]));
+  return title === event.type ? {} : { title: place ? `${title} in ${place}` : title };
 }

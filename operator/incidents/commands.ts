@@ -12,7 +12,7 @@ import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { knowsCommands } from '#roles/policy/thread-commands.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
-import { isEnded } from '#roles/replica/tables/event-history.ts';
+import { type EventHistory, isEnded } from '#roles/replica/tables/event-history.ts';
 import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
 import { createReplayEvent } from '../events/replay.ts';
 import { listDiagnoses, loadIncidentEvents, planForgeCommand, refuse } from './plan.ts';
@@ -23,6 +23,8 @@ export interface CommandRequest {
   /** Makes the id of the event. */
   readonly unique: string;
   readonly thread?: QuestionThread;
+  /** The events of the incident, if the caller has them. */
+  readonly histories?: readonly EventHistory[];
 }
 
 /** The ids of the commands from Slack begin alike, and differ from those of any conversation. */
@@ -36,7 +38,7 @@ export function buildCommandId(name: ThreadCommand, unique: string, isFromChat: 
  * @throws MeshError `command-refused`
  */
 export async function createCommandEvent(
-  { name, by, unique, thread }: CommandRequest,
+  { name, by, unique, thread, histories: known }: CommandRequest,
   alert: MeshEvent,
   self: NodeCard,
   parts: AskParts,
@@ -48,7 +50,7 @@ export async function createCommandEvent(
   );
   if (old) throw refuse(`the orchestrator ${old.presence.card.name} runs an older version`, 'Upgrade it.');
   const id = buildCommandId(name, unique, thread !== undefined);
-  const histories = await loadIncidentEvents(alert, parts);
+  const histories = known ?? (await loadIncidentEvents(alert, parts));
   if (name === 'investigate') {
     const isOpen = histories.some(
       ({ event, distribution, tasks }) =>
@@ -96,7 +98,7 @@ export async function runCommand(
 }
 
 /** The details of a diagnosis may name a replay of its alert. */
-async function loadOriginal(id: EventId | undefined, parts: AskParts): Promise<MeshEvent | undefined> {
+export async function loadOriginal(id: EventId | undefined, parts: AskParts): Promise<MeshEvent | undefined> {
   const event = id && (await loadEventHistory(id, parts)).event;
   const cause = event?.data.alert && EventIdSchema.safeParse(event.causationid).data;
   return cause ? loadOriginal(cause, parts) : event;

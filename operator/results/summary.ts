@@ -1,7 +1,9 @@
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import type { EventLine } from '#protocols/api/operator.ts';
 import type { Cost, SubjectFinding, SubjectType } from '#protocols/api/results.ts';
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
 import type { EventData, Kind, MeshEvent } from '#protocols/events/event.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import { toDisplayState } from '#protocols/work/incomplete.ts';
@@ -104,6 +106,7 @@ export function summarizeEvent(
   const isProof = event !== undefined && parseProofEvent(event) !== undefined;
   const isUneventful =
     !isProof &&
+    !isMonitoringAlert(row) &&
     findings.length === 0 &&
     tasks.every(({ state, isReview }) => state === 'done' && !isReview) &&
     history.tasks.every(({ effects }) => effects.length === 0);
@@ -169,7 +172,7 @@ function isEcho({ kind, hops, actortype, data }: MeshEvent): boolean {
   return hops > 0 || (actortype === 'bot' && kind !== 'question');
 }
 
-/** @param isDerived the mesh created the event, with an old copy of the issue or a placeholder */
+/** @param isDerived the mesh created the event, with an old copy of the issue or alert, or a placeholder */
 function describeSubject(
   { pullRequest, issue, alert }: EventData,
   isDerived: boolean,
@@ -181,7 +184,11 @@ function describeSubject(
   // A comment does not show whether the pull request is a draft or merged.
   if (issue?.isPullRequest) return { type: 'pull-request', status: undefined, author: issue.author };
   if (issue !== undefined) return { type: 'issue', status: isDerived ? undefined : issue.state, author: issue.author };
-  return { type: alert === undefined ? 'other' : 'alert', status: alert?.status, author: undefined };
+  return {
+    type: alert === undefined ? 'other' : 'alert',
+    status: isDerived ? undefined : alert?.status,
+    author: undefined,
+  };
 }
 
 function summarizeTasks(history: EventHistory): TaskSummary[] {
@@ -215,7 +222,9 @@ export function listWaiting({ distribution, settled }: EventHistory): Distributi
 }
 
 /** skipped: a setting of the repository excludes the change, so nothing was reviewed. */
-export function describeTaskState({ state, done }: Task): string {
+export function describeTaskState({ general, state, done }: Task): string {
+  // It continues when the model is back (W15).
+  if (state === 'failed' && isInvestigation({ general })) return 'waiting';
   return done?.result.leftOut === undefined ? toDisplayState(state, done?.result.incomplete?.state) : 'skipped';
 }
 

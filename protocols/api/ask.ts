@@ -17,6 +17,12 @@ export const AskRequestSchema = z.object({
     .optional()
     .describe('Clusters that each answer the question, or "*" for all. Default: any one cluster.'),
   partner: name.optional().describe('Instead of clusters: the other org that runs the general.'),
+  follows: z
+    .string()
+    .min(1)
+    .max(200)
+    .optional()
+    .describe('Id of a question or an alert. The general gets its conversation so far.'),
   /** Name of the person, for the record. */
   by: name.optional(),
 });

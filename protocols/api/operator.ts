@@ -534,6 +534,8 @@ export const ExplainViewSchema = z.object({
   alert: AlertOutcomeSchema.optional(),
   /** For an alert whose incident has ended: what happened while it fired. */
   ending: AlertEndingSchema.optional(),
+  /** The latest questions that follow this question or alert, oldest first. */
+  followUps: z.array(EventIdSchema).optional(),
   /** Partners that were not asked, because the policy does not share the event. */
   keptHome: z.array(z.object({ general: z.string(), org: z.string(), rule: z.string() })).optional(),
   /** Generals that a route chose, and that were not started. */

@@ -9,6 +9,7 @@ import { AskedTreeSchema } from './ask.ts';
 import { CostSchema } from './cost.ts';
 import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
+import { IncidentViewSchema } from './incident-view.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
 import { ReviewViewSchema } from './review-view.ts';
 import { DaySchema } from './usage.ts';
@@ -160,6 +161,8 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   isPaused: z.boolean().optional(),
   /** What its generals would post, but the current effects do not allow. */
   unposted: z.array(IssueSchema).optional(),
+  /** Of an alert from Alertmanager or Grafana. */
+  incident: IncidentViewSchema.optional(),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
   /** Oldest first. Absent: none. */
@@ -244,7 +247,15 @@ export const RESULT_ENDPOINTS = {
     path: '/v1/subjects/show',
     summary: 'One pull request, issue or alert: state, findings, timeline and cost',
     access: 'viewer',
-    request: z.object({ subject: z.string().min(1).max(2_048), all: z.stringbool().optional() }),
+    request: z.object({
+      subject: z.string().min(1).max(2_048),
+      all: z.stringbool().optional(),
+      event: z
+        .string()
+        .max(200)
+        .optional()
+        .describe('Of an alert: the notification whose incident is returned. Default: the latest.'),
+    }),
     response: SubjectViewSchema,
   },
   overview: {

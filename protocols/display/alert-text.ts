@@ -1,7 +1,25 @@
 import { plural } from '#lib/plural.ts';
+import type { AlertPlace } from '../api/incident-view.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';
+
+/** Returns `eu/shop/api-7d9f`: the cluster, the namespace, and a single Pod or else the workload or host. */
+export function formatPlace({ clusters, namespaces, workloads, pods, hosts }: AlertPlace): string {
+  const objects = pods.length === 1 ? pods : workloads.length > 0 ? workloads : hosts;
+  return [clusters, namespaces, objects].flatMap((names) => formatNames(names, 2) || []).join('/');
+}
+
+function formatNames(names: readonly string[], max: number): string {
+  return names.slice(0, max).join(', ') + (names.length > max ? ` +${names.length - max}` : '');
+}
+
+/** Lists the parts of a place that are known, each with its label. */
+export function listPlaceFacts({ clusters, namespaces, workloads, pods, hosts }: AlertPlace): [string, string][] {
+  return Object.entries({ Cluster: clusters, Namespace: namespaces, Workload: workloads, Pod: pods, Host: hosts })
+    .filter(([, names]) => names.length > 0)
+    .map(([label, names]) => [label, formatNames(names, 3)]);
+}
 
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */
 export function toEventDisplayState({

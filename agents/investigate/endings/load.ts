@@ -21,7 +21,8 @@ export interface EndingParts extends EventHistoryParts {
 }
 
 /** An alert of a group, whatever a channel shows of it. `endedAt` is infinite while it fires. */
-export interface Firing extends EndedAlert {
+export interface Firing extends EndedAlert, Alert {
+  readonly labels: Alert['labels'];
   /** The notification that reported its start, or else its end. */
   readonly event: MeshEvent;
   readonly endId?: EventId;
@@ -43,13 +44,18 @@ export function readEndTime(event: MeshEvent | undefined, row: Row<'events'>, st
   return readSenderTime(event && !isFiringAlert(event) ? event.time : undefined, row, startedAt);
 }
 
-/** Follows each alert of a group through the stored notifications. */
+/** Omits the alerts that are recorded without alerting anyone. */
 export async function loadFirings(subject: string, parts: EventHistoryParts): Promise<Firing[]> {
+  return (await loadAllFirings(subject, parts)).filter(({ severity }) => !isQuiet(severity));
+}
+
+/** Follows each alert of a group through the stored notifications. */
+export async function loadAllFirings(subject: string, parts: EventHistoryParts): Promise<Firing[]> {
   const rows = (await loadSubjectEventIds(subject, parts.tables))
     .flatMap((id) => getEventRow(id, parts.tables) ?? [])
     .filter(isMonitoringAlert)
     .sort((a, b) => a.at - b.at || compareText(a.eventId, b.eventId));
-  let all: (Alert & Firing)[] = [];
+  let all: Firing[] = [];
   for (const row of rows.slice(-MAX_READ_NOTIFICATIONS)) {
     const [fact] = await loadFacts(row.eventId, parts, { types: ['event'] });
     if (fact?.record.type !== 'event') continue;
@@ -79,7 +85,7 @@ export async function loadFirings(subject: string, parts: EventHistoryParts): Pr
     const investigated = getAlertDecision(event.id, parts.tables)?.coveredBy ?? event.id;
     all.push(...listStartedAlerts(event).map((alert) => start(alert, [investigated])));
   }
-  return all.filter(({ severity }) => !isQuiet(severity));
+  return all;
 }
 
 /** Adds the diagnosis to each alert. `isOpen`: one may still come. */

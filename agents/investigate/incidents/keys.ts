@@ -110,7 +110,7 @@ function toKey(kind: KeyKind, value: string): string {
 }
 
 /** Without `honor_labels`, Prometheus renames a metric's own label to `exported_NAME`. */
-function readOwn(labels: Labels, name: string): readonly string[] {
+export function readOwn(labels: Labels, name: string): readonly string[] {
   return labels.get(`exported_${name}`) ?? labels.get(name) ?? [];
 }
 
@@ -130,7 +130,7 @@ export function listObjectNames(labels: Labels): readonly string[] {
   ];
 }
 
-function listWorkloads(labels: Labels): readonly string[] {
+export function listWorkloads(labels: Labels): readonly string[] {
   const derived = [
     ...['app', 'service'].flatMap((name) => readOwn(labels, name)),
     ...readOwn(labels, 'pod').map((pod) => pod.replace(POD_SUFFIX, '')),
@@ -142,7 +142,7 @@ function listWorkloads(labels: Labels): readonly string[] {
   ];
 }
 
-function listNodes(labels: Labels): readonly string[] {
+export function listNodes(labels: Labels): readonly string[] {
   const sources = ['job', 'service', 'pod'].flatMap((name) => labels.get(name) ?? []);
   // Only the metrics of kube-state-metrics that have no object in a namespace are about nodes.
   const isExporters =

@@ -1,11 +1,13 @@
 import { runGeneral } from '#agents/automate/campaigns/run-general.ts';
 import { runWithTimeout } from '#lib/timeout.ts';
 import { ask } from '#operator/asking/ask.ts';
+import { askFollowUp } from '#operator/asking/follow-up.ts';
 import { createAuditApi } from '#operator/audit/audit.ts';
 import { loadEventBody } from '#operator/events/body.ts';
 import { LiveFeed } from '#operator/events/live-feed.ts';
 import { loadExperimentsView } from '#operator/experiments/experiments-view.ts';
 import { runCommand } from '#operator/incidents/commands.ts';
+import { loadIncidentView } from '#operator/incidents/view.ts';
 import { createPartnerTextApi } from '#operator/lent-text.ts';
 import { recordOperatorAction } from '#operator/people/operator-actions.ts';
 import { createPeopleApi } from '#operator/people/people.ts';
@@ -86,9 +88,10 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       sample: SAMPLE_REPOSITORY,
     },
   );
+  const alerts = { ...logs, findEvent, clusterLabel: config.alerts.clusterLabel };
   const command = (name: ThreadCommand) => async (request: IncidentRequest) => {
     core.store.damage.assertNone();
-    return runCommand(name, request, card, { ...logs, findEvent });
+    return runCommand(name, request, card, alerts);
   };
   return {
     status: () => {
@@ -119,7 +122,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...results,
     subject: async (query) => {
       const view = addPauseToSubject(await results.subject(query), parts);
-      return { ...view, unposted: explainUnposted(view.subject, view.timeline, parts) };
+      const incident =
+        view.type === 'alert' ? await loadIncidentView({ ...query, subject: view.subject }, card, alerts) : undefined;
+      return { ...view, incident, unposted: explainUnposted(view.subject, view.timeline, parts) };
     },
     onEvent,
     schedule: async (request) => {
@@ -132,7 +137,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     },
     ask: async (request) => {
       core.store.damage.assertNone();
-      return ask(request, card, logs);
+      return request.follows ? askFollowUp(request.follows, request, card, alerts) : ask(request, card, logs);
     },
     revert: command('revert'),
     issue: command('issue'),

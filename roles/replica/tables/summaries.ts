@@ -20,7 +20,7 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` returns.
-  version: 7,
+  version: 8,
   tables: SUMMARY_TABLES,
   project: ({ decoded }, rows) => {
     if (!decoded.ok) return [];

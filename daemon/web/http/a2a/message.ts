@@ -6,7 +6,7 @@ import { ALL_CLUSTERS } from '#protocols/work/question.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
 
 /** Who was skipped is not stored with a question, so its task could not report that answers are missing. */
-const QuestionSchema = AskRequestSchema.omit({ by: true }).refine(
+const QuestionSchema = AskRequestSchema.omit({ by: true, follows: true }).refine(
   ({ clusters = [] }) => !clusters.includes(ALL_CLUSTERS) && !clusters.includes('all'),
   { error: 'must name each cluster', path: ['clusters'] },
 );

@@ -15,6 +15,7 @@ const TONES: Readonly<Record<string, string>> = {
     'better',
     'draft',
     'merged',
+    'resolved',
   ),
   ...assignTone('busy', 'running', 'Running', 'joining', 'busy', 'building', 'analyzing', 'in_development'),
   ...assignTone(
@@ -53,6 +54,7 @@ const TONES: Readonly<Record<string, string>> = {
     'aggregator offline',
     'refused',
     'worse',
+    'firing',
   ),
 };
 

@@ -172,7 +172,10 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     ...describeLearning(view, ['Variant', 'Weights']),
     ['Generals', isUnrouted && `none: ${explainNoGeneral(view)}`],
     ['Skipped', !isUnrouted && view.notStarted?.map(explainWithheld).join('; ')],
-    ['Incident', alert?.incident && <a href={buildHref('events', alert.incident)}>{alert.incident}</a>],
+    [
+      'Incident',
+      alert && <a href={buildHref('results', view.subject, { event: view.eventId })}>its diagnosis and alerts</a>,
+    ],
     ['Investigated', alert && explainInvestigation(alert, view.eventId)],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,

@@ -34,6 +34,7 @@ import { renderNotes } from '../../../views/status.ts';
 import { effectLine, paintState } from '../../../views/task.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
+import { listIncidentFacts } from './incident-facts.ts';
 
 const PAUSED = 'the applied routes.yaml pauses this repository, so its events go to no general';
 
@@ -59,6 +60,7 @@ function renderSubject(view: SubjectView, display: Display): string {
   } = view;
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
+    ...(view.incident ? listIncidentFacts(view.incident) : []),
     ['work', state],
     ...(view.isPaused ? [['paused', PAUSED] satisfies [string, string]] : []),
     ...listReviewFacts(view.review, display),

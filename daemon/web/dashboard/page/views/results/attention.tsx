@@ -11,6 +11,7 @@ import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
 const MAX_SHOWN_REVIEWS = 3;
+const FIRING = { type: 'alert', status: 'firing' } as const;
 
 interface Item {
   readonly href: string;
@@ -26,7 +27,11 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
   const findings = SERIOUS_PLACES.map(useSeriousFindings);
-  const queries = [status, ...findings.map(({ query }) => query), ...Object.values(lists)];
+  const alerts = useQuery('subjects', { ...FIRING, limit: 200 }, SCANNING);
+  const firing = alerts.answer ?? [];
+  // Prometheus keeps one such alert firing all the time, so that its absence is noticed.
+  const quiet = firing.filter(({ severity }) => severity === 'info' || severity === 'low').length;
+  const queries = [status, alerts, ...findings.map(({ query }) => query), ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
   const errors = concerns.filter(({ level }) => level === 'error').length;
@@ -34,7 +39,9 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const warnings = concerns.filter(({ level, about }) => level !== 'error' && about !== 'reviews').length;
   const reviews = lists['unfinished review'].answer ?? [];
   const health = buildHref('health');
+  const firingHref = buildHref('results', '', FIRING);
   const all: readonly Item[] = [
+    { href: firingHref, name: 'firing alert', number: firing.length - quiet, isCut: alerts.more !== undefined },
     { href: health, name: 'error', number: errors },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
       href: buildHref('waiting'),
@@ -48,13 +55,15 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   ];
   const items = all.filter(({ number }) => number > 0);
   const heading = isFiltered ? 'Needs attention, in all repositories' : 'Needs attention';
+  const calm = quiet > 0 ? 'No node reports a problem.' : 'Nothing needs attention, and no node reports a problem.';
+  const isUrgent = errors > 0 || firing.some(({ severity }) => severity === 'critical');
   const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
   return (
     <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
       {() => (
         <>
-          <p class={`card attention ${errors > 0 ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
-            <strong>{items.length > 0 ? heading : 'Nothing needs attention, and no node reports a problem.'}</strong>
+          <p class={`card attention ${isUrgent ? 'high' : items.length > 0 ? 'medium' : 'clear'}`}>
+            <strong>{items.length > 0 ? heading : calm}</strong>
             {items.map(({ href, name, place = '', number, isCut }) => (
               <a key={name + place} href={href}>
                 {isCut && 'at least '}
@@ -62,6 +71,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
                 {place}
               </a>
             ))}
+            {quiet > 0 && <a href={firingHref}>{count(quiet, 'firing alert')} of low severity</a>}
           </p>
           {reviews.slice(0, MAX_SHOWN_REVIEWS).map((review) => (
             <ReviewCard key={review.subject} review={review} />

@@ -12,6 +12,7 @@ import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 import { route } from '../../router.ts';
 import { isAboutEvents, useQuery } from '../../use-query.ts';
+import { IncidentPage } from '../incident/incident.tsx';
 import { FindingCard } from './finding.tsx';
 import { formatCost, ReviewCosts } from './review-costs.tsx';
 import { describeSubject } from './subjects.tsx';
@@ -19,8 +20,15 @@ import { Timeline } from './timeline.tsx';
 
 /** One pull request, issue or alert. */
 export function SubjectPage({ id }: { readonly id: string }) {
-  const query = useQuery('subject', { subject: id, all: route.value.query.all }, { changes: isAboutEvents });
-  return <QueryResult asked={query}>{(view) => <SubjectDetails view={view} />}</QueryResult>;
+  const { all, event } = route.value.query;
+  const query = useQuery('subject', { subject: id, all, event }, { changes: isAboutEvents });
+  return (
+    <QueryResult asked={query}>
+      {(view) =>
+        view.incident ? <IncidentPage view={view} incident={view.incident} /> : <SubjectDetails view={view} />
+      }
+    </QueryResult>
+  );
 }
 
 function SubjectDetails({ view }: { readonly view: SubjectView }) {

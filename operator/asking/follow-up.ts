@@ -1,0 +1,94 @@
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
+import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
+import type { AskRequest, AskResult } from '#protocols/api/ask.ts';
+import { INCIDENT_VIEW_LIMITS } from '#protocols/api/incident-view.ts';
+import { MeshError } from '#protocols/errors.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isMonitoringAlert, OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import { buildQuestionId } from '#protocols/work/question.ts';
+import { listAlertClusters, readAlertLabels } from '#roles/policy/alerts.ts';
+import { listAddressees } from '#roles/policy/asking/directory.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
+import { rangeRows } from '#roles/replica/tables/rows.ts';
+import { loadOriginal } from '../incidents/commands.ts';
+import { loadIncidentEvents } from '../incidents/plan.ts';
+import { type AskParts, ask } from './ask.ts';
+import { type DatedQuote, digestHalf, fitQuotes, loadConversation, quoteEvent } from './conversation.ts';
+
+interface FollowUpParts extends AskParts {
+  readonly clusterLabel?: string;
+  findEvent(id: string): Promise<EventId | undefined>;
+}
+
+/** All alerts of an incident share one conversation. */
+function nameConversation(id: EventId, tables: Tables): string {
+  return `follow-${digestHalf(getAlertDecision(id, tables)?.incident ?? id)}`;
+}
+
+/** Returns the latest follow-ups of a question or an alert, oldest first. */
+export async function loadFollowUpIds(id: EventId, tables: Tables): Promise<EventId[]> {
+  const rows = await rangeRows(tables, 'ids', { prefix: buildQuestionId(nameConversation(id, tables)) });
+  return rows.map(([key]) => key as EventId).slice(-INCIDENT_VIEW_LIMITS.questions);
+}
+
+/**
+ * Asks with the conversation so far. By default, those answer who answered last, or the cluster of the alert.
+ * @throws MeshError `not-found`, `nobody-to-ask`
+ */
+export async function askFollowUp(
+  id: string,
+  request: AskRequest,
+  self: NodeCard,
+  parts: FollowUpParts,
+): Promise<AskResult> {
+  const event = await loadOriginal(await parts.findEvent(id), parts);
+  if (event === undefined || !(isMonitoringAlert(event) || event.type === OPERATOR_QUESTION_TYPE))
+    throw new MeshError('not-found', { what: 'question or alert', id });
+  const isAlert = isMonitoringAlert(event);
+  if (request.partner !== undefined || !(isAlert || event.data.asked?.clusters)) {
+    const fix = 'Ask a new question that includes what the partner must know.';
+    throw new MeshError('nobody-to-ask', { problem: 'a partner gets no earlier messages' }, { fix });
+  }
+  const conversation = nameConversation(event.id, parts.tables);
+  const start = isAlert ? await loadIncidentEvents(event, parts) : [await loadEventHistory(event.id, parts)];
+  const followUps = await loadConversation(conversation, parts);
+  const earlier = fitQuotes([...start.flatMap(quoteStart), ...followUps.flatMap(quoteEvent)]);
+
+  const { generals: [general] = [], clusters } = (followUps.at(-1)?.event ?? event).data.asked ?? {};
+  const served = listAddressees(await loadDirectoryFacts(self.org, parts)).map(({ cluster }) => cluster);
+  const investigators = start.flatMap(({ tasks }) =>
+    tasks.filter(isInvestigation).flatMap(({ done }) => done?.result.cluster ?? []),
+  );
+  const ofAlert = [...listAlertClusters(event, parts.clusterLabel), ...investigators].filter((each) =>
+    served.includes(each),
+  );
+  const address = {
+    general: request.general ?? general,
+    clusters: request.clusters?.length ? request.clusters : [...(clusters ?? ofAlert.slice(0, 1))],
+  };
+  return ask({ ...request, ...address }, self, parts, { unique: conversation + parts.runtime.ulid(), earlier });
+}
+
+function quoteStart(history: EventHistory): DatedQuote[] {
+  const { event, receivedAt: at = 0, tasks } = history;
+  if (event?.data.alert === undefined) {
+    const earlier = (event?.data.question?.earlier ?? []).map((quote) => ({
+      ...quote,
+      at: Date.parse(quote.time ?? '') || at,
+    }));
+    return [...earlier, ...quoteEvent(history)];
+  }
+  const own = event.causationid === undefined ? [{ at, author: event.actor, text: formatAlert(event) }] : [];
+  return [...own, ...quoteEvent({ ...history, tasks: tasks.filter(isInvestigation) })];
+}
+
+function formatAlert(event: MeshEvent): string {
+  const { status, name, summary } = event.data.alert ?? {};
+  const labels = [...readAlertLabels(event)].map(([label, values]) => `${label}=${values.join()}`);
+  return `${status}: ${name}\n${labels.join(' ')}\n${summary}`;
+}

@@ -1,0 +1,141 @@
+import {
+  hasOpenInvestigation,
+  isInvestigation,
+  pickDiagnosis,
+  summarizeDiagnosis,
+} from '#agents/investigate/diagnosis.ts';
+import { type EndingParts, type Firing, loadAllFirings, loadIncidentEnding } from '#agents/investigate/endings/load.ts';
+import { toLabels } from '#agents/investigate/incidents/keys.ts';
+import { findPlace } from '#agents/investigate/incidents/place.ts';
+import { getInterimResult } from '#agents/investigate/interim-result.ts';
+import { INCIDENT_VIEW_LIMITS, type IncidentView } from '#protocols/api/incident-view.ts';
+import { describeLimit, formatPlace, REPETITION } from '#protocols/display/alert-text.ts';
+import type { EventId } from '#protocols/ids.ts';
+import type { NodeCard } from '#protocols/presence.ts';
+import type { Result } from '#protocols/work/result.ts';
+import { isFiringAlert, isQuiet } from '#roles/policy/alerts.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
+import type { AskParts } from '../asking/ask.ts';
+import { loadFollowUpIds } from '../asking/follow-up.ts';
+import { listWaiting } from '../results/summary.ts';
+import { loadCommands } from './offers.ts';
+import { listDiagnoses, loadIncidentEvents } from './plan.ts';
+
+/**
+ * Returns the incident of an alert group: that of the notification `event`, else of its latest alert, preferably one
+ * that fires. Undefined for other subjects.
+ */
+export async function loadIncidentView(
+  { subject, event: wanted }: { readonly subject: string; readonly event?: string },
+  self: NodeCard,
+  parts: AskParts & EndingParts,
+): Promise<IncidentView | undefined> {
+  const { tables, clusterLabel } = parts;
+  const group = await loadAllFirings(subject, parts);
+  const own =
+    group.find(
+      ({ event, endId, investigations }) => wanted && [event.id, endId, ...investigations].includes(wanted as EventId),
+    ) ??
+    group.findLast(isFiring) ??
+    group.at(-1);
+  if (own === undefined) return undefined;
+  const { event } = own;
+  const histories = await loadIncidentEvents(event, parts);
+  const others = new Set(histories.flatMap((each) => each.event?.subject ?? [])).difference(new Set([subject]));
+  const isMember = (firing: Firing) => histories.some(({ eventId }) => eventId === firing.event.id);
+  const members = [
+    // An older alert of the group may still fire.
+    ...group.filter((each) => isMember(each) || (isFiring(each) && isFiring(own))),
+    ...(await Array.fromAsync(others, (each) => loadAllFirings(each, parts))).flat().filter(isMember),
+  ];
+  // An alert that flaps is listed once.
+  const alerts = [...new Map(members.map((each) => [`${each.event.subject} ${each.id}`, each])).values()].sort(
+    (a, b) => Number(isFiring(b)) - Number(isFiring(a)) || a.startedAt - b.startedAt,
+  );
+  const locate = (some: readonly Firing[]) =>
+    findPlace(
+      some.map((each) => toLabels(each, each.event)),
+      clusterLabel,
+    );
+  const place = locate(alerts.some(isFiring) ? alerts.filter(isFiring) : alerts);
+  const result = findDiagnosis(own, histories, parts);
+  const summary = result && summarizeDiagnosis(result);
+  const { offered, sent } = await loadCommands(event, histories, self, parts);
+  const getTime = (id: EventId) => getEventRow(id, tables)?.at ?? 0;
+  return {
+    eventId: event.id,
+    place,
+    alerts: alerts.slice(0, INCIDENT_VIEW_LIMITS.alerts).map((each) => ({
+      subject: each.event.subject,
+      name: each.labels.alertname ?? each.event.data.alert?.name ?? '',
+      severity: each.severity,
+      place: formatPlace(locate([each])),
+      startedAt: each.startedAt,
+      endedAt: isFiring(each) ? undefined : each.endedAt,
+    })),
+    omitted: Math.max(0, alerts.length - INCIDENT_VIEW_LIMITS.alerts),
+    diagnosis: result && summary && { label: summary.label, cause: summary.sentence, result },
+    progress: describeProgress(own, histories, result),
+    ending: alerts.some(isFiring) ? undefined : await loadIncidentEnding(event, parts),
+    commands: offered,
+    questions: [...sent, ...(await loadFollowUpIds(event.id, tables))]
+      .sort((a, b) => getTime(a) - getTime(b))
+      .slice(-INCIDENT_VIEW_LIMITS.questions),
+  };
+}
+
+function isFiring({ endId }: Firing): boolean {
+  return endId === undefined;
+}
+
+/** Prefers an investigation that has seen the alert. Until a model answers, the leads are the diagnosis (W15). */
+function findDiagnosis(own: Firing, histories: readonly EventHistory[], parts: EndingParts): Result | undefined {
+  const current = new Set(listDiagnoses(histories).map(({ result }) => result));
+  const [cluster] = findPlace([toLabels(own, own.event)], parts.clusterLabel).clusters;
+  const pick = (some: readonly EventHistory[]) => {
+    const leads = new Map(
+      some.flatMap(({ eventId, tasks }) =>
+        tasks.map((task) => [task, getInterimResult(eventId, task, parts.tables)?.result] as const),
+      ),
+    );
+    const tasks = [...leads.keys()].filter(({ done }) => done === undefined || current.has(done.result));
+    return pickDiagnosis(tasks, cluster, (task) =>
+      task.done?.result.isFromLeads ? task.done.result : leads.get(task),
+    );
+  };
+  return pick(histories.filter(({ eventId }) => own.investigations.includes(eventId))) ?? pick(histories);
+}
+
+function describeProgress(
+  own: Firing,
+  histories: readonly EventHistory[],
+  diagnosis: Result | undefined,
+): string | undefined {
+  const open = histories.find((each) => hasOpenInvestigation(each) || each.distribution === undefined);
+  if (open !== undefined) return describeOpen(open);
+  // The notification itself, or the latest request to investigate it again.
+  const [latest] = histories
+    .filter(({ eventId }) => eventId === own.event.id || own.investigations.includes(eventId))
+    .sort((a, b) => (b.receivedAt ?? 0) - (a.receivedAt ?? 0));
+  const { limit, reason } = latest?.distribution?.alert ?? {};
+  const task = histories
+    .flatMap(({ eventId, tasks }) => (own.investigations.includes(eventId) ? tasks : []))
+    .find(isInvestigation);
+  if (limit !== undefined) return `Not investigated${diagnosis ? ' again' : ''}, because ${describeLimit(limit)}.`;
+  if (task?.dead) return `The investigation failed permanently: ${task.dead.reason}`;
+  if (diagnosis !== undefined) return undefined;
+  if (task?.done) return `No diagnosis. ${task.done.result.answer.summary}`;
+  if (reason === 'repeated') return `Not investigated, because ${REPETITION}.`;
+  if (!isFiringAlert(own.event)) return 'Only the end of this alert is stored.';
+  return `Not investigated, because ${isQuiet(own.severity) ? `its severity is ${own.severity}` : 'no route sends it to a general that investigates'}.`;
+}
+
+function describeOpen(history: EventHistory): string {
+  const task = history.tasks.find((each) => isInvestigation(each) && !isEnded(each));
+  if (task?.state === 'running') return 'The investigation is in progress, and waits for the model’s answer.';
+  const problem = task ? findLastFailure(task)?.message : listWaiting(history).find(isInvestigation)?.reason;
+  if (problem !== undefined) return `The investigation waits, and continues automatically: ${problem}`;
+  const isPostponed = history.distribution?.alert?.startsAt !== undefined;
+  return `The investigation waits for ${isPostponed ? 'further alerts of the incident, or for ' : ''}a general that can start it.`;
+}

@@ -1,0 +1,162 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { NODE, testNode } from '../e2e/mesh.ts';
+import { ANSWER } from '../fakes/scripted-model.ts';
+import { startApiServer } from '../support/alerting/api-server.ts';
+import { buildBrokenShop, CRASH_LINE, serveObjects } from '../support/alerting/broken-shop.ts';
+import { type GivenAlert, notification } from '../support/alerts.ts';
+import { openBrowser } from '../support/browser.ts';
+import { completeChat } from '../support/model-servers/chat.ts';
+import { Refusal, startModelServer } from '../support/model-servers/model-server.ts';
+import { DashboardPage } from './dashboard-page.ts';
+import { needTool } from './need.ts';
+
+const RECOVERY_MS = 120_000;
+const PODS = ['orders-7d9f8b6c5-x2x4z', 'orders-7d9f8b6c5-b7k9q'] as const;
+const DIAGNOSIS = {
+  ...ANSWER,
+  summary: 'The price list is missing. The Pods have crashed at their start since the last rollout.',
+  findings: [
+    { severity: 'high', title: 'Both Pods exit with code 1', detail: `Their logs end with \`${CRASH_LINE}\`.` },
+  ],
+  recommendations: ['Run `kubectl -n shop rollout undo deployment/orders`.'],
+  labels: [],
+};
+
+test('host / dashboard / an incident is shown from its leads to its ending, and takes follow-ups', async (t) => {
+  needTool('chromium');
+  let isDown = true;
+  const model = await startModelServer(
+    ({ body }, mind) => (isDown ? Promise.reject(new Refusal(503, {})) : completeChat({ body, mind })),
+    ({ text }) => ({
+      value: text.includes('Since when?') ? { ...ANSWER, summary: 'For five minutes.', labels: [] } : DIAGNOSIS,
+    }),
+  );
+  t.after(() => model.close());
+  const objects = buildBrokenShop(Date.now());
+  const cluster = await startApiServer((path) => serveObjects(objects, path));
+  t.after(cluster.stop);
+  const { mesh, end } = await testNode({
+    env: { KUBECONFIG: cluster.kubeconfig, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: model.url },
+    overrides: {
+      generals: [{ name: 'triage-general' }],
+      node: { cluster: 'eu' },
+      tools: { kubernetes: { enabled: true } },
+    },
+  });
+  t.after(end);
+  mesh.startAll();
+  await mesh.waitUntilReady();
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const client = mesh.client(NODE);
+  const startsAt = new Date().toISOString();
+  const send = async (alertname: string, shared: object, alerts: readonly GivenAlert[] = [{}]) => {
+    const labels = { alertname, cluster: 'eu', service: 'kube-state-metrics', severity: 'critical', ...shared };
+    const all = alerts.map((each) => ({ ...each, startsAt, labels: { ...labels, ...each.labels } }));
+    const group = { groupKey: JSON.stringify(labels), groupLabels: labels, commonLabels: labels };
+    const response = await fetch(`${mesh.url(NODE)}/webhook/alertmanager`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
+      body: JSON.stringify(notification(all, group)),
+    });
+    assert.equal(response.status, 202);
+  };
+  const crash = (...states: readonly GivenAlert['status'][]) =>
+    send(
+      'KubePodCrashLooping',
+      { namespace: 'shop' },
+      PODS.map((pod, at) => ({ status: states[at], labels: { pod } })),
+    );
+  const mismatch = (status: GivenAlert['status']) =>
+    send('KubeDeploymentReplicasMismatch', { namespace: 'shop', deployment: 'orders', severity: 'warning' }, [
+      { status },
+    ]);
+  const view = await DashboardPage.open(browser, (await client.signInLink()).url);
+  const { page } = view;
+  const top = page.locator('.diagnosis');
+  const row = (text: string) => page.locator('.alerts li').filter({ hasText: text });
+
+  await t.test('alerts of severity info are found, and two of one name differ by their place', async () => {
+    for (const namespace of ['mail', 'search'])
+      await send('CPUThrottlingHigh', { namespace, pod: 'api-0', severity: 'info' });
+    await page.getByRole('link', { name: '2 firing alerts of low severity' }).waitFor();
+    assert.equal(await page.getByText('Nothing needs attention').count(), 0);
+    await page.getByRole('link', { name: '2 firing alerts of low severity' }).click();
+    await page.getByText('CPUThrottlingHigh in eu/mail/api-0').waitFor();
+    await page.getByText('CPUThrottlingHigh in eu/search/api-0').click();
+    await top.getByText('Not investigated, because its severity is info.').waitFor();
+    await view.checkLooks('incident-info');
+  });
+
+  await t.test('while the model is down, the leads are the diagnosis, and the page says that it waits', async () => {
+    await crash('firing', 'firing');
+    await mismatch('firing');
+    await view.show('Overview');
+    await view.card('Needs attention').getByRole('link', { name: '2 firing alerts', exact: true }).click();
+    await page.getByText('KubePodCrashLooping in eu/shop/orders').click();
+    await top.getByText(/The investigation waits, and continues automatically/).waitFor({ timeout: RECOVERY_MS });
+    assert.match(
+      await top.innerText(),
+      /^Cluster\s+eu\s+Namespace\s+shop\s+Workload\s+orders\s+Pod\s+orders-.*Diagnosis without a model.*shop\/orders.*Next step.*kubectl/s,
+    );
+    const lines = (await page.locator('.evidence .prose').first().innerText()).split('\n');
+    assert.ok(lines.length > 1 && lines.some((line) => line.includes(CRASH_LINE)), lines.join('\n'));
+    assert.equal(await top.getByRole('button', { name: 'Investigate again' }).count(), 0);
+    await view.checkLooks('incident-leads');
+    const states = (await client.subjects({ type: 'alert' })).map(({ state }) => state);
+    assert.ok(!states.includes('failed'), states.join());
+  });
+
+  await t.test('the diagnosis replaces the leads, also on the page of a grouped alert', async () => {
+    isDown = false;
+    await top.getByText('The price list is missing.').waitFor({ timeout: RECOVERY_MS });
+    await row('KubeDeploymentReplicasMismatch').getByRole('link').click();
+    await page.getByRole('heading', { name: 'KubeDeploymentReplicasMismatch' }).waitFor();
+    await top.getByText('kubectl -n shop rollout undo deployment/orders').waitFor();
+    await view.card('Both Pods exit with code 1').waitFor();
+    await top.getByRole('button', { name: 'Investigate again' }).waitFor({ timeout: RECOVERY_MS });
+    assert.deepEqual(await top.getByRole('button').allInnerTexts(), ['Investigate again']);
+  });
+
+  await t.test('a follow-up gets the incident so far, and every alert of the incident shows its answer', async () => {
+    await page.getByLabel('Follow-up question').fill('Since when?');
+    await view.press('Ask');
+    await view.card('Since when?').getByText('For five minutes.').waitFor();
+    const prompt = model.requests
+      .map(({ body }) => JSON.stringify(body))
+      .findLast((text) => text.includes('Since when?'));
+    for (const part of ['The price list is missing.', PODS[1], 'deployment=orders'])
+      assert.ok(prompt?.includes(part), part);
+    await row(PODS[0]).getByRole('link').click();
+    await page.getByRole('heading', { name: 'KubePodCrashLooping' }).waitFor();
+    await view.card('Since when?').getByText('For five minutes.').waitFor();
+    await assert.rejects(client.ask({ question: 'Why?', follows: 'question:unknown' }), /question or alert/);
+  });
+
+  await t.test('a Pod that recovers stops firing, and the end of the last alert resolves the incident', async () => {
+    await crash('resolved', 'firing');
+    await row(PODS[0]).getByText('resolved').waitFor();
+    await row(PODS[1]).getByText('firing').waitFor();
+    assert.ok(!(await top.innerText()).includes(PODS[0]));
+    await view.checkLooks('incident');
+    await crash('resolved', 'resolved');
+    await mismatch('resolved');
+    await page.getByText(/^Fired for /).waitFor();
+    assert.deepEqual(await page.locator('.alerts .state').allInnerTexts(), ['resolved', 'resolved', 'resolved']);
+    await view.checkLooks('incident-ended');
+  });
+
+  await t.test('another investigation does not make a resolved alert fire again', async () => {
+    await view.press('Investigate again');
+    await view.confirm('Investigate again');
+    await page.getByText('Timeline').click();
+    await page.locator('.timeline').getByText('replayed').waitFor();
+    const firing = await client.subjects({ type: 'alert', status: 'firing' });
+    assert.deepEqual(
+      firing.map(({ severity }) => severity),
+      ['info', 'info'],
+    );
+  });
+  view.checkProblems();
+});

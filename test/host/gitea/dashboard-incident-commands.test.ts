@@ -1,0 +1,28 @@
+import { test } from 'node:test';
+import { openBrowser } from '../../support/browser.ts';
+import { startIncidentMesh } from '../../support/incident-mesh.ts';
+import { DashboardPage } from '../dashboard-page.ts';
+import { needTool } from '../need.ts';
+
+test('host / gitea / dashboard / the commands of an incident open a revert and an issue, and are then no longer offered', async (t) => {
+  needTool('git');
+  needTool('chromium');
+  const { mesh, gitea, startIncident } = await startIncidentMesh(t);
+  const browser = await openBrowser();
+  t.after(() => browser.close());
+  const { pullRequest } = await startIncident('cart');
+  const view = await DashboardPage.open(browser, (await mesh.client('orchestrator').signInLink()).url);
+  await view.page.getByText('Fails_cart in cart/cart').click();
+  await view.page.getByText(`Suspect: pull request ${gitea.repository}#${pullRequest}`).waitFor();
+  for (const [command, result] of [
+    ['Propose a revert', `/pulls/${pullRequest + 1} reverts #${pullRequest}`],
+    ['Open an issue', `/issues/${pullRequest + 2}`],
+  ] as const) {
+    await view.press(command);
+    await view.confirm(command);
+    await view.card(result).waitFor();
+    await view.page.getByRole('button', { name: command }).waitFor({ state: 'detached' });
+  }
+  await view.checkLooks('incident-commands');
+  view.checkProblems();
+});
