@@ -142,6 +142,6 @@ function notFoundError(id: string, slot?: string): MeshError {
   return new MeshError(
     'not-found',
     { what: 'session of', id: slot === undefined ? id : `${id} ${slot}` },
-    { fix: 'Run `mindmesh sessions ls` to list the sessions.' },
+    { fix: 'The task may have ended. Run `mindmesh sessions ls` to list the sessions.' },
   );
 }

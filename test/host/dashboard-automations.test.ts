@@ -5,6 +5,7 @@ import { connect } from '../journeys/services.ts';
 import { openBrowser } from '../support/browser.ts';
 import type { Asked, Said } from '../support/model-servers/model-server.ts';
 import { DashboardPage } from './dashboard-page.ts';
+import { clickTwice } from './double-click.ts';
 import { followExamples, isDeveloper, readExample } from './gitea/automations/model.ts';
 import { openTeam, SLOW, WAIT_MS } from './gitea/automations/team.ts';
 import { needTool } from './need.ts';
@@ -50,6 +51,8 @@ const signIn = async (role?: 'viewer' | 'operator') =>
   DashboardPage.open(browser, (await connect(home).signInLink(role)).url);
 const row = (text: RegExp, on = view) => on.page.getByRole('row', { name: text });
 const awaitRow = (text: RegExp) => row(text).waitFor({ timeout: WAIT_MS });
+const confirmTwice = async (name: string, gapMs: number) =>
+  assert.equal((await clickTwice(view.page.getByRole('dialog').getByRole('button', { name }), gapMs)).length, 1);
 const visit = (path: string) => view.page.goto(new URL(`/ui/${path}`, view.page.url()).href);
 
 test('host / dashboard / automations / the page says how to get one, and then lists their triggers', async () => {
@@ -73,7 +76,7 @@ test('host / dashboard / automations / the page says how to get one, and then li
 test('host / dashboard / automations / Run starts a campaign, and each role sees only its buttons', SLOW, async () => {
   await view.press('Run');
   await view.checkLooks('automations-run');
-  await view.confirm('Run');
+  await confirmTwice('Run', 800);
   await view.page.getByText('5 waiting for approval, 1 nothing to do').waitFor({ timeout: WAIT_MS });
   await row(/shop.*needs a person/).waitFor();
   await view.checkLooks('automations-pending');
@@ -101,14 +104,14 @@ test('host / dashboard / automations / proposals come first, are listed once, an
   await view.show('Automations');
   await view.press('Decline', row(/news/));
   await view.checkLooks('automations-decline');
-  await view.confirm('Decline');
+  await confirmTwice('Decline', 50);
   await awaitRow(/news.*denied/);
 });
 
 test('host / dashboard / automations / an approval shows the question and links its issue', SLOW, async () => {
   await view.press('Approve', row(/legacy/));
   await view.page.getByRole('dialog').getByText(VERSIONS.legacy).waitFor();
-  await view.confirm('Approve');
+  await confirmTwice('Approve', 400);
   await awaitRow(/legacy.*failed/);
   await view.show('Waiting for you');
   const card = view.card(QUESTION);
@@ -124,7 +127,7 @@ test('host / dashboard / automations / Approve all shows each text, and builds t
   for (const name of ['mail', 'shop', 'till'] as const)
     await view.page.getByRole('dialog').getByText(VERSIONS[name]).waitFor();
   await view.checkLooks('automations-approve');
-  await view.confirm('Approve all');
+  await confirmTwice('Approve all', 200);
   await developerAsked.promise;
   const sessions = await connect(home).sessions({ general: 'developer-general' });
   const { eventId } = sessions.find(({ subject }) => subject.endsWith('till#1')) ?? assert.fail();

@@ -4,6 +4,7 @@ import { StoryMesh } from '../e2e/story-mesh.ts';
 import { openBrowser } from '../support/browser.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { DashboardPage } from './dashboard-page.ts';
+import { clickTwice } from './double-click.ts';
 import { needTool } from './need.ts';
 
 const WAIT_MS = 60_000;
@@ -51,7 +52,7 @@ test('host / dashboard / an unfinished review is shown with its next attempt, an
   await view.checkLooks('pull-request-pending');
 
   isConfused = false;
-  await view.press('Retry now', card);
+  assert.deepEqual(await clickTwice(card.getByRole('button', { name: 'Retry now' }), 400), ['/v1/reviews/retry']);
   await view.page.getByText(/ is reviewed$/).waitFor();
   assert.deepEqual([await reviewConcerns(), await client.tasks({ state: 'pending' })], [[], []]);
   view.checkProblems();

@@ -13,6 +13,7 @@ import { showLargeMesh } from '../../support/large-mesh.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 import { DashboardPage } from '../dashboard-page.ts';
+import { clickTwice } from '../double-click.ts';
 import { needTool } from '../need.ts';
 import { ASKED, LESSON } from './model.ts';
 import { DEFECTS, INJECTED, MARKUP, UNREVIEWED } from './pulls.ts';
@@ -178,7 +179,8 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await view.card(LESSON).waitFor();
     await view.checkLooks('learning');
     await view.press('Forget');
-    await view.confirm('Forget');
+    const forget = view.page.getByRole('dialog').getByRole('button', { name: 'Forget' });
+    assert.deepEqual(await clickTwice(forget, 400), ['/v1/lessons/forget']);
     await see('No lessons yet.');
     assert.deepEqual(await client().lessons(), []);
   });

@@ -75,7 +75,7 @@ export function describeError(error: unknown): string {
   const parts = error instanceof ApiError ? [error.message, error.fix] : [String(error)];
   return parts
     .filter(Boolean)
-    .map((part) => part.replace(/\.?$/, '.'))
+    .map((part) => part.replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase()).replace(/\.?$/, '.'))
     .join(' ');
 }
 

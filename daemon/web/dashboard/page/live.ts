@@ -5,6 +5,8 @@ import { ROOT } from './root.ts';
 
 const INITIAL_BACKOFF_MS = 500;
 const MAX_BACKOFF_MS = 4_000;
+/** An open stream does not notice that the cookie has expired, or that another tab has removed it. */
+const SESSION_CHECK_MS = 5_000;
 
 type Listener = (message: LiveMessage) => void;
 const listeners = new Set<Listener>();
@@ -70,7 +72,9 @@ export function connect(): () => void {
     socket.onclose = () => (hasSocketOpened ? retry() : openStream());
   };
   openSocket();
+  const timer = setInterval(checkSession, SESSION_CHECK_MS);
   return () => {
+    clearInterval(timer);
     isStopped = true;
     source?.close();
     isConnected.value = undefined;

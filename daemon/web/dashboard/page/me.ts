@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { AccessRole } from '#protocols/api/access.ts';
 import type { SignInSession } from '#protocols/api/sign-in.ts';
-import { ApiError, onUnauthenticated, open, send } from './api.ts';
+import { ApiError, describeError, onUnauthenticated, open, send } from './api.ts';
 import { ROOT } from './root.ts';
 
 const PATH = '/v1/session';
@@ -16,10 +16,14 @@ export const me = signal<SignInSession | null | undefined>(undefined);
 /** Why the sign-in form is shown, or why the last attempt failed. */
 export const signInProblem = signal<string | undefined>(undefined);
 
-onUnauthenticated(() => {
+function endSession(): void {
   if (me.value != null) signInProblem.value = 'Your sign-in has ended. Sign in again.';
   me.value = null;
-});
+}
+
+onUnauthenticated(endSession);
+// A link that is pasted into an open tab does not reload the page.
+addEventListener('hashchange', () => void restoreSession());
 
 export function hasRole(needed: AccessRole): boolean {
   return me.value != null && ROLES.indexOf(me.value.role) >= ROLES.indexOf(needed);
@@ -43,8 +47,13 @@ async function loadSession(): Promise<void> {
 
 /** Updates the session, unless the node is unreachable. */
 export async function checkSession(): Promise<void> {
+  const known = me.value;
   try {
-    me.value = await (await open(PATH, { signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) })).json();
+    const current: SignInSession = await (await open(PATH, { signal: AbortSignal.timeout(CHECK_TIMEOUT_MS) })).json();
+    if (me.value !== known || JSON.stringify(current) === JSON.stringify(known)) return;
+    // A node that lets this address read sends no 401.
+    if (known?.isSignedIn && !current.isSignedIn) endSession();
+    else me.value = current;
   } catch {
     // A 401 has already ended the session.
   }
@@ -53,13 +62,17 @@ export async function checkSession(): Promise<void> {
 export async function signIn(credentials: { readonly token: string } | { readonly code: string }): Promise<void> {
   try {
     me.value = await send<SignInSession>('POST', SCOPED_PATH, credentials);
+    signInProblem.value = undefined;
   } catch (error) {
-    signInProblem.value = error instanceof ApiError ? `${error.message}. ${error.fix}` : String(error);
+    signInProblem.value = describeError(error);
     await loadSession();
   }
 }
 
+/** @throws ApiError */
 export async function signOut(): Promise<void> {
   await send('DELETE', SCOPED_PATH);
+  // The input of forms is not for the next person.
+  sessionStorage.clear();
   await loadSession();
 }

@@ -3,13 +3,15 @@ import { sumBy } from '#lib/sum.ts';
 import { dismiss, notice } from './actions.ts';
 import { isHelpOpen, VIEW_KEYS } from './keys.ts';
 import { isConnected } from './live.ts';
-import { me, signOut } from './me.ts';
+import { me } from './me.ts';
 import { Dialog } from './parts/dialog.tsx';
 import { Facts } from './parts/facts.tsx';
+import { CodeText } from './parts/fix.tsx';
 import { ROOT } from './root.ts';
 import { buildHref, route } from './router.ts';
 import { useQuery } from './use-query.ts';
 import { useWaitingLists } from './use-waiting-lists.ts';
+import { SignOutButton } from './views/sign-in.tsx';
 
 const KEYS: readonly (readonly [string, string])[] = [
   ['/', 'search'],
@@ -111,12 +113,7 @@ function CurrentUser() {
   const { name, role, isSignedIn } = me.value ?? { name: '', role: '', isSignedIn: false };
   return (
     <span class="quiet">
-      {name}, {role}{' '}
-      {isSignedIn && (
-        <button type="button" class="plain" onClick={() => void signOut()}>
-          Sign out
-        </button>
-      )}
+      {name}, {role} {isSignedIn && <SignOutButton />}
     </span>
   );
 }
@@ -127,7 +124,7 @@ function NoticeBar() {
     <div class="said" role="status">
       {current && (
         <p class={current.isProblem ? 'bad' : ''}>
-          {current.text}{' '}
+          <CodeText>{current.text}</CodeText>{' '}
           <button type="button" class="plain" aria-label="Dismiss" onClick={dismiss}>
             ×
           </button>

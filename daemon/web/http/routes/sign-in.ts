@@ -45,7 +45,7 @@ export function signInRoutes({ cookie, signIns, tokens, resolveToken, page }: Si
       { schema: { summary: 'Name and role of the caller', ...session }, config: { access: 'viewer' } },
       async (request) => {
         const caller = requireCaller(request);
-        const isSignedIn = readCookie(request.raw, cookie) !== undefined;
+        const isSignedIn = readCookie(request.raw, cookie) !== undefined && !caller.isByAddress;
         return { name: caller.name, role: requireAccessRole(caller), isSignedIn };
       },
     );

@@ -22,8 +22,6 @@ export function ApproveProposals({ proposals, subject, hash, children }: Approve
   const what = count(proposals.length, 'proposal');
   return (
     <ActionButton
-      // Closes the dialog if the texts change while somebody reads them.
-      key={hash}
       confirm={`The developer builds ${what}, and opens a draft for each.`}
       shown={<Texts proposals={proposals} />}
       run={() => runAction('approve', { subject, hash, verdict: 'approved' }, `Approved ${what}.`)}
@@ -32,6 +30,8 @@ export function ApproveProposals({ proposals, subject, hash, children }: Approve
     </ActionButton>
   );
 }
+
+const OUTDATED = { text: '*This proposal has changed, or has been decided. Go back to see its state.*' };
 
 function Texts({ proposals }: Pick<ApproveProposalsProps, 'proposals'>) {
   return (
@@ -42,7 +42,9 @@ function Texts({ proposals }: Pick<ApproveProposalsProps, 'proposals'>) {
             <h3>
               <Link to={url}>{subject}</Link>
             </h3>
-            <ApprovalText {...lines.find((line) => line.subject === subject && line.textHash === textHash)} />
+            <ApprovalText
+              {...(lines.find((line) => line.subject === subject && line.textHash === textHash) ?? OUTDATED)}
+            />
           </section>
         ))
       }

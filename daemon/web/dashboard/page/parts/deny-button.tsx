@@ -1,13 +1,22 @@
+import type { ApprovalLine } from '#protocols/api/people.ts';
 import { runAction } from '../actions.ts';
 import { ActionButton } from './action-button.tsx';
 
+type DenyButtonProps = Pick<ApprovalLine, 'subject' | 'textHash' | 'general'> & {
+  readonly label: string;
+  readonly what?: string;
+};
+
 /** Denies the approval of exactly the text with this hash. */
-export function DenyButton({ subject, textHash, label }: Readonly<Record<'subject' | 'textHash' | 'label', string>>) {
+export function DenyButton({ subject, textHash, general, what, label }: DenyButtonProps) {
   const decision = { subject, hash: textHash, verdict: 'denied' } as const;
-  const deny = (reason: string) =>
-    runAction('approve', { ...decision, reason: reason || undefined }, `Denied: ${subject}.`);
   return (
-    <ActionButton key={textHash} asks="Reason (shown to the author)" isOptional run={deny}>
+    <ActionButton
+      confirm={what ? `Denies the request on ${subject}: ${what}.` : `Declines the proposal ${subject}.`}
+      asks={general ? 'Reason (given to the agent)' : 'Reason (posted on the issue)'}
+      isOptional
+      run={(reason) => runAction('approve', { ...decision, reason: reason || undefined }, `Denied: ${subject}.`)}
+    >
       {label}
     </ActionButton>
   );

@@ -1,7 +1,9 @@
 import { truncate } from '#lib/truncate.ts';
+import type { LiveMessage } from '#protocols/api/live.ts';
 import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { runAction } from '../actions.ts';
+import { ApiError } from '../api.ts';
 import { ActionButton } from '../parts/action-button.tsx';
 import { More, QueryResult } from '../parts/query-result.tsx';
 import { State } from '../parts/state.tsx';
@@ -13,14 +15,17 @@ import { useQuery } from '../use-query.ts';
 /** A session: the agent's steps and the messages that people sent it. */
 export function Session({ id: sessionKey }: { readonly id: string }) {
   const [id = '', slot = ''] = sessionKey.split(' ');
-  const query = useQuery(
-    'session',
-    { id, slot },
-    { changes: (message) => message.type === 'changed' && message.lists.includes('sessions') },
-  );
+  const changes = (message: LiveMessage) => message.type === 'changed' && message.lists.includes('sessions');
+  const query = useQuery('session', { id, slot }, { changes });
+  // A session exists only while its task is in progress. Afterwards, the event has the state of the task.
+  const isOver = query.problem instanceof ApiError && query.problem.status === 404;
+  const { answer: event } = useQuery('explain', { id }, { changes, when: isOver });
+  const task = isOver ? event?.tasks.find((each) => each.slot === slot) : undefined;
+  const ended = event && task && { subject: event.subject, state: task.isCancelled ? 'cancelled' : task.state };
+  const session = isOver ? undefined : query.answer;
   return (
-    <QueryResult asked={query}>
-      {({ subject, state, since, words, nodeName, step }) => (
+    <QueryResult asked={ended ? { answer: ended } : query}>
+      {({ subject, state }) => (
         <article>
           <p class="quiet">
             <a href={buildHref('work', '', { tab: 'sessions' })}>Agent sessions</a> / {slot}
@@ -29,30 +34,40 @@ export function Session({ id: sessionKey }: { readonly id: string }) {
             <Text>{subject}</Text> <State is={state} />
           </h1>
           <p class="quiet">
-            since <Ago at={since} />
-            {nodeName && ` on ${nodeName}`}
-            {step && `, next: ${step}`} · <a href={buildHref('events', id)}>view event</a>
+            {session ? (
+              <>
+                since <Ago at={session.since} />
+              </>
+            ) : (
+              'The session has ended'
+            )}
+            {session?.nodeName && ` on ${session.nodeName}`}
+            {session?.step && `, next: ${session.step}`} · <a href={buildHref('events', id)}>view event</a>
           </p>
-          <div class="acts">
-            <ActionButton
-              isMain
-              asks="Message to the agent"
-              run={(text) =>
-                runAction(
-                  'orderSession',
-                  { id, slot, order: 'steer', text },
-                  'The agent reads the message on its next turn.',
-                )
-              }
-            >
-              Steer
-            </ActionButton>
-          </div>
+          {session && <Orders id={id} slot={slot} isPaused={state === 'paused'} />}
           <h2>Conversation</h2>
-          <Conversation subject={subject} general={slot.split('@')[0] ?? ''} words={words} />
+          <Conversation subject={subject} general={slot.split('@')[0] ?? ''} words={query.answer?.words ?? []} />
         </article>
       )}
     </QueryResult>
+  );
+}
+
+function Orders({ isPaused, ...target }: { readonly id: string; readonly slot: string; readonly isPaused: boolean }) {
+  const steer = (text: string) =>
+    runAction('orderSession', { ...target, order: 'steer', text }, 'The agent reads the message on its next turn.');
+  const resume = () => runAction('orderSession', { ...target, order: 'resume' }, `${target.slot} resumes.`);
+  return (
+    <div class="acts">
+      {isPaused && (
+        <ActionButton isMain run={resume}>
+          Resume
+        </ActionButton>
+      )}
+      <ActionButton isMain={!isPaused} asks="Message to the agent" run={steer}>
+        Steer
+      </ActionButton>
+    </div>
   );
 }
 

@@ -5,6 +5,7 @@ import { ActionButton } from '../parts/action-button.tsx';
 import { ApprovalText } from '../parts/approval-text.tsx';
 import { DeadLetters } from '../parts/dead-letters.tsx';
 import { DenyButton } from '../parts/deny-button.tsx';
+import { CodeText } from '../parts/fix.tsx';
 import { sanitizeText } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { Markdown } from '../parts/markdown.tsx';
@@ -49,7 +50,7 @@ function Approval({ line }: { readonly line: ApprovalLine }) {
   return (
     <section class="card">
       <h3>
-        <Text>{what}</Text>
+        <CodeText>{what}</CodeText>
       </h3>
       <p class="quiet">
         <Link to={url}>{sanitizeText(subject)}</Link>
