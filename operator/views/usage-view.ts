@@ -1,4 +1,5 @@
-import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import type { UsageFigures, UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { isUnpricedUsage, sumUsage, UNKNOWN_ASKER } from '#protocols/display/usage-text.ts';
 import { type EventId, EventIdSchema } from '#protocols/ids.ts';
 import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import { DAY_MS } from '#protocols/time.ts';
@@ -11,6 +12,7 @@ import type { RowReader } from '#roles/replica/tables/projection.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import {
+  addFigures,
   attributeUsage,
   loadTaskUsages,
   maxUsage,
@@ -27,7 +29,7 @@ export interface UsageFilter {
   readonly by: UsageGroup;
   /** A UTC day. Default: the last thirty days, today included. */
   readonly since?: string;
-  /** Any of its names. Ignored for sums by pull request or asker. */
+  /** Any of its names. */
   readonly repository?: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
@@ -38,66 +40,99 @@ export function computeDefaultSince(now: number): string {
 }
 
 /**
- * Returns the model usage of the org, as far as this node knows.
+ * Returns the model usage of the org, as far as this node knows. Every grouping has the same total: that of the sums
+ * by day, which outlive the events.
  * @param journal required to attribute the questions of generals to an asker
  */
 export async function loadUsageView(filter: UsageFilter, tables: Tables, journal?: Journal): Promise<UsageView> {
-  const { by, since, repository, now } = filter;
-  const first = since ?? computeDefaultSince(now);
-  const lines = new Map<string, UsageLine>();
-  const sums =
+  const { by, repository, now, since = computeDefaultSince(now) } = filter;
+  const isWanted: UsageScope['isWanted'] = (item) =>
+    repository === undefined || isInRepository(item, repository, tables);
+  const days = [...(await sumByDay(since, tables))].filter(([key]) =>
+    isWanted({ repository: readGroupName(key, 'repository') }),
+  );
+  const total = sumUsage(days.map(([, row]) => row));
+  const unpricedDays = new Set(days.flatMap(([key, row]) => (isUnpricedUsage(row) ? readGroupName(key, 'day') : [])));
+  const scope = { since, isWanted, unpricedDays };
+  const parts =
     by === 'asker'
-      ? await sumByAsker(first, tables, journal)
+      ? withRemainder(await listByAsker(scope, tables, journal), total, UNKNOWN_ASKER)
       : by === 'pull-request'
-        ? await sumByPullRequest(first, tables)
-        : await sumByDay(first, repository, tables);
-  for (const [key, row] of sums) {
-    const name = readGroupName(key, by);
-    lines.set(name, { name, ...addUsage(row, lines.get(name)) });
-  }
-  const all = [...lines.values()].sort(by === 'day' ? newestFirst : byCostDescending);
-  const none: Row<'usage'> = { calls: 0, promptTokens: 0, completionTokens: 0, costNanoUsd: 0 };
-  return { by, since: first, lines: all, total: all.reduce((total, line) => addUsage(line, total), none) };
+        ? withRemainder(await listByPullRequest(scope, tables), total, '')
+        : days.map(([key, row]) => ({ name: readGroupName(key, by), ...row }));
+  const lines = [...Map.groupBy(parts, ({ name }) => name)].map(([name, rows]) => ({ name, ...sumUsage(rows) }));
+  return { by, since, lines: lines.sort(by === 'day' ? newestFirst : byCostDescending), total };
+}
+
+interface UsageScope {
+  readonly since: string;
+  readonly isWanted: (item: Parameters<typeof isInRepository>[0]) => boolean;
+  /** Days on which a model without a price was called. */
+  readonly unpricedDays: ReadonlySet<string>;
+}
+
+/** Adds a line for the part of the total that `lines` do not cover. */
+function withRemainder(lines: readonly UsageLine[], total: UsageFigures, name: string): readonly UsageLine[] {
+  const covered = sumUsage(lines);
+  const subtract = (figure: keyof Row<'usage'>) => Math.max(0, total[figure] - covered[figure]);
+  const rest = {
+    calls: subtract('calls'),
+    promptTokens: subtract('promptTokens'),
+    completionTokens: subtract('completionTokens'),
+    costNanoUsd: subtract('costNanoUsd'),
+  };
+  return rest.calls === 0 ? lines : [...lines, { name, ...rest, isUnpriced: total.isUnpriced }];
 }
 
 /** By the key of their rows, without its first part. */
 type UsageSums = Map<string, Row<'usage'>>;
 
-async function sumByDay(since: string, repository: string | undefined, tables: Tables): Promise<UsageSums> {
+async function sumByDay(since: string, tables: Tables): Promise<UsageSums> {
   const sums: UsageSums = new Map();
   for (const partition of USAGE_SECTIONS)
     merge(sums, await rangeRows(tables, 'usage', rangeSince(partition, since)), addUsage);
-  merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_CUT, since)), maxUsage);
-  if (repository === undefined) return sums;
-  const isWanted = (key: string) =>
-    isInRepository({ repository: readGroupName(key, 'repository') }, repository, tables);
-  return new Map([...sums].filter(([key]) => isWanted(key)));
+  return merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_CUT, since)), maxUsage);
 }
 
-/** Adds up usage by pull request, over all generals and runs. The day is that of the event. */
-async function sumByPullRequest(since: string, tables: Tables): Promise<UsageSums> {
-  const sums: UsageSums = new Map();
+/** Lists the usage of each pull request on each day, over all generals and runs. The day is that of the event. */
+async function listByPullRequest({ since, isWanted, unpricedDays }: UsageScope, tables: Tables): Promise<UsageLine[]> {
+  const sums = merge(new Map(), await rangeRows(tables, 'usage', rangeSince(USAGE_BY_CHANGE, since)), addUsage);
+  const recorded = await rangeRows(tables, 'usage_totals', rangeSince(USAGE_BY_CHANGE, since));
+  // The sums of expired events do not name their models, so any unpriced call of their day may be among them.
+  const expired = [...merge(new Map(sums), recorded, maxUsage).keys()];
+  const unpriced = new Set(expired.filter((key) => unpricedDays.has(readGroupName(key, 'day'))));
   const rows: Pick<RowReader, 'get'> = { get: (table, key) => getRow(tables, table, key) };
   for (const { task, row } of await loadTaskUsages(tables)) {
-    const { day, pull } = attributeUsage(task, rows) ?? { day: since, pull: '' };
-    if (day >= since) merge(sums, [[tableKey(USAGE_BY_CHANGE, day, pull), row]], addUsage);
+    const change = attributeUsage(task, rows);
+    if (change === undefined || change.day < since) continue;
+    const key = tableKey(change.day, change.pull);
+    sums.set(key, addUsage(row, sums.get(key)));
+    if (hasUnpricedCalls(task.eventId, tables)) unpriced.add(key);
   }
-  merge(sums, await rangeRows(tables, 'usage', rangeSince(USAGE_BY_CHANGE, since)), addUsage);
-  return merge(sums, await rangeRows(tables, 'usage_totals', rangeSince(USAGE_BY_CHANGE, since)), maxUsage);
+  return [...merge(sums, recorded, maxUsage)].flatMap(([key, row]) => {
+    const [, name = ''] = key.split(KEY_SEPARATOR);
+    const isListed = name !== '' && isWanted({ repository: '', subject: name });
+    return isListed ? { name, ...row, isUnpriced: unpriced.has(key) } : [];
+  });
 }
 
-/** Adds up the usage of the stored events by the operator who asked. The day is that of the event. */
-async function sumByAsker(since: string, tables: Tables, journal: Journal | undefined): Promise<UsageSums> {
-  const sums: UsageSums = new Map();
+/** Lists the usage of each stored task under the operator who asked. The day is that of the event. */
+async function listByAsker({ since, isWanted }: UsageScope, tables: Tables, journal?: Journal): Promise<UsageLine[]> {
+  const lines: UsageLine[] = [];
   for (const { task, row } of await loadTaskUsages(tables)) {
     const event = getEventRow(task.eventId, tables);
-    if (event !== undefined && toUtcDay(event.at) < since) continue;
-    const isNested = event?.type === INTERNAL_QUESTION_TYPE;
+    if (event === undefined || toUtcDay(event.at) < since || !isWanted(event)) continue;
+    const isNested = event.type === INTERNAL_QUESTION_TYPE;
     const first = isNested && journal ? await loadFirstEvent(task.eventId, tables, journal) : event;
-    const asker = first?.type === OPERATOR_QUESTION_TYPE ? first.actor : '';
-    sums.set(asker, addUsage(row, sums.get(asker)));
+    if (first === undefined) continue;
+    const name = first.type === OPERATOR_QUESTION_TYPE ? first.actor : '';
+    lines.push({ name, ...row, isUnpriced: hasUnpricedCalls(task.eventId, tables) });
   }
-  return sums;
+  return lines;
+}
+
+function hasUnpricedCalls(id: EventId, tables: Tables): boolean {
+  return getRow(tables, 'unpriced_calls', id) !== undefined;
 }
 
 /** Returns the event that led to a general's question, which may also be an alert or a schedule. */
@@ -120,21 +155,14 @@ function rangeSince(partition: string, day: string): KeyRange {
   return { prefix: tableKey(partition, ''), after: tableKey(partition, day) };
 }
 
-function readGroupName(key: string, by: UsageGroup): string {
-  if (by === 'asker') return key;
+function readGroupName(key: string, by: Exclude<UsageGroup, 'asker' | 'pull-request'>): string {
   const parts = key.split(KEY_SEPARATOR);
-  if (by === 'pull-request') return parts[1] ?? '';
   const part = (name: (typeof USAGE_KEY)[number]) => parts[USAGE_KEY.indexOf(name)] ?? '';
   return by === 'model' ? `${part('provider')}/${part('model')}` : part(by);
 }
 
 function addUsage(row: Row<'usage'>, total: Row<'usage'> | undefined): Row<'usage'> {
-  return {
-    calls: row.calls + (total?.calls ?? 0),
-    promptTokens: row.promptTokens + (total?.promptTokens ?? 0),
-    completionTokens: row.completionTokens + (total?.completionTokens ?? 0),
-    costNanoUsd: row.costNanoUsd + (total?.costNanoUsd ?? 0),
-  };
+  return addFigures(total, row, 1);
 }
 
 function newestFirst(a: UsageLine, b: UsageLine): number {

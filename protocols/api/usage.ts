@@ -11,6 +11,7 @@ export const DaySchema = z.string().regex(/^\d{4}-\d{2}-\d{2}$/, 'expected a dat
 const UsageQuerySchema = z.object({
   by: z.enum(USAGE_GROUPS).default('general'),
   since: DaySchema.optional(),
+  repository: z.string().min(1).max(2_048).optional(),
 });
 
 export const UsageFiguresSchema = z.object({
@@ -21,6 +22,12 @@ export const UsageFiguresSchema = z.object({
   costNanoUsd: z.int(),
 });
 
+const UsageSumSchema = UsageFiguresSchema.extend({
+  /** A model without a price was used, so `costNanoUsd` is a lower bound. */
+  isUnpriced: z.boolean().optional(),
+});
+export type UsageFigures = z.infer<typeof UsageSumSchema>;
+
 const UsageViewSchema = z.object({
   by: z.enum(USAGE_GROUPS),
   since: DaySchema,
@@ -29,13 +36,14 @@ const UsageViewSchema = z.object({
     z.object({
       /**
        * Day, general, `provider/model`, repository, pull request like `acme/app#7`, or who asked a question; empty
-       * for events without the last three.
+       * for events without the last three. `(unknown)` is the asker of events that have expired.
        */
       name: z.string(),
-      ...UsageFiguresSchema.shape,
+      ...UsageSumSchema.shape,
     }),
   ),
-  total: UsageFiguresSchema,
+  /** The same for every `by`. */
+  total: UsageSumSchema,
 });
 export type UsageView = z.infer<typeof UsageViewSchema>;
 export type UsageLine = UsageView['lines'][number];

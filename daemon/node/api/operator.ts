@@ -147,7 +147,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...createWorkApi({ ...logs, queries, routing }),
     ...people,
     ...composeRunsApi(core, roles.runs),
-    usage: ({ by, since }) => loadUsageView({ by, since, now: runtime.wall() }, tables, journal),
+    usage: (query) => loadUsageView({ ...query, now: runtime.wall() }, tables, journal),
     outcomes: ({ by, since }) => loadOutcomesView({ by, since, now: runtime.wall() }, tables),
     experiments: async ({ since }) =>
       loadExperimentsView({ since, now: runtime.wall(), configured: await loadVariants(routes, roles) }, logs),

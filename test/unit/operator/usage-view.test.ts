@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadUsageView } from '../../../operator/views/usage-view.ts';
+import { USAGE_GROUPS } from '../../../protocols/api/usage.ts';
+import { sumUsage } from '../../../protocols/display/usage-text.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { buildSlotId } from '../../../protocols/ids.ts';
 import { INTERNAL_QUESTION_TYPE, OPERATOR_QUESTION_TYPE, SCHEDULE_TYPE } from '../../../protocols/node-tools.ts';
 import type { UsageRecord } from '../../../protocols/records/agent-records.ts';
+import { DAY_MS } from '../../../protocols/time.ts';
 import { PULL_REQUEST_EFFECT } from '../../../roles/replica/tables/developed-pulls.ts';
 import { Draft } from '../../../roles/replica/tables/draft.ts';
-import { cutUsage } from '../../../roles/replica/tables/usage.ts';
+import { cutUsage, toUtcDay } from '../../../roles/replica/tables/usage.ts';
 import { codeGenerationRecord, usageRecord } from '../../fakes/agent-records.ts';
 import { UsageLog } from '../../fakes/governed.ts';
 import { eventId, eventRecord } from '../../fakes/records.ts';
@@ -145,4 +148,60 @@ test('operator / usage / an asker pays for the questions that generals asked for
     { name: ada, ...figures(2, 420_000) },
     { name: 'bob', ...figures(1, 210_000) },
   ]);
+});
+
+test('operator / usage / over 40 days, the lines of every grouping add up to the calls in the range', async () => {
+  const node = await startedNode('a');
+  const calls: UsageRecord[] = [];
+  for (let i = 0; i < 120; i++) {
+    const at = NOW - Math.floor((119 - i) / 3) * DAY_MS;
+    const repository = ['acme/app', 'acme/api', ''][i % 3] ?? '';
+    const about = repository
+      ? { repository, kind: 'pr_created', subject: `${repository}#${i}` }
+      : { repository, type: OPERATOR_QUESTION_TYPE, subject: `question:${i}`, actor: 'ada' };
+    // Some work continues on the day after its event.
+    const event = eventRecord(i + 1, { at: i % 4 === 0 ? at - DAY_MS : at }, about);
+    const call = usageRecord(i + 1, { at, repository, costNanoUsd: 1_000 + i });
+    calls.push(call);
+    await node.replica.append(event);
+    await node.replica.append(call);
+  }
+  const draft = new Draft(node.disk);
+  draft.apply(cutUsage(calls.slice(0, 99), draft));
+  await node.disk.commit({ batches: [], ops: draft.ops() });
+  for (const days of [1, 2, 3, 7, 30, 90]) {
+    const since = toUtcDay(NOW - (days - 1) * DAY_MS);
+    for (const repository of [undefined, 'acme/app', 'acme/none']) {
+      const wanted = calls.filter(
+        (call) => toUtcDay(call.at) >= since && call.repository === (repository ?? call.repository),
+      );
+      const expected = sumUsage(wanted.map((call) => ({ ...call, calls: 1 })));
+      for (const by of USAGE_GROUPS) {
+        const { lines, total } = await loadUsageView({ by, since, repository, now: NOW }, node.disk, node.replica);
+        assert.deepEqual([total, sumUsage(lines)], [expected, expected], `${days} days of ${repository} by ${by}`);
+      }
+    }
+  }
+  const { lines } = await loadUsageView({ by: 'asker', now: NOW }, node.disk, node.replica);
+  assert.deepEqual(
+    lines.map(({ name }) => name),
+    ['(unknown)', '', 'ada'],
+  );
+});
+
+test('operator / usage / a line that mixes priced and unpriced calls is marked, also after they expire', async () => {
+  const node = await startedNode('a');
+  const calls = [usageRecord(1, { at: NOW }), usageRecord(1, { at: NOW, model: 'local', costNanoUsd: 0 })];
+  await node.replica.append(eventRecord(1, { at: NOW }, { kind: 'pr_created', subject: 'acme/app#7' }));
+  for (const call of calls) await node.replica.append(call);
+  for (const expired of [[], calls]) {
+    const draft = new Draft(node.disk);
+    draft.apply(cutUsage(expired, draft));
+    await node.disk.commit({ batches: [], ops: draft.ops() });
+    for (const by of USAGE_GROUPS) {
+      const { lines, total } = await loadUsageView({ by, now: NOW }, node.disk, node.replica);
+      const marks = [total, ...lines].map(({ isUnpriced }) => isUnpriced);
+      assert.deepEqual(marks, by === 'model' ? [true, undefined, true] : [true, true], by);
+    }
+  }
 });

@@ -1,11 +1,16 @@
 import type { UsageLine, UsageView } from '#protocols/api/usage.ts';
-import { describeUsageNames } from '#protocols/display/usage-text.ts';
+import {
+  describeUsageNames,
+  formatUsageCost,
+  formatUsageName,
+  isUnpricedUsage,
+} from '#protocols/display/usage-text.ts';
 import { formatNanoUsd } from '#protocols/work/cost.ts';
 import type { Display, Rendering } from '../output/rendering.ts';
 import { type Column, renderTable } from '../output/table.ts';
 
 const UNPRICED_NOTE =
-  'no price: the price of the model is unknown, or it is free. Set `prices` in model.catalog for later calls.';
+  'no price, over: a model is free, or its price is unknown. Set `prices` in model.catalog for later calls.';
 
 const FIGURE_COLUMNS: readonly Column<UsageLine>[] = [
   { head: 'CALLS', right: true, cell: ({ calls }) => String(calls) },
@@ -22,7 +27,7 @@ export const usageRendering: Rendering<UsageView> = {
 
 function renderUsageTable({ by, since, lines, total }: UsageView, display: Display): string {
   const columns: readonly Column<UsageLine>[] = [
-    { head: by.toUpperCase(), flexible: true, cell: ({ name }) => name || '(none)' },
+    { head: by.toUpperCase(), flexible: true, cell: ({ name }) => formatUsageName(name) },
     ...FIGURE_COLUMNS,
   ];
   const all = lines.length > 1 ? [...lines, { name: 'all', ...total }] : lines;
@@ -30,18 +35,13 @@ function renderUsageTable({ by, since, lines, total }: UsageView, display: Displ
     `since ${since}, tokens as counted by the providers`,
     "whole UTC days only; the dashboard's overview shows the cost by hour",
     ...describeUsageNames({ by, lines }),
-    ...(lines.some(isUnpriced) ? [UNPRICED_NOTE] : []),
+    ...(lines.some(isUnpricedUsage) ? [UNPRICED_NOTE] : []),
   ];
   return `${notes.join('\n')}\n${renderTable(all, columns, display)}`;
 }
 
-/** A call of a model without a price is recorded with a cost of 0. */
-function isUnpriced({ promptTokens, completionTokens, costNanoUsd }: UsageLine): boolean {
-  return costNanoUsd === 0 && promptTokens + completionTokens > 0;
-}
-
 function formatCost(line: UsageLine, digits: number): string {
-  return isUnpriced(line) ? 'no price' : formatNanoUsd(line.costNanoUsd, digits);
+  return formatUsageCost(line, (nanoUsd) => formatNanoUsd(nanoUsd, digits));
 }
 
 /** `1234567` → `1 234 567`. */

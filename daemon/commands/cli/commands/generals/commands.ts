@@ -134,10 +134,11 @@ export const AGENTS_COMMANDS: CommandTable = [
         type: 'text',
         choices: USAGE_GROUPS,
         value: 'WHAT',
-        help: 'group by (asker covers only events that are still stored)',
+        help: 'group by',
         fallback: 'general',
       },
       { name: 'since', type: 'text', value: 'DAY', help: 'start date (UTC), or a duration', fallback: '30d' },
+      REPOSITORY,
       ...WATCHABLE_QUERY_OPTIONS,
     ],
     examples: [
