@@ -1,10 +1,10 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { LiveMessage } from '#protocols/api/live.ts';
-import { type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
+import { ApiError, type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
 import { subscribe } from './live.ts';
 
 export interface QueryState<T> {
-  /** The latest response. It is kept during a refetch, and if that fails. */
+  /** The latest response to this request. It is kept during a refetch, and if that fails. */
   readonly answer?: T;
   readonly problem?: Error;
   /** Appends the next page; present only for a truncated list. */
@@ -20,9 +20,12 @@ export interface QueryOptions {
   readonly pauseMs?: number;
   /** Disables the query if false. */
   readonly when?: boolean;
+  /** Keeps the previous request's response while the next one loads. Only for filters below an unchanged heading. */
+  readonly isSearch?: boolean;
 }
 
 const DEFAULT_PAUSE_MS = 500;
+const RETRY_MS = 5_000;
 
 /** For queries that may scan all events: a page that stays open must not slow down a busy node. */
 export const SCANNING: QueryOptions = { changes: isAboutEvents, pauseMs: 5_000 };
@@ -39,26 +42,34 @@ export function isAboutEvents(message: LiveMessage): boolean {
 export function useQuery<N extends EndpointName>(
   name: N,
   request?: ApiRequest<N>,
-  { changes, everyMs, pauseMs = DEFAULT_PAUSE_MS, when = true }: QueryOptions = {},
+  { changes, everyMs, pauseMs = DEFAULT_PAUSE_MS, when = true, isSearch = false }: QueryOptions = {},
 ): QueryState<ApiResponse<N>> {
-  const [query, setQuery] = useState<QueryState<ApiResponse<N>>>({});
-  const [pages, setPages] = useState(1);
+  // The request is a new object on each render, so its JSON is compared.
+  const key = JSON.stringify([name, request, when]);
+  const [loaded, setLoaded] = useState<{ key: string; query: QueryState<ApiResponse<N>> }>({ key, query: {} });
+  const [wanted, setWanted] = useState({ key, pages: 1 });
+  const pages = wanted.key === key ? wanted.pages : 1;
   useEffect(() => {
     if (!when) return undefined;
     const controller = new AbortController();
     let state: 'idle' | 'busy' | 'due' = 'idle';
+    let retry: ReturnType<typeof setTimeout> | undefined;
     const refetch = async () => {
       if (state !== 'idle') {
         state = 'due';
         return;
       }
       state = 'busy';
+      clearTimeout(retry);
       try {
         const { answer, next } = await read(name, request, { pages, signal: controller.signal });
-        if (!controller.signal.aborted)
-          setQuery({ answer, ...(next !== undefined && { more: () => setPages(pages + 1) }) });
+        const more = next === undefined ? undefined : () => setWanted({ key, pages: pages + 1 });
+        if (!controller.signal.aborted) setLoaded({ key, query: { answer, more } });
       } catch (error) {
-        if (!controller.signal.aborted) setQuery((previous) => ({ ...previous, problem: error as Error }));
+        if (controller.signal.aborted) return;
+        setLoaded((last) => ({ key, query: { ...(last.key === key && last.query), problem: error as Error } }));
+        if (!(error instanceof ApiError) || error.status === 0 || error.status >= 500)
+          retry = setTimeout(refetch, RETRY_MS);
       }
       setTimeout(() => {
         const isDue = state === 'due';
@@ -77,8 +88,8 @@ export function useQuery<N extends EndpointName>(
       controller.abort();
       unsubscribe();
       clearInterval(timer);
+      clearTimeout(retry);
     };
-    // The request is a new object on each render, so its JSON is compared.
-  }, [name, JSON.stringify(request), when, pages]);
-  return query;
+  }, [key, pages]);
+  return loaded.key === key ? loaded.query : { answer: isSearch ? loaded.query.answer : undefined };
 }

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { isConnected } from '../live.ts';
 import type { QueryState } from '../use-query.ts';
 
 interface QueryResultProps<T> {
@@ -8,11 +9,17 @@ interface QueryResultProps<T> {
   readonly children: (answer: T) => ComponentChildren;
 }
 
-/** Renders a response once it has loaded. Stale data stays while the node is unavailable. */
+/** Renders a response once it has loaded. After a failed refetch it stays, below a warning. */
 export function QueryResult<T>({ asked: { answer, problem, more }, empty, children }: QueryResultProps<T>) {
   if (answer !== undefined)
     return (
       <>
+        {/* The shell reports a lost connection once for the whole page. */}
+        {problem && isConnected.value !== false && (
+          <p class="banner" role="alert">
+            This may be out of date, because it could not be refreshed: {problem.message}
+          </p>
+        )}
         {empty && Array.isArray(answer) && answer.length === 0 ? empty : children(answer)}
         <More load={more} />
       </>

@@ -1,12 +1,16 @@
-import { sumBy } from '#lib/sum.ts';
-import type { UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
-import { describeUsageNames } from '#protocols/display/usage-text.ts';
+import type { UsageFigures, UsageGroup, UsageLine, UsageView } from '#protocols/api/usage.ts';
+import { describeUsageNames, formatUsageCost, formatUsageName, sumUsage } from '#protocols/display/usage-text.ts';
+import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { computeUsedShare, formatBudgets, type Setting } from '../parts/budget-lines.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Empty, QueryResult } from '../parts/query-result.tsx';
+import { RangePicker, readScope, type Scope } from '../parts/range-picker.tsx';
 import { renderHiddenHeader, renderNumberHeader, Table } from '../parts/table.tsx';
+import { Text } from '../parts/text.tsx';
+import { now } from '../parts/time.tsx';
+import { UnpricedNote } from '../parts/unpriced-note.tsx';
 import { buildHref, route } from '../router.ts';
-import { useQuery } from '../use-query.ts';
+import { type QueryOptions, SCANNING, useQuery } from '../use-query.ts';
 
 /** The node groups by everything but the org. */
 type Group = UsageGroup | 'org';
@@ -21,35 +25,54 @@ const GROUPS: Readonly<Record<Group, string>> = {
   day: 'Day',
 };
 
+/** As for `mindmesh usage`. */
+const DEFAULT_DAYS = '30';
+/** A model call changes the sums without a message. */
+const LIVE: QueryOptions = { ...SCANNING, everyMs: 60_000 };
+
 const isGroup = (text: string): text is Group => Object.hasOwn(GROUPS, text);
 
 /** Model usage and budgets. */
 export function Cost() {
   const { by: requested = 'general' } = route.value.query;
   const by = isGroup(requested) ? requested : 'general';
+  const scope = readScope(DEFAULT_DAYS);
   return (
     <>
       <h1>Cost</h1>
+      <RangePicker {...scope} />
       <nav class="tabs" aria-label="Groups">
         {Object.entries(GROUPS).map(([name, title]) => (
-          <a key={name} href={buildHref('cost', '', { by: name })} aria-current={name === by ? 'page' : undefined}>
+          <a
+            key={name}
+            href={buildHref('cost', '', { ...route.value.query, by: name })}
+            aria-current={name === by ? 'page' : undefined}
+          >
             by {title.toLowerCase()}
           </a>
         ))}
       </nav>
-      <Spending by={by} />
+      <Spending by={by} {...scope} />
       <Budgets />
     </>
   );
 }
 
-function Spending({ by }: { readonly by: Group }) {
-  const ownOrg = useQuery('status').answer?.org ?? '';
-  const query = useQuery('usage', { by: by === 'org' ? 'repository' : by });
+function Spending({ by, range: { days, hours }, repository }: Scope & { readonly by: Group }) {
+  const ownOrg = useQuery('status').answer?.org ?? 'this organisation';
+  const spanMs = hours === undefined ? (Number(days) - 1) * DAY_MS : (Number(hours) - 1) * HOUR_MS;
+  // The node rejects a range that is no number.
+  const since = new Date(now.value - spanMs).toJSON()?.slice(0, 10) ?? hours ?? days;
+  const query = useQuery('usage', { by: by === 'org' ? 'repository' : by, since, repository }, LIVE);
   return (
-    <QueryResult asked={query}>
-      {(usage) => <Usage by={by} usage={by === 'org' ? { ...usage, lines: groupByOrg(usage.lines, ownOrg) } : usage} />}
-    </QueryResult>
+    <>
+      <QueryResult asked={query}>
+        {(usage) => (
+          <Usage by={by} usage={by === 'org' ? { ...usage, lines: groupByOrg(usage.lines, ownOrg) } : usage} />
+        )}
+      </QueryResult>
+      {hours && <p class="quiet">These sums are kept by whole UTC days, so they can exceed the overview's.</p>}
+    </>
   );
 }
 
@@ -60,17 +83,7 @@ function groupByOrg(lines: readonly UsageLine[], ownOrg: string): UsageLine[] {
   const orgs = Map.groupBy(lines, ({ name }) =>
     name.startsWith(PARTNER_PREFIX) ? name.slice(PARTNER_PREFIX.length) : ownOrg,
   );
-  return [...orgs].map(([name, parts]) => {
-    const sumOf = (figure: 'calls' | 'promptTokens' | 'completionTokens' | 'costNanoUsd') =>
-      sumBy(parts, (part) => part[figure]);
-    return {
-      name,
-      calls: sumOf('calls'),
-      costNanoUsd: sumOf('costNanoUsd'),
-      promptTokens: sumOf('promptTokens'),
-      completionTokens: sumOf('completionTokens'),
-    };
-  });
+  return [...orgs].map(([name, parts]) => ({ name, ...sumUsage(parts) }));
 }
 
 interface UsageProps {
@@ -82,7 +95,7 @@ function Usage({ by, usage }: UsageProps) {
   const { since, lines, total } = usage;
   if (lines.length === 0) {
     return (
-      <Empty title="No model calls yet.">
+      <Empty title={`No model calls since ${since}.`}>
         Without a model, generals use fixed rules. Run <code>mindmesh config explain model.apiKey</code> to see how to
         set one.
       </Empty>
@@ -92,7 +105,7 @@ function Usage({ by, usage }: UsageProps) {
   return (
     <>
       <p>
-        <strong>{formatDollars(total.costNanoUsd)}</strong> since {since} for {count(total.calls, 'call')}
+        <strong>{formatUsageCost(total, formatDollars)}</strong> since {since} (UTC) for {count(total.calls, 'call')}
       </p>
       <Table
         columns={[
@@ -103,15 +116,17 @@ function Usage({ by, usage }: UsageProps) {
           renderNumberHeader('Tokens'),
         ]}
       >
-        {lines.map(({ name, costNanoUsd, calls, promptTokens, completionTokens }) => (
-          <tr key={name}>
-            <td>{name || 'none'}</td>
-            <td class="number">{formatDollars(costNanoUsd)}</td>
+        {lines.map((line) => (
+          <tr key={line.name}>
             <td>
-              <meter max={maxCost} value={costNanoUsd} aria-label={`Share of ${name || 'none'}`} />
+              <Text>{formatUsageName(line.name)}</Text>
             </td>
-            <td class="number">{calls.toLocaleString('en')}</td>
-            <td class="number">{(promptTokens + completionTokens).toLocaleString('en')}</td>
+            <td class="number">{formatUsageCost(line, formatDollars)}</td>
+            <td>
+              <meter max={maxCost} value={line.costNanoUsd} aria-label={`Share of ${formatUsageName(line.name)}`} />
+            </td>
+            <td class="number">{line.calls.toLocaleString('en')}</td>
+            <td class="number">{(line.promptTokens + line.completionTokens).toLocaleString('en')}</td>
           </tr>
         ))}
       </Table>
@@ -120,6 +135,7 @@ function Usage({ by, usage }: UsageProps) {
           {note}.
         </p>
       ))}
+      {total.isUnpriced && <UnpricedNote />}
     </>
   );
 }
@@ -129,17 +145,18 @@ function Budgets() {
   const query = useQuery('config');
   const inherited = useQuery('status').answer?.inherited ?? [];
   const settings = [...(query.answer ?? []), ...inherited];
-  const today = new Date().toISOString().slice(0, 10);
-  const { answer: month } = useQuery('usage', { by: 'day', since: `${today.slice(0, 8)}01` });
+  const today = new Date(now.value).toISOString().slice(0, 10);
   return (
     <>
       <h2>Budgets</h2>
-      {month && (
-        <>
-          <Spent period="day" spent={month.lines.find(({ name }) => name === today)} settings={settings} />
-          <Spent period="month" spent={month.total} settings={settings} />
-        </>
-      )}
+      <QueryResult asked={useQuery('usage', { by: 'day', since: `${today.slice(0, 8)}01` }, LIVE)}>
+        {({ lines, total }) => (
+          <>
+            <Spent period="day" spent={sumUsage(lines.filter(({ name }) => name === today))} settings={settings} />
+            <Spent period="month" spent={total} settings={settings} />
+          </>
+        )}
+      </QueryResult>
       <QueryResult asked={query}>{() => <BudgetList lines={formatBudgets(settings)} />}</QueryResult>
     </>
   );
@@ -147,7 +164,7 @@ function Budgets() {
 
 interface SpentProps {
   readonly period: 'day' | 'month';
-  readonly spent: UsageView['total'] | undefined;
+  readonly spent: UsageFigures;
   readonly settings: readonly Setting[];
 }
 
@@ -155,7 +172,8 @@ function Spent({ period, spent, settings }: SpentProps) {
   const share = computeUsedShare(settings, period, spent);
   return (
     <p>
-      {period === 'day' ? 'Today' : 'This month'}: <strong>{formatDollars(spent?.costNanoUsd ?? 0)}</strong>
+      {period === 'day' ? 'Today' : 'This month'}, in all repositories:{' '}
+      <strong>{formatUsageCost(spent, formatDollars)}</strong>
       {share !== undefined && (
         <>
           , {Math.floor(100 * share)}% of the budget{' '}

@@ -98,7 +98,7 @@ function CostChart({ overview, repository }: FiguresProps) {
   return (
     <Chart
       title="Cost"
-      href={buildHref('cost')}
+      href={buildHref('cost', '', { [hours ? 'hours' : 'days']: String((hours ?? days).length), repository })}
       value={formatAmount({ nanoUsd: total.costNanoUsd, isUnpriced }, formatDollars)}
       note={
         month && monthly ? `month: ${Math.floor((100 * month.total.costNanoUsd) / monthly)}% of $${monthly / 1e9}` : ''
