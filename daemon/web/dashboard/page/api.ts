@@ -13,6 +13,7 @@ const ENDPOINTS = {
   doctor: ['GET', '/v1/doctor'],
   peers: ['GET', '/v1/peers'],
   generals: ['GET', '/v1/generals'],
+  routing: ['GET', '/v1/routing'],
   automations: ['GET', '/v1/automations'],
   runGeneral: ['POST', '/v1/generals/run'],
   events: ['GET', '/v1/events'],

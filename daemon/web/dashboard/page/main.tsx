@@ -10,6 +10,7 @@ import { interceptLinks, route } from './router.ts';
 import { ignoreSecondClicks } from './second-click.ts';
 import { Shell } from './shell.tsx';
 import './style.css';
+import { Ask } from './views/ask.tsx';
 import { Automations } from './views/automations.tsx';
 import { Cost } from './views/cost.tsx';
 import { EventPage } from './views/event.tsx';
@@ -24,6 +25,7 @@ import { Repositories } from './views/repositories.tsx';
 import { Overview } from './views/results/overview.tsx';
 import { SubjectPage } from './views/results/subject.tsx';
 import { Subjects } from './views/results/subjects.tsx';
+import { Routes } from './views/routes.tsx';
 import { Run } from './views/run.tsx';
 import { Schedule } from './views/schedule.tsx';
 import { Session } from './views/session.tsx';
@@ -40,6 +42,8 @@ const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
   work: Work,
   waiting: Waiting,
   mesh: Mesh,
+  routes: Routes,
+  ask: Ask,
   learning: Learning,
   cost: Cost,
   health: Health,
@@ -54,6 +58,7 @@ const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string 
   nodes: NodePage,
   generals: GeneralPage,
   partners: PartnerPage,
+  ask: Ask,
 };
 
 function Page() {

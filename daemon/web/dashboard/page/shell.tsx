@@ -41,6 +41,8 @@ const PARENT_VIEWS: Readonly<Record<string, ViewName>> = {
   runs: 'work',
   sessions: 'work',
   schedule: 'work',
+  routes: 'mesh',
+  ask: 'mesh',
   nodes: 'mesh',
   generals: 'mesh',
   partners: 'mesh',

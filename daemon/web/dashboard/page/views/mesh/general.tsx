@@ -1,9 +1,11 @@
+import { formatUsageCost } from '#protocols/display/usage-text.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { count, formatDollars } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { OpenTasks } from '../../parts/open-tasks.tsx';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { useQuery } from '../../use-query.ts';
+import { RoutesTo } from '../routes.tsx';
 import { Generals } from './generals.tsx';
 import { MAX_TILES, NodeTiles } from './node-tiles.tsx';
 import { POLLED } from './peers.ts';
@@ -24,6 +26,8 @@ export function GeneralPage({ id }: { readonly id: string }) {
       </QueryResult>
       <h2>Tasks</h2>
       <OpenTasks general={id} />
+      <h2>What it gets</h2>
+      <RoutesTo general={id} />
     </>
   );
 }
@@ -42,7 +46,7 @@ function Figures({ general }: { readonly general: string }) {
               [
                 'Cost',
                 spent
-                  ? `${formatDollars(spent.costNanoUsd)} for ${count(spent.calls, 'model call')}`
+                  ? `${formatUsageCost(spent, formatDollars)} for ${count(spent.calls, 'model call')}`
                   : 'no model calls',
               ],
               [

@@ -1,23 +1,22 @@
 import type { PeerView } from '#protocols/api/operator.ts';
 import { Search } from '../../parts/filters.tsx';
 import { count } from '../../parts/format.ts';
-import { QueryResult } from '../../parts/query-result.tsx';
+import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { route } from '../../router.ts';
 import { useQuery } from '../../use-query.ts';
 import { Generals } from './generals.tsx';
+import { MeshHead, matchesSearch } from './mesh-head.tsx';
 import { getPeerState, POLLED } from './peers.ts';
 import { Topology } from './topology.tsx';
 
 /** Organisations, clusters and nodes, their links and their load. */
 export function Mesh() {
-  const search = (route.value.query.q ?? '').trim().toLowerCase();
-  const includes = (...texts: readonly string[]) => texts.some((text) => text.toLowerCase().includes(search));
   const matches = (peer: PeerView) =>
-    includes(peer.name, peer.cluster, getPeerState(peer), ...peer.roles, ...peer.generals);
+    matchesSearch(peer.name, peer.cluster, getPeerState(peer), ...peer.roles, ...peer.generals);
   const { answer: status } = useQuery('status', undefined, POLLED);
   return (
     <>
-      <h1>Mesh</h1>
+      <MeshHead />
       <div class="filters">
         <Search label="Search node, cluster, role, general, state" />
       </div>
@@ -26,7 +25,7 @@ export function Mesh() {
           <>
             <p class="quiet">
               {count(peers.length, 'node')}, {peers.filter(({ live }) => live).length} live
-              {search && `, ${peers.filter(matches).length} found`}
+              {route.value.query.q && `, ${peers.filter(matches).length} found`}
             </p>
             <Topology peers={peers} partners={status?.orgs ?? []} matches={matches} />
           </>
@@ -34,7 +33,12 @@ export function Mesh() {
       </QueryResult>
       <h2>Generals</h2>
       <QueryResult asked={useQuery('generals', undefined, POLLED)}>
-        {(generals) => <Generals generals={generals} />}
+        {(generals) => {
+          const found = generals.filter(({ name, cluster, status: state, replicas }) =>
+            matchesSearch(name, cluster, state, ...replicas.map(({ node }) => node)),
+          );
+          return found.length > 0 ? <Generals generals={found} /> : <Empty title="No matching generals." />;
+        }}
       </QueryResult>
     </>
   );
