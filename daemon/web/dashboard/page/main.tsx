@@ -84,6 +84,12 @@ function Dashboard() {
   );
 }
 
+/** Tabs, bookmarks and the history are named after the heading, which may load late. */
+function updateTitle(): void {
+  document.title = [document.querySelector('h1')?.textContent, 'mindmesh'].filter(Boolean).join(' · ');
+}
+
+new MutationObserver(updateTitle).observe(document.body, { childList: true, characterData: true, subtree: true });
 ignoreSecondClicks();
 interceptLinks();
 listenToKeys();

@@ -1,5 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { ROOT } from './root.ts';
+import { startVisit, visits } from './visit.ts';
 
 /** The current route. All state that somebody may want to share is in the URL. */
 export interface PageRoute {
@@ -25,9 +26,19 @@ export function buildHref(view: string, id = '', query: Readonly<Record<string, 
   return `${BASE}${view}${id === '' ? '' : `/${encodeURIComponent(id)}`}${search === '' ? '' : `?${search}`}`;
 }
 
+/** Returns the URL of a list with the filters that it had last. */
+export function buildReturnHref(view: string): string {
+  return [...visits.keys()].findLast((href) => new URL(href).pathname === buildHref(view)) ?? buildHref(view);
+}
+
+function showUrl(isReturn = false): void {
+  startVisit(isReturn);
+  currentUrl.value = location.href;
+}
+
 export function navigate(href: string): void {
   history.pushState(null, '', href);
-  currentUrl.value = location.href;
+  showUrl();
   scrollTo(0, 0);
 }
 
@@ -35,14 +46,15 @@ export function navigate(href: string): void {
 export function setFilters(changes: Readonly<Record<string, string>>): void {
   const { view, id, query } = route.value;
   history.replaceState(null, '', buildHref(view, id, { ...query, ...changes }));
-  currentUrl.value = location.href;
+  showUrl();
 }
 
 /** Handles internal links without a page reload. */
 export function interceptLinks(): void {
-  addEventListener('popstate', () => {
-    currentUrl.value = location.href;
-  });
+  // The browser would restore the position before the data has loaded.
+  history.scrollRestoration = 'manual';
+  showUrl();
+  addEventListener('popstate', () => showUrl(true));
   document.addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
     const isPlain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;

@@ -58,9 +58,9 @@ export function Shell({ children }: { readonly children: ComponentChildren }) {
   const current = PARENT_VIEWS[view] ?? view;
   return (
     <div class="shell">
-      <a class="skip" href="#content">
+      <button type="button" class="skip" onClick={() => document.getElementById('content')?.focus()}>
         Skip to content
-      </a>
+      </button>
       <header class="menu">
         <a class="brand" href={buildHref('overview')}>
           mindmesh <span class="quiet">{status?.org}</span>

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import type { LiveMessage } from '#protocols/api/live.ts';
 import { ApiError, type ApiRequest, type ApiResponse, type EndpointName, read } from './api.ts';
 import { subscribe } from './live.ts';
+import { visit } from './visit.ts';
 
 export interface QueryState<T> {
   /** The latest response to this request. It is kept during a refetch, and if that fails. */
@@ -47,10 +48,11 @@ export function useQuery<N extends EndpointName>(
   // The request is a new object on each render, so its JSON is compared.
   const key = JSON.stringify([name, request, when]);
   const [loaded, setLoaded] = useState<{ key: string; query: QueryState<ApiResponse<N>> }>({ key, query: {} });
-  const [wanted, setWanted] = useState({ key, pages: 1 });
+  const [wanted, setWanted] = useState({ key, pages: visit.pages.get(name) ?? 1 });
   const pages = wanted.key === key ? wanted.pages : 1;
   useEffect(() => {
     if (!when) return undefined;
+    if (pages > 1) visit.pages.set(name, pages);
     const controller = new AbortController();
     let state: 'idle' | 'busy' | 'due' = 'idle';
     let retry: ReturnType<typeof setTimeout> | undefined;

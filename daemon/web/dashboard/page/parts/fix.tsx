@@ -1,4 +1,5 @@
 import { buildHref } from '../router.ts';
+import { sanitizeText } from './format.ts';
 import { Text } from './text.tsx';
 
 /** Commands that have an equivalent view. */
@@ -27,10 +28,6 @@ export function CodeText({ children }: { readonly children: string }) {
 function Code({ text }: { readonly text: string }) {
   const eventId = /^mindmesh explain ([\w-]+:[\w.:@#/-]+)$/.exec(text)?.[1];
   const view = eventId === undefined ? VIEWS.get(text) : 'events';
-  const code = (
-    <code>
-      <Text>{text}</Text>
-    </code>
-  );
+  const code = <code dir="ltr">{sanitizeText(text)}</code>;
   return view === undefined ? code : <a href={buildHref(view, eventId)}>{code}</a>;
 }

@@ -39,7 +39,15 @@ export function formatEventState(line: Parameters<typeof toEventDisplayState>[0]
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters to find
 const CONTROL_CHARACTERS = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
 
+const DIRECTION_MARKS = '\u061c\u200e\u200f';
+const RIGHT_TO_LEFT_LETTER = /(?=\p{L})[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/u;
+
 /** Replaces control and bidi characters, with which untrusted text could spoof what is displayed. */
-export function sanitizeText(text: string): string {
-  return text.replace(CONTROL_CHARACTERS, '\u{fffd}').toWellFormed();
+export function sanitizeText(text: string, kept = ''): string {
+  return text.replace(CONTROL_CHARACTERS, (found) => (kept.includes(found) ? found : '\u{fffd}')).toWellFormed();
+}
+
+/** Not for code. A line of right-to-left text needs its direction marks, which reorder no more than its letters do. */
+export function sanitizeProse(text: string): string {
+  return text.replace(/[^\n]+/g, (line) => sanitizeText(line, RIGHT_TO_LEFT_LETTER.test(line) ? DIRECTION_MARKS : ''));
 }

@@ -1,4 +1,4 @@
-import { buildHref } from '../router.ts';
+import { buildReturnHref } from '../router.ts';
 import { Text } from './text.tsx';
 
 interface HeadingProps {
@@ -12,7 +12,7 @@ export function Heading({ parent, place, title }: HeadingProps) {
   return (
     <>
       <p class="quiet">
-        <a href={buildHref(parent.toLowerCase())}>{parent}</a> / <Text>{place}</Text>
+        <a href={buildReturnHref(parent.toLowerCase())}>{parent}</a> / <Text>{place}</Text>
       </p>
       <h1>
         <Text>{title}</Text>

@@ -1,7 +1,7 @@
 import type { MarkedToken, Token, Tokens } from 'marked';
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
-import { sanitizeText } from './format.ts';
+import { sanitizeProse, sanitizeText } from './format.ts';
 import { Link } from './link.tsx';
 import './markdown.css';
 import { decodeEntities, parseHttpUrl, parseMarkdown } from './parse-markdown.ts';
@@ -20,7 +20,7 @@ type RenderTokens = (tokens: readonly Token[]) => ComponentChildren;
 export function Markdown({ children }: { readonly children: string }) {
   return useMemo(() => {
     const source = children.replaceAll('\r\n', '\n');
-    const tokens = parseMarkdown(sanitizeText(source));
+    const tokens = parseMarkdown(sanitizeProse(source));
     if (tokens === undefined) return <Prose>{source}</Prose>;
     return (
       <div class="markdown" dir="auto">
@@ -60,9 +60,9 @@ function renderToken(token: MarkedToken, render: RenderTokens): ComponentChildre
     case 'table':
       return renderTable(token, render);
     case 'code':
-      return <pre dir="ltr">{token.text}</pre>;
+      return <pre dir="ltr">{sanitizeText(token.text)}</pre>;
     case 'codespan':
-      return <code>{token.text}</code>;
+      return <code>{sanitizeText(token.text)}</code>;
     case 'strong':
       return <strong>{render(token.tokens)}</strong>;
     case 'em':
@@ -74,7 +74,7 @@ function renderToken(token: MarkedToken, render: RenderTokens): ComponentChildre
       return renderLink(token, render);
     case 'text':
       // A numeric entity may have become a control character.
-      return token.tokens ? render(token.tokens) : sanitizeText(decodeEntities(token.text));
+      return token.tokens ? render(token.tokens) : sanitizeProse(decodeEntities(token.text));
     case 'escape':
       return token.text;
     case 'html':

@@ -69,7 +69,8 @@ export function useSearchRequest(): Readonly<Record<string, string>> {
     return () => clearTimeout(timer);
   }, [current]);
   return useMemo(() => {
-    const { q, hours, ...rest } = settled;
+    const trimmed = Object.entries(settled).flatMap(([name, value]) => (value.trim() ? [[name, value.trim()]] : []));
+    const { q, hours, ...rest }: Record<string, string> = Object.fromEntries(trimmed);
     return {
       all: 'false',
       ...rest,

@@ -18,7 +18,7 @@ import { ReviewCard } from '../parts/review-card.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { buildHref, navigate } from '../router.ts';
+import { buildHref, buildReturnHref, navigate } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { EventTask } from './event-task.tsx';
 
@@ -55,10 +55,11 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
   return (
     <article>
       <p class="quiet">
-        <a href={buildHref('events')}>Events</a> / <code>{eventId}</code>
+        <a href={buildReturnHref('events')}>Events</a> / <code>{eventId}</code>
       </p>
       <h1>
-        <Text>{title || subject}</Text> <State is={campaign ? formatCampaignState(campaign) : state} />
+        <Text>{(title !== view.type && title) || subject}</Text>{' '}
+        <State is={campaign ? formatCampaignState(campaign) : state} />
       </h1>
       <Facts
         rows={[
