@@ -12,6 +12,7 @@ import type { Judgement } from '#protocols/work/verdicts.ts';
 import { parseReviewCommand } from '#roles/policy/review.ts';
 import { getEventTitle } from '#roles/policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '#roles/replica/tables/event-history.ts';
+import { findHold } from '../work/task-hold.ts';
 import { findFix } from '../work/task-lines.ts';
 
 export interface Circuit extends CircuitStatus {
@@ -132,6 +133,13 @@ function findWaitReason({ state, general }: Task, { circuitsOf }: ExplainFacts):
 
 const SERVICE_FIX = 'The task resumes automatically. Run `mindmesh status` to see why the service is unavailable.';
 
+const INTERRUPTED = 'interrupted: its node stopped or became unreachable';
+
+/** A node that crashes records no failure. But one that was only cut off may still have delivered the result. */
+function isInterrupted({ attempts, done }: Task, index: number): boolean {
+  return index < attempts.length - 1 && index !== attempts.findLastIndex(({ by }) => by === done?.by);
+}
+
 function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const { offers, runs = [] } = facts;
   const { slot, general, state, plan, accepted, attempts, effects, done, dead, superseded, handedBack, round } = task;
@@ -144,6 +152,8 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
   const awaits = facts.awaited?.get(slot);
   const contextFull = facts.contextFull?.get(slot);
   const tree = facts.trees?.get(slot);
+  const offline = facts.findOfflineHolder?.(task);
+  const hold = findHold(task, offline !== undefined);
   return {
     slot,
     general,
@@ -151,12 +161,14 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     strategy,
     priority,
     state,
+    ...(hold && { hold }),
     candidates: plan.candidates.map((candidate) => ({ ...candidate })),
     ...(accepted && { acceptedBy: accepted.by }),
-    attempts: attempts.map(({ number, by, startedAt, failed }) => ({
+    attempts: attempts.map(({ number, by, startedAt, failed }, index) => ({
       number,
       by,
       startedAt,
+      ...(isInterrupted(task, index) && { error: INTERRUPTED }),
       ...(failed && { error: `${failed.code}: ${failed.message}` }),
     })),
     ...(effects.length > 0 && { effects: effects.map(toEffectView) }),
@@ -167,7 +179,7 @@ function toTaskView(task: Task, facts: ExplainFacts): TaskView {
     fix,
     putOffUntil: postponedUntil,
     waitsFor: waits,
-    offline: facts.findOfflineHolder?.(task),
+    offline,
     interim: facts.findInterim?.(task),
     ...(done && { result: done.result, doneAt: done.at, doneBy: done.by }),
     ...(superseded && { supersededBy: superseded.by }),

@@ -13,6 +13,7 @@ import {
   type RecordedTaskState,
 } from '#roles/replica/tables/event-history.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
+import { findHold } from '../work/task-hold.ts';
 
 /** Most advanced first: one running task is more informative than three offered ones. */
 const STATES_BY_PROGRESS = ['running', 'failed', 'accepted', 'offered'] as const satisfies readonly RecordedTaskState[];
@@ -41,7 +42,7 @@ export function eventLineFromHistory(history: EventHistory): EventLine | undefin
   return event && toEventLine({ ...event, eventId, at: receivedAt ?? 0 }, history);
 }
 
-function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'incomplete' | 'alert'> {
+function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'hold' | 'incomplete' | 'alert'> {
   // The event of a campaign settles before its work starts.
   if (history.event?.data.campaign !== undefined) return { state: 'started' };
   const alert = AlertOutcomeSchema.optional().parse(history.distribution?.alert);
@@ -49,7 +50,14 @@ function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'inc
     alert?.reason === 'limit'
       ? 'not-done'
       : combineIncompleteStates(history.tasks.flatMap(({ done }) => done?.result ?? []));
-  return { state: deriveEventState(history), ...(incomplete && { incomplete }), ...(alert && { alert }) };
+  const holds = history.tasks.filter((task) => !isEnded(task)).map((task) => findHold(task));
+  const hold = holds.includes(undefined) ? undefined : holds[0];
+  return {
+    state: deriveEventState(history),
+    ...(hold && { hold }),
+    ...(incomplete && { incomplete }),
+    ...(alert && { alert }),
+  };
 }
 
 function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {

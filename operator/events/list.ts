@@ -3,6 +3,7 @@ import type { Page, PageQuery } from '#protocols/api/page.ts';
 import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
+import { withPauses } from '#roles/replica/queries/session-orders.ts';
 import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate } from '../paging.ts';
@@ -41,7 +42,7 @@ async function* iterateMatchingLines(
     const settled = getRow(tables, 'settled', row.eventId);
     if (state !== undefined && settled !== undefined && settled.outcome !== state) continue;
     const facts = await loadFacts(row.eventId, parts, settled === undefined ? {} : { types: FINAL_RECORD_TYPES });
-    const line = toEventLine(row, foldEventHistory(row.eventId, facts));
+    const line = toEventLine(row, withPauses(foldEventHistory(row.eventId, facts), tables));
     if (state === undefined || line.state === state) yield [key, line];
   }
 }

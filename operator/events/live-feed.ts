@@ -109,7 +109,7 @@ export class LiveFeed {
   #listOfflineNodes(): string {
     return this.#parts.roster
       .members()
-      .flatMap(({ peer, live }) => (live ? [] : [peer]))
+      .flatMap(({ peer, live, dialProblem }) => (live && dialProblem === undefined ? [] : [peer]))
       .join();
   }
 
@@ -174,6 +174,6 @@ const LISTS_BY_RECORD_TYPE: Readonly<Record<MeshRecord['type'], readonly LiveLis
   'approval-asked': ['approvals'],
   asked: ['tasks'],
   approval: ['approvals', 'tasks'],
-  'session-order': ['sessions', 'runs'],
+  'session-order': ['tasks', 'sessions', 'runs'],
   kept: [],
 };

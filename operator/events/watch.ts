@@ -6,7 +6,7 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { getRecordEventId } from '#roles/replica/tables/event-history.ts';
+import { getSummarizedEventId } from '#roles/replica/tables/summaries.ts';
 import { eventLineFromHistory } from './line.ts';
 
 export interface EventWatchOptions {
@@ -54,7 +54,7 @@ export class EventWatch {
   #onCommit(entries: readonly CommittedRecord[]): void {
     if (this.#listeners.size === 0) return;
     for (const { decoded } of entries) {
-      const eventId = decoded.ok ? getRecordEventId(decoded.record) : undefined;
+      const eventId = decoded.ok ? getSummarizedEventId(decoded.record) : undefined;
       if (eventId !== undefined) this.#dirty.add(eventId);
     }
     if (!this.#isFlushing) void this.#flush();
@@ -78,8 +78,8 @@ export class EventWatch {
   }
 
   #emit(line: EventLine | undefined): void {
-    if (line === undefined || this.#reported.get(line.eventId) === line.state) return;
+    if (line === undefined || this.#reported.get(line.eventId) === (line.hold ?? line.state)) return;
     for (const listener of this.#listeners) listener(line);
-    if (this.#listeners.size > 0) this.#reported.set(line.eventId, line.state);
+    if (this.#listeners.size > 0) this.#reported.set(line.eventId, line.hold ?? line.state);
   }
 }

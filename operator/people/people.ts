@@ -25,7 +25,8 @@ export interface PeopleApi extends Handlers<typeof PEOPLE_ENDPOINTS> {
 
 /** Handlers with which people watch, approve and stop agents. */
 export function createPeopleApi({ queries, org, addresses, isWanted, ...logs }: PeopleParts): PeopleApi {
-  const sessions = new SessionService({ ...logs, findEvent: (id) => queries.findEvent(id) });
+  const { findOfflineHolder } = queries;
+  const sessions = new SessionService({ ...logs, findOfflineHolder, findEvent: (id) => queries.findEvent(id) });
   const approvals = new Approvals({ ...logs, org, addresses, isWanted });
   const conversations = new Conversations(logs);
   return {

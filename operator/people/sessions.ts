@@ -27,6 +27,7 @@ export interface SessionsParts {
   readonly journal: Journal;
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall'>;
+  readonly findOfflineHolder?: Parameters<typeof buildTaskLines>[2];
   /** Finds an event by its id or a suffix of it. */
   readonly findEvent: (id: string) => Promise<EventId | undefined>;
 }
@@ -92,7 +93,7 @@ export class SessionService {
   }
 
   #toLines(history: EventHistory): SessionLine[] {
-    const lines = buildTaskLines(history);
+    const lines = buildTaskLines(history, undefined, this.#parts.findOfflineHolder);
     return history.tasks.flatMap((task) => {
       const line = lines.find((each) => each.slot === task.slot);
       return line === undefined || !isInProgress(task) ? [] : [this.#toLine(task, line)];
@@ -113,7 +114,7 @@ export class SessionService {
       attempts,
       since,
       said: said.length,
-      state: state === 'go' ? line.state : state,
+      state: state === 'go' ? (line.hold ?? line.state) : state,
       ...(state !== 'go' && { by }),
       ...(row && { step: row.step, turn: row.turn, sessionId: row.sessionId }),
       node,

@@ -9,6 +9,7 @@ const WORST_FIRST = [
   'failed',
   'cancelled',
   'partial',
+  'paused',
   'waiting',
   'running',
   'accepted',

@@ -173,7 +173,9 @@ function describeTask(task: Task, { nameOf, findOfflineHolder, runtime }: Subjec
     endedAt: (done ?? dead ?? superseded)?.at,
     ...(attempts.length > 1 && { attempts: attempts.length }),
     summary: done && summarize(general, done.result),
-    problem: done ? incomplete && formatCause(incomplete) : (dead?.reason ?? obstacle),
+    problem: done
+      ? incomplete && [formatCause(incomplete), incomplete.problem].filter(Boolean).join(': ')
+      : (dead?.reason ?? obstacle),
   };
 }
 

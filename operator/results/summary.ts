@@ -14,6 +14,7 @@ import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts'
 import type { Row } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { toEventLine } from '../events/line.ts';
+import { findHold } from '../work/task-hold.ts';
 import { hasRemarks } from './findings.ts';
 
 /** The parts of an event that searches and figures need. Stored: raise `SUMMARIES.version` when it changes. */
@@ -222,7 +223,10 @@ export function listWaiting({ distribution, settled }: EventHistory): Distributi
 }
 
 /** skipped: a setting of the repository excludes the change, so nothing was reviewed. */
-export function describeTaskState({ general, state, done }: Task): string {
+export function describeTaskState(task: Task): string {
+  const { general, state, done } = task;
+  const hold = findHold(task);
+  if (hold !== undefined) return hold;
   // It continues when the model is back (W15).
   if (state === 'failed' && isInvestigation({ general })) return 'waiting';
   return done?.result.leftOut === undefined ? toDisplayState(state, done?.result.incomplete?.state) : 'skipped';

@@ -1,5 +1,6 @@
 import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
 import type { AutomationLine, LastRun } from '#protocols/api/automations.ts';
+import type { ApprovalLine } from '#protocols/api/people.ts';
 import type { GeneralDefinition } from '#protocols/definitions/definitions.ts';
 import { formatCampaignState } from '#protocols/display/campaign-text.ts';
 import { compareText, type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
@@ -9,6 +10,7 @@ import { buildCronSubject } from '#protocols/work/cron.ts';
 import type { RouteRule } from '#protocols/work/route.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { getBrief } from '#roles/replica/queries/proposals.ts';
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
@@ -26,10 +28,12 @@ interface RoutesOfGenerals {
 export async function loadAutomations(
   { generals, routes }: RoutesOfGenerals,
   { now, keepMs }: MatchPeriod,
+  openApprovals: readonly Pick<ApprovalLine, 'subject'>[],
   parts: EventHistoryParts,
 ): Promise<AutomationLine[]> {
   const all = [...generals.values()].sort((a, b) => compareText(a.manifest.name, b.manifest.name));
   const newest = await findNewestEvents(all, parts.tables);
+  const pending = Map.groupBy(openApprovals, ({ subject }) => getBrief(subject, parts.tables)?.general);
   return Array.fromAsync(all, async ({ manifest: { name, title, endpoint }, repositories, isManual, routes: own }) => {
     // The routes in force, because a local route may replace the schedule of the file.
     const { schedule } = routes.find((route) => route.name === `${name}.md`) ?? {};
@@ -43,6 +47,7 @@ export async function loadAutomations(
       isManual,
       service: endpoint,
       last: eventId && (await loadRun(name, eventId, now - keepMs, parts)),
+      pendingProposals: pending.get(name)?.length,
     };
   });
 }

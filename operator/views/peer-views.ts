@@ -16,12 +16,12 @@ export function buildPeerViews(members: readonly Member[], self: PeerId, now: nu
 }
 
 /** @param isReplaced a live node has its name: a node without its old disk starts with a new key */
-function derivePeerState({ presence, live, quiet }: Member, isReplaced: boolean): PeerState {
+function derivePeerState({ presence, live, quiet, dialProblem }: Member, isReplaced: boolean): PeerState {
   // It stays up, but cannot write (L11, L12).
   if (live && presence.draining && !presence.ready) return 'suspect';
   if (presence.draining || (!live && isReplaced)) return 'left';
   if (!live) return 'offline';
-  if (quiet) return 'suspect';
+  if (quiet || dialProblem !== undefined) return 'suspect';
   return presence.ready ? 'online' : 'joining';
 }
 

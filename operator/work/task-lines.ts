@@ -11,6 +11,7 @@ import {
   type Task,
 } from '#roles/replica/tables/event-history.ts';
 import type { DescribeQueue } from './queued-tasks.ts';
+import { findHold } from './task-hold.ts';
 
 /** Returns one line for each slot of an event, then one for each general that no node offers. */
 export function buildTaskLines(
@@ -27,7 +28,12 @@ export function buildTaskLines(
     const wait = describeWait?.(task, event) ?? (startsAt === undefined ? undefined : describePostponement(startsAt));
     const line = toTaskLine(task, eventFields, distribution.at, wait ?? describeQueue?.(task, event.subject));
     const offline = findOfflineHolder?.(task);
-    return offline ? { ...line, offline, note: line.note ?? formatOfflineNote(offline) } : line;
+    const hold = findHold(task, offline !== undefined);
+    return {
+      ...line,
+      ...(hold && { hold }),
+      ...(offline && { offline, note: line.note ?? formatOfflineNote(offline) }),
+    };
   });
   const waiting = distribution.waiting.map(({ general, cluster, reason, priority }) => ({
     ...eventFields,

@@ -48,7 +48,7 @@ function iterateTasks(filter: TasksFilter, after: string, parts: TaskListParts) 
 
 function isWanted(line: TaskLine, { state, general }: TasksFilter): boolean {
   if (general !== undefined && line.general !== general) return false;
-  return state === undefined ? isOpenLine(line) : line.state === state;
+  return state === undefined ? isOpenLine(line) : line.state === state || line.hold === state;
 }
 
 /** Yields the lines of open events that follow a key: those of the oldest event first, then in the order of its routes. */

@@ -60,7 +60,7 @@ function toAnswerLine(task: TaskView, { asked }: AskResult): AnswerLine {
   return {
     // Only a question to several clusters has slots with their names.
     from: slot.includes('@') ? slot.replace('@', ' in ') : (asked[0] ?? slot),
-    state: toDisplayState(state, result?.incomplete?.state),
+    state: task.hold ?? toDisplayState(state, result?.incomplete?.state),
     ...(isAnswered && { answer: result.answer }),
     problem,
     ...(tree ?? { tokens: promptTokens + completionTokens, costUsd }),

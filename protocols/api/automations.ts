@@ -34,6 +34,8 @@ const AutomationLineSchema = z.object({
   service: z.string().optional(),
   /** Absent if it is not among the recent events. */
   last: LastRunSchema.optional(),
+  /** Number of its proposals that wait for approval, from all runs. */
+  pendingProposals: z.int().optional(),
 });
 export type AutomationLine = z.infer<typeof AutomationLineSchema>;
 

@@ -20,6 +20,7 @@ import { AskedTreeSchema } from './ask.ts';
 import { CampaignViewSchema } from './campaign.ts';
 import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
+import { HoldSchema } from './hold.ts';
 import { OfflineHolderSchema } from './offline-holder.ts';
 import { pageFields } from './page.ts';
 import { ReviewViewSchema } from './review-view.ts';
@@ -58,7 +59,12 @@ export type EventsQuery = z.input<typeof EventsQuerySchema>;
 /** With any of the added fields, routine events are omitted unless `all` or `kind` is set. */
 export const SearchQuerySchema = EventsQuerySchema.extend({
   search: z.string().max(200).optional().describe('Words that must all occur in an event or its answers.'),
-  person: z.string().max(200).optional().describe('Login of the actor, or of the author of the pull request or issue.'),
+  person: z
+    .string()
+    .trim()
+    .max(200)
+    .optional()
+    .describe('Login of the actor, or of the author of the pull request or issue.'),
   severity: SeveritySchema.optional().describe('Minimum severity of a finding or an alert.'),
   since: z.coerce
     .number()
@@ -190,9 +196,9 @@ export const StatusViewSchema = z.object({
 export type StatusView = z.infer<typeof StatusViewSchema>;
 
 /**
- * joining: catching up after its start · suspect: missed a heartbeat, or cannot write · offline: unreachable for so
- * long that others take over its work · left: shut down gracefully, or another node has its name now · banned: it or
- * its credential is revoked.
+ * joining: catching up after its start · suspect: missed a heartbeat, lost its connection, or cannot write · offline:
+ * unreachable for so long that others take over its work · left: shut down gracefully, or another node has its name
+ * now · banned: it or its credential is revoked.
  */
 const PeerStateSchema = z.enum(['joining', 'online', 'suspect', 'offline', 'left', 'banned']);
 export type PeerState = z.infer<typeof PeerStateSchema>;
@@ -397,6 +403,8 @@ export const EventLineSchema = z.object({
   /** Absent for texts of other orgs. */
   title: z.string().optional(),
   state: z.string(),
+  /** Set if all its open tasks have one. */
+  hold: HoldSchema.optional(),
   /** Set if results are incomplete: `not-done` if none of the work was done. */
   incomplete: IncompleteSchema.shape.state.optional(),
   /** Only in a search: its only dead tasks are those that a person cancelled. */
@@ -430,6 +438,7 @@ const TaskViewSchema = z.object({
   general: z.string(),
   ...routingFields,
   state: z.string(),
+  hold: HoldSchema.optional(),
   /** What a node must have for it, the most important first. */
   needs: z.array(NeedSchema).optional(),
   candidates: z.array(CandidateSchema),

@@ -27,7 +27,7 @@ const SessionLineSchema = z.object({
   general: z.string(),
   kind: KindSchema,
   subject: z.string(),
-  /** `accepted`, `running` or `failed` like the task; `paused` while a person has it paused. */
+  /** `accepted`, `running` or `failed` like the task, or its `hold`: `paused` or `waiting`. */
   state: z.string(),
   /** The next step and the number of finished ones; absent before the first checkpoint. */
   step: z.string().optional(),

@@ -3,6 +3,7 @@ import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
+import { HoldSchema } from './hold.ts';
 import { OfflineHolderSchema } from './offline-holder.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
@@ -33,6 +34,7 @@ const TaskLineSchema = z.object({
   kind: KindSchema,
   subject: z.string(),
   state: z.string(),
+  hold: HoldSchema.optional(),
   priority: z.string().optional(),
   /** When the task entered this state. */
   since: z.int(),

@@ -24,10 +24,12 @@ export function listPlaceFacts({ clusters, namespaces, workloads, pods, hosts }:
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */
 export function toEventDisplayState({
   state,
+  hold,
   incomplete,
   alert,
   isCancelled,
-}: Pick<EventLine, 'state' | 'incomplete' | 'alert' | 'isCancelled'>): string {
+}: Pick<EventLine, 'state' | 'hold' | 'incomplete' | 'alert' | 'isCancelled'>): string {
+  if (hold !== undefined) return hold;
   if (isCancelled && (state === 'dead' || state === 'partly'))
     return state === 'dead' ? 'cancelled' : 'partly cancelled';
   if (state !== 'done' || alert === undefined || !isSkippedAlert(alert)) return toDisplayState(state, incomplete);

@@ -14,7 +14,7 @@ export interface RosterOptions {
 }
 
 export interface RosterParts {
-  readonly mesh: Pick<Mesh, 'connected' | 'onPeer' | 'onGossip' | 'onFrame'>;
+  readonly mesh: Pick<Mesh, 'connected' | 'onPeer' | 'onGossip' | 'onFrame' | 'onDialFailure'>;
   readonly runtime: Runtime;
   /** Default: no node is revoked. */
   readonly isRevoked?: (peer: PeerId) => boolean;
@@ -44,6 +44,8 @@ interface MemberEntry {
   readonly driftMs: number;
   /** Monotonic time of that presence, or of any later frame that only the node itself can have sent. */
   aliveAt: number;
+  /** Set if the connection broke after that presence. A node behind NAT is never dialled successfully. */
+  loss?: { problem?: string };
 }
 
 /**
@@ -72,7 +74,17 @@ export class MeshRoster implements Roster {
       this.twins.observe(presence);
       this.#apply(presence);
     });
-    parts.mesh.onPeer(() => this.#notify());
+    parts.mesh.onPeer((peer, isConnected) => {
+      const entry = this.#entries.get(peer);
+      if (entry !== undefined) entry.loss = isConnected || entry.presence.draining ? undefined : {};
+      this.#notify();
+    });
+    parts.mesh.onDialFailure?.((peer, problem) => {
+      const loss = this.#entries.get(peer)?.loss;
+      if (loss === undefined || loss.problem !== undefined) return;
+      loss.problem = problem;
+      this.#notify();
+    });
     parts.mesh.onFrame?.((peer) => this.#onFrame(peer));
     parts.replica?.onCommit((entries) => {
       for (const { decoded, position } of entries) {
@@ -126,7 +138,8 @@ export class MeshRoster implements Roster {
       const { heardAt, driftMs, aliveAt } = entry;
       const live = this.#isLive(peer, aliveAt, now);
       const quiet = live && !this.#isLive(peer, aliveAt, now, QUIET_INTERVALS);
-      members.push({ peer, presence, heardAt, driftMs, live, quiet, connected: connected.has(peer) });
+      const member = { peer, presence, heardAt, driftMs, live, quiet, connected: connected.has(peer) };
+      members.push(live && entry.loss?.problem ? { ...member, dialProblem: entry.loss.problem } : member);
     }
     return members;
   }
@@ -162,7 +175,10 @@ export class MeshRoster implements Roster {
     });
     if (this.#entries.size > MAX_MEMBERS) this.#dropSilent();
     const hasChanged =
-      previous?.fingerprint !== fingerprint || !this.#live.has(peer) || !hasSameRights(previous.proven, proven);
+      previous?.fingerprint !== fingerprint ||
+      previous.loss?.problem !== undefined ||
+      !this.#live.has(peer) ||
+      !hasSameRights(previous.proven, proven);
     this.#markAlive(peer, heardAt);
     if (hasChanged) this.#notify();
   }

@@ -151,9 +151,10 @@ export class GovernedModel implements Model {
     const error = combineErrors(
       await Promise.all(result.errors.map((each) => this.#timeouts.classify(each, request.signal))),
     );
-    // A caller that aborts knows why, and a refused key is reported for as long as it is in use.
-    const isKnown = request.signal.aborted || result.errors.every(isKeyRefused);
-    if (!isKnown && !isTaskSpecific(error)) this.#problem = { error, at: this.#parts.runtime.monotonic() };
+    // A refused key outdates an earlier error, and is reported for as long as it is in use. A caller that aborts knows why.
+    if (result.errors.every(isKeyRefused)) this.#problem = undefined;
+    else if (!request.signal.aborted && !isTaskSpecific(error))
+      this.#problem = { error, at: this.#parts.runtime.monotonic() };
     throw error;
   }
 

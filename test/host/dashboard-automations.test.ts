@@ -92,6 +92,14 @@ test('host / dashboard / automations / Run starts a campaign, and each role sees
   }
 });
 
+test('host / dashboard / automations / a run on one repository hides no earlier proposal', SLOW, async () => {
+  await connect(home).runGeneral({ general: 'upgrade', repositories: ['acme/mail'] });
+  await view.page.getByText('1 repository: 1 waiting for approval').waitFor({ timeout: WAIT_MS });
+  await view.page.getByRole('link', { name: '5 waiting for approval, from all runs' }).waitFor();
+  await connect(home).runGeneral({ general: 'upgrade', repositories: [] });
+  await view.page.getByText('5 waiting for approval, 1 nothing to do').waitFor({ timeout: WAIT_MS });
+});
+
 test('host / dashboard / automations / proposals come first, are listed once, and can be declined', SLOW, async () => {
   assert.match(await view.page.locator('main .card').first().innerText(), /waiting for approval/);
   await view.show('Overview');
@@ -136,6 +144,16 @@ test('host / dashboard / automations / Approve all shows each text, and builds t
   for (const name of ['mail', 'shop']) await awaitRow(new RegExp(`${name}.*draft.*View pull request`));
   await awaitRow(/till.*cancelled.*cancelled by/);
   await view.checkLooks('automations-built');
+});
+
+test('host / dashboard / work / the last pull request has its own title, not the type of an event', async () => {
+  await view.show('Work');
+  const card = view.card('Last pull request');
+  const [repository, number] = (await card.getByRole('link').first().innerText()).split('#');
+  const pull = await alice.request(`GET /repos/${repository?.split('/').slice(-2).join('/')}/pulls/${number}`);
+  await card.getByText(Object(pull).title).waitFor();
+  await card.getByRole('link', { name: 'view event' }).click();
+  await view.page.getByRole('heading', { level: 1, name: repository }).waitFor();
 });
 
 test('host / dashboard / results / a failed repository is not done, and a cancelled build is not dead', async () => {

@@ -267,6 +267,10 @@ class Libp2pNode implements MeshNode {
     });
   }
 
+  onDialFailure(listener: (peer: PeerId, problem: string) => void): void {
+    this.#connector.onFailure(listener);
+  }
+
   async start(): Promise<void> {
     const { identity, runtime } = this.#parts;
     this.#floods = shouldFlood(this.#parts.discovery.peers().length);

@@ -63,6 +63,7 @@ interface DialTarget {
 export class PeerConnector {
   readonly #self: PeerId;
   readonly #parts: PeerConnectorParts;
+  readonly #failureListeners: ((peer: PeerId, problem: string) => void)[] = [];
   readonly #targets = new Map<PeerId, DialTarget>();
   #running = false;
 
@@ -119,6 +120,10 @@ export class PeerConnector {
     if (this.#parts.connections.isConnected(peer)) return;
     this.#getOrCreateTarget(peer).wantedAt = this.#parts.runtime.monotonic();
     this.#scheduleDial(peer);
+  }
+
+  onFailure(listener: (peer: PeerId, problem: string) => void): void {
+    this.#failureListeners.push(listener);
   }
 
   /** Peers that were needed recently and cannot be reached. */
@@ -241,6 +246,7 @@ export class PeerConnector {
     meter.count('mindmesh_mesh_dial_failures_total');
     if (target.failures === 0) runtime.log.info({ peer, problem }, 'peer unreachable, retrying');
     target.problem = problem;
+    for (const listener of this.#failureListeners) listener(peer, problem);
     target.failures++;
     wakeWaiters(target);
   }

@@ -24,6 +24,7 @@ import { schedule } from '#operator/work/schedule.ts';
 import { createWorkApi } from '#operator/work/work.ts';
 import type { IncidentRequest } from '#protocols/api/incidents.ts';
 import type { EventLine, StatusView } from '#protocols/api/operator.ts';
+import { MAX_PAGE_ITEMS } from '#protocols/api/page.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { RoleName } from '#protocols/names.ts';
 import type { ThreadCommand } from '#protocols/work/thread-command.ts';
@@ -105,8 +106,11 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...composeDoctor(parts),
     ...composeDefinitionsApi(parts, routes),
     ...composeTrialApi(parts),
-    automations: () =>
-      loadAutomations(roles.routes.current(), { now: runtime.wall(), keepMs: config.node.retention }, logs),
+    automations: async () => {
+      const { items } = await people.approvals({ limit: MAX_PAGE_ITEMS });
+      const period = { now: runtime.wall(), keepMs: config.node.retention };
+      return loadAutomations(roles.routes.current(), period, items, logs);
+    },
     runGeneral: (request) =>
       runGeneral(request, { self: card, routes: roles.routes, journal, tables, runtime, listConnected }),
     routes: async () => (await routes.list()).routes,

@@ -3,6 +3,7 @@ import { CONCERN_IDS } from '#protocols/api/concern-ids.ts';
 import type { Concern } from '#protocols/api/operator.ts';
 import { compareText } from '#protocols/ids.ts';
 import { type NodeCard, presenceIntervalMs } from '#protocols/presence.ts';
+import type { Member } from '#roles/ports/mesh/roster.ts';
 import type { KnownNode } from '#roles/replica/queries/nodes/known-nodes.ts';
 import { findReplacedNodes } from '#roles/replica/queries/nodes/replaced-nodes.ts';
 import { type ConcernFacts, warning, withSubject, withTagAdvice } from './concern.ts';
@@ -22,6 +23,7 @@ export function checkAbsentNodes(facts: ConcernFacts): Concern[] {
       explains: [first, ...others].map(({ card }) => `${CONCERN_IDS.unheardNode}/${card.name}`),
     })),
     ...describeSilentNodes(silent, facts.self),
+    ...facts.members.flatMap(describeLostConnection).slice(0, MAX_ABSENT_NODES),
     ...unmet.map(describeUnmetPeer).map((concern) => ({ ...concern, fix: withTagAdvice(concern.fix, facts) })),
   ];
 }
@@ -87,6 +89,14 @@ function describeSilentNodes(nodes: readonly KnownNode[], self: NodeCard): Conce
   if (others.length === 0) return named;
   const problem = `no heartbeat from ${plural(others.length, 'more node')}: ${listNames(others)}`;
   return [...named, warning('mesh', problem, suggestFix('each node', 'NAME'))];
+}
+
+/** Has the id of the warning about its heartbeats, which replaces it. */
+function describeLostConnection({ presence: { card }, dialProblem }: Member): Concern[] {
+  if (dialProblem === undefined) return [];
+  const problem = `lost the connection to node ${card.name}: ${dialProblem}`;
+  const fix = 'Start the node, or check its network.';
+  return [withSubject(`${card.cluster}/${card.name}`, warning('mesh', problem, fix))];
 }
 
 function describeSilence({ state, aliveAt }: KnownNode, who: string): string {

@@ -39,6 +39,7 @@ export interface Mesh {
    * just now (W1).
    */
   onFrame?(listener: (peer: PeerId) => void): void;
+  onDialFailure?(listener: (peer: PeerId, problem: string) => void): void;
   /**
    * Sends a hint to every node of the org. It may be lost and is not repeated (gossipsub keeps nothing for absent
    * nodes).

@@ -13,6 +13,8 @@ export interface Member {
   /** Live, but not heard from for more than two presence intervals. */
   readonly quiet: boolean;
   readonly connected: boolean;
+  /** Set if its connection broke and a new one failed since its last presence: the first sign of a crash. */
+  readonly dialProblem?: string;
   /** Monotonic milliseconds at which the last newer presence arrived. */
   readonly heardAt: number;
   /** Its wall clock minus ours at that time, milliseconds. */

@@ -4,6 +4,7 @@ import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory, Fact } from '../tables/event-history.ts';
 import { listRecordPositions, type RecordFilter } from '../tables/record-positions.ts';
 import { foldEventHistory } from './fold-history.ts';
+import { withPauses } from './session-orders.ts';
 
 export interface EventHistoryParts {
   readonly journal: Journal;
@@ -12,7 +13,7 @@ export interface EventHistoryParts {
 
 /** Returns everything this node's logs say about one event. The history of an unknown event has no `event`. */
 export async function loadEventHistory(eventId: EventId, parts: EventHistoryParts): Promise<EventHistory> {
-  return foldEventHistory(eventId, await loadFacts(eventId, parts));
+  return withPauses(foldEventHistory(eventId, await loadFacts(eventId, parts)), parts.tables);
 }
 
 /** Returns the records behind a history, for callers that keep adding to them. */

@@ -1,7 +1,7 @@
 import { buildSlotId, type EventId, type SlotId, type TaskId } from '#protocols/ids.ts';
 import type { OrderedTask, SessionOrder } from '../../policy/session-order.ts';
 import { type Tables, tableKey } from '../../ports/store/tables.ts';
-import { type EventHistory, isEnded } from '../tables/event-history.ts';
+import { type EventHistory, isEnded, type Task } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';
 
 /** A person's message to the agent. */
@@ -69,4 +69,10 @@ export function getSessionOrders({ eventId, slot }: TaskId, tables: Pick<Tables,
   const { newest, said } = row;
   const state = newest?.order === 'cancel' ? 'cancelled' : newest?.order === 'pause' ? 'paused' : 'go';
   return { state, by: newest?.by ?? '', said };
+}
+
+export function withPauses(history: EventHistory, tables: Pick<Tables, 'get'>): EventHistory {
+  const { eventId, tasks } = history;
+  const isPaused = (task: Task) => !isEnded(task) && isSuspended({ eventId, slot: task.slot }, tables);
+  return { ...history, tasks: tasks.map((task) => (isPaused(task) ? { ...task, isPaused: true } : task)) };
 }

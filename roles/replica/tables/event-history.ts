@@ -62,6 +62,8 @@ export interface Task {
   readonly cluster?: string;
   readonly plan: SlotPlan;
   readonly state: RecordedTaskState;
+  /** Open, and paused by a person. Orders are no facts of the event, so only `withPauses` sets it. */
+  readonly isPaused?: true;
   /** The last acceptance that was not handed back. */
   readonly accepted?: { readonly by: PeerId; readonly at: number };
   /** Nodes that accepted the task and shut down before starting it (W8), once for each time. */

@@ -51,7 +51,7 @@ export function countUnpricedCalls(records: readonly UsageRecord[], sign: 1 | -1
 
 /** Returns the event whose summary a record may change. */
 export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
-  return record.type === 'usage' ? record.eventId : getRecordEventId(record);
+  return record.type === 'usage' || record.type === 'session-order' ? record.eventId : getRecordEventId(record);
 }
 
 /** Returns the subjects whose remarks a record may change, although it is in the history of no event. */

@@ -34,7 +34,7 @@ type Names = Readonly<Record<string, string>>;
 /** Renders one slot of an event: the candidates, the attempts and the result. */
 export function renderTask(task: TaskView, names: Names, display: Display): string {
   const why = [task.rule && `rule ${task.rule}`, task.strategy, task.priority].filter(Boolean).join(', ');
-  const state = toTaskDisplayState(task.state, task.result);
+  const state = task.hold ?? toTaskDisplayState(task.state, task.result);
   const head = `${display.paint.bold(sanitize(task.slot))} ${paintState(state, display.paint)(sanitize(state))}`;
   const lines = [
     ...placementLines(task, names, display),

@@ -19,7 +19,7 @@ export function findLeaseEnd(peer: PeerId, { roster, tables, runtime }: OfflineN
   const member = members.find((each) => each.peer === peer);
   const stored = getRow(tables, 'sightings', peer);
   // Without a sighting, the node may be running where this one does not hear it.
-  if (member ? member.live : stored === undefined) return undefined;
+  if (member ? member.live && member.dialProblem === undefined : stored === undefined) return undefined;
   const heardAt = member ? runtime.wall() - (runtime.monotonic() - member.heardAt) : (stored?.at ?? 0);
   // It may have renewed the lease until its next heartbeat was due.
   return Math.round(heardAt + presenceIntervalMs(members.length) + LEASE_MS);

@@ -273,3 +273,27 @@ test('membership / roster / a revoked node is dropped, but not the time at which
   assert.deepEqual(roster.members(), []);
   assert.equal(roster.revokedHeardAgoMs(OTHER.peer), 14_000);
 });
+
+test('membership / roster / a failed dial is a sign of a crash only between a lost connection and a heartbeat', () => {
+  const [bus, gossip] = [new GossipBus(), new GossipBus()];
+  gossip.connect(SELF.peer, OTHER.peer);
+  let failDial: (peer: PeerId, problem: string) => void = () => assert.fail();
+  const onDialFailure = (listener: typeof failDial) => {
+    failDial = listener;
+  };
+  const mesh = { ...bus.mesh(SELF.peer), onGossip: gossip.mesh(SELF.peer).onGossip, onDialFailure };
+  const roster = new MeshRoster({ self: SELF.peer }, { mesh, runtime: manualRuntime() });
+  const hear = (counter: number) => gossip.deliver(OTHER.peer, TOPICS.presence, presenceOf(OTHER, { counter }));
+  const dial = () => {
+    failDial(OTHER.peer, 'connection refused');
+    return roster.members()[0]?.dialProblem;
+  };
+  bus.connect(SELF.peer, OTHER.peer);
+  hear(1);
+  bus.disconnect(SELF.peer, OTHER.peer);
+  assert.equal(roster.members()[0]?.dialProblem, undefined);
+  assert.equal(dial(), 'connection refused');
+  // Other nodes relay it, as for a node behind NAT.
+  hear(2);
+  assert.equal(dial(), undefined);
+});

@@ -21,8 +21,9 @@ const COLUMNS: readonly Column<TaskLine>[] = [
   { head: 'SINCE', wide: true, cell: ({ since }) => formatTimestamp(since) },
   {
     head: 'STATE',
-    cell: ({ state }) => state,
-    paint: ({ state }, paint) => {
+    cell: ({ state, hold }) => hold ?? state,
+    paint: ({ state, hold }, paint) => {
+      if (hold !== undefined) return paint.yellow;
       if (state === 'done' || state === 'superseded') return paint.green;
       return state === 'failed' || state === 'dead' || state === 'given-up' ? paint.red : paint.yellow;
     },

@@ -31,13 +31,14 @@ export function OpenTasks({ general, peer }: { readonly general?: string; readon
   );
 }
 
-function renderTaskRow({ eventId, slot, subject, state, since, nodeName, note, offline, nextAttemptAt }: TaskLine) {
+function renderTaskRow(line: TaskLine) {
+  const { eventId, slot, subject, state, hold, since, nodeName, note, offline, nextAttemptAt } = line;
   return (
     <a class="row" href={buildHref('events', eventId)}>
       <span class="title">
         {slot} · <Text>{subject}</Text>
       </span>
-      <State is={state} />
+      <State is={hold ?? state} />
       <span class="about">
         {offline ? (
           <OfflineNote holder={offline} />

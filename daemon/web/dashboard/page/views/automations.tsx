@@ -40,12 +40,11 @@ export function Automations() {
 
 /** Those that have proposals to approve come first. */
 function byNeed(a: AutomationLine, b: AutomationLine): number {
-  const isWaiting = ({ last }: AutomationLine) => last?.campaign?.approvalCode !== undefined;
-  return Number(isWaiting(b)) - Number(isWaiting(a));
+  return Number(b.pendingProposals !== undefined) - Number(a.pendingProposals !== undefined);
 }
 
 function Automation({ line }: { readonly line: AutomationLine }) {
-  const { general, title, schedule, repositories, service, last } = line;
+  const { general, title, schedule, repositories, service, last, pendingProposals: pending } = line;
   return (
     <section class="card">
       <header>
@@ -60,6 +59,7 @@ function Automation({ line }: { readonly line: AutomationLine }) {
           ['Runs on', repositories?.join(', ')],
           ['Service', service],
           ['Next run', schedule?.next && <Due at={schedule.next} />],
+          ['Proposals', pending && <a href={buildHref('waiting')}>{pending} waiting for approval, from all runs</a>],
           ['Last run', last ? <RunSummary run={last} /> : 'none recently'],
           ['Proposal', last?.proposal && <Link to={last.proposal.url}>{last.proposal.subject}</Link>],
         ]}

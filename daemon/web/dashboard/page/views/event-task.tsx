@@ -12,7 +12,7 @@ import { AskedQuestions } from '../parts/asked-questions.tsx';
 import { DeadLetterActions } from '../parts/dead-letters.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { Fix } from '../parts/fix.tsx';
-import { count, formatElapsed } from '../parts/format.ts';
+import { count, formatElapsed, sanitizeText } from '../parts/format.ts';
 import { Markdown } from '../parts/markdown.tsx';
 import { OfflineNote } from '../parts/offline-note.tsx';
 import { SeverityTag } from '../parts/severity.tsx';
@@ -37,7 +37,7 @@ export function EventTask({ eventId, task, names }: EventTaskProps) {
   return (
     <section class="card">
       <h3>
-        {slot} <State is={task.isCancelled ? 'cancelled' : toTaskDisplayState(state, result)} />
+        {slot} <State is={task.isCancelled ? 'cancelled' : (task.hold ?? toTaskDisplayState(state, result))} />
       </h3>
       {rule && (
         <p class="quiet">
@@ -127,7 +127,8 @@ function TaskResult({ result }: { readonly result: Result }) {
     <div class="answer">
       {incomplete && (
         <p>
-          <strong>Incomplete</strong>, because {formatCause(incomplete)}.{' '}
+          <strong>Incomplete</strong>, because {formatCause(incomplete)}
+          {incomplete.problem && <Text>{` (${incomplete.problem})`}</Text>}.{' '}
           {formatUnreadFiles(incomplete) !== '' && <Text>{`Not fully read: ${formatUnreadFiles(incomplete)}.`}</Text>}
         </p>
       )}
@@ -169,7 +170,7 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
       </strong>
       {where && (
         <code>
-          <Text>{line === undefined ? where : `${where}:${line}`}</Text>
+          <bdi>{sanitizeText(line === undefined ? where : `${where}:${line}`)}</bdi>
         </code>
       )}
       <Markdown>{detail}</Markdown>
@@ -179,7 +180,7 @@ function FindingLine({ finding: { severity, title, detail, where, line } }: { re
 
 const FINAL_STATES: ReadonlySet<string> = new Set(['done', 'superseded', 'dead']);
 
-function TaskActions({ eventId, task: { slot, state, isCancelled } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
+function TaskActions({ eventId, task: { slot, state, hold, isCancelled } }: Pick<EventTaskProps, 'eventId' | 'task'>) {
   const target = { id: eventId, slot };
   if (state === 'dead' && !isCancelled) return <DeadLetterActions {...target} isMain />;
   if (FINAL_STATES.has(state)) return null;
@@ -195,8 +196,11 @@ function TaskActions({ eventId, task: { slot, state, isCancelled } }: Pick<Event
       >
         Steer
       </ActionButton>
-      <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
-      <ActionButton run={order('resume', 'resumes')}>Resume</ActionButton>
+      {hold === 'paused' ? (
+        <ActionButton run={order('resume', 'resumes')}>Resume</ActionButton>
+      ) : (
+        <ActionButton run={order('pause', 'pauses after its current step')}>Pause</ActionButton>
+      )}
       <ActionButton
         confirm="A cancelled task cannot be resumed. Anything it has already published is kept."
         run={order('cancel', 'is cancelled')}

@@ -1,6 +1,7 @@
 import type { EffectLine } from '#protocols/api/audit.ts';
 import type { SessionLine } from '#protocols/api/people.ts';
 import type { RunLine } from '#protocols/api/run.ts';
+import { formatUsageCost } from '#protocols/display/usage-text.ts';
 import { count, formatDollars } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { LongList } from '../parts/long-list.tsx';
@@ -10,7 +11,7 @@ import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
 import { buildHref, route } from '../router.ts';
-import { useQuery } from '../use-query.ts';
+import { SCANNING, useQuery } from '../use-query.ts';
 
 const TABS = { tasks: 'Tasks', sessions: 'Agent sessions', runs: 'Coding agents' } as const;
 
@@ -45,12 +46,16 @@ function LastPullRequest() {
 
 function PullRequestCard({ effect }: { readonly effect: EffectLine }) {
   const { repository = '', id, url, general, at, eventId } = effect;
-  const { answer } = useQuery('explain', { id: eventId });
+  const subject = `${repository}#${id}`;
+  const [pull] = useQuery('subjects', { subject, all: 'true' }, SCANNING).answer ?? [];
+  // Until the forge reports the pull request, only its cause is known. An event without a title has its type instead.
+  const { answer: cause } = useQuery('explain', { id: eventId });
   return (
     <section class="card">
       <h2>Last pull request</h2>
       <p>
-        <Link to={url}>{`${repository}#${id}`}</Link> {answer && <Text>{answer.title}</Text>}
+        <Link to={url}>{subject}</Link>{' '}
+        <Text>{pull?.title || (cause?.title !== cause?.type && cause?.title) || ''}</Text>
       </p>
       <p class="quiet">
         by {general}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
@@ -113,7 +118,7 @@ function renderRunRow({ run, kind, repository, branches, phase, since, cluster, 
       <State is={phase} />
       <span class="about">
         <Text>{message ?? branches.join(', ')}</Text> · {cluster}
-        {usage && ` · ${formatDollars(usage.costNanoUsd)}`}
+        {usage && ` · ${formatUsageCost(usage, formatDollars)}`}
       </span>
       <Ago at={since} />
     </a>

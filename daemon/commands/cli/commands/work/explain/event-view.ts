@@ -197,7 +197,7 @@ function renderOutcome(
 function formatOpenTasks(tasks: readonly TaskView[]): string {
   const open = tasks
     .filter(({ state }) => state !== 'done' && state !== 'superseded' && state !== 'dead')
-    .map(({ slot, state }) => `${slot} ${state}`);
+    .map(({ slot, state, hold }) => `${slot} ${hold ?? state}`);
   return open.length === 0 ? '' : `; ${sanitize(open.join(', '))}`;
 }
 
