@@ -8,6 +8,7 @@ import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { toSubjectLine } from './subject-line.ts';
 import type { EventSummary } from './summary.ts';
+import { findUnknownSeverity } from './unknown-findings.ts';
 
 // What a stored summary cannot know, because it is in the history of no event, or of another one.
 
@@ -33,7 +34,8 @@ export async function loadSubjectLine(
   parts: EventHistoryParts,
 ): Promise<SubjectLine> {
   const current = events.map((each) => withCancellations(each, parts.tables));
-  const line = toSubjectLine(subject, current);
+  const unknownUpTo = findUnknownSeverity(subject, events, parts.tables);
+  const line = { ...toSubjectLine(subject, current), ...(unknownUpTo && { unknownUpTo }) };
   const newest = events[0]?.line;
   if (line.state !== 'done' || newest?.type !== REPOSITORY_TASK_TYPE) return line;
   const row = await loadCampaignRow(await loadEventHistory(newest.eventId, parts), false, parts);

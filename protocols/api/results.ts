@@ -50,6 +50,8 @@ const SubjectLineSchema = z.object({
   at: z.int(),
   /** Those that are neither fixed, resolved nor dismissed. */
   findings: SeverityCountsSchema,
+  /** Reviews of this open pull request have expired, so findings up to this severity may be missing. */
+  unknownUpTo: SeveritySchema.optional(),
   /** Findings that people dismissed. Absent: none. */
   dismissed: z.array(DismissedFindingSchema).optional(),
   /** Of an automation's run on a repository: the issue with its proposal. */

@@ -13,6 +13,8 @@ export const REVIEW_STATE_LABELS = {
   none: 'unfinished',
 } as const;
 
+export const UNKNOWN_FINDINGS = 'unknown, because a review has expired here: see the pull request';
+
 const PASSED_WITH = { suggestion: 'with the suggestion', fix: 'with a fix', base: 'without this change' } as const;
 
 export function isUnfixed({ state }: Pick<SubjectFinding, 'state'>): boolean {

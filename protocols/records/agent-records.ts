@@ -56,7 +56,7 @@ export const UsageTotalsRecordSchema = z.object({
 export type UsageTotalsRecord = z.infer<typeof UsageTotalsRecordSchema>;
 
 /** An action or a decision of an agent, for the audit. */
-const ActionRecordSchema = z.object({
+export const ActionRecordSchema = z.object({
   ...taskFields,
   type: z.literal('action'),
   actionId: z.string(),

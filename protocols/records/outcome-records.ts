@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { PROOF_RESULTS, type ProofResult } from '../display/proof-text.ts';
+import { ActionRecordSchema } from './agent-records.ts';
 import { KeptEndingSchema } from './alert-ending.ts';
 import { AuditLineSchema } from './audit-line.ts';
 import { ExposureSchema } from './experiment-records.ts';
@@ -62,6 +63,8 @@ export const OutcomesRecordSchema = z.object({
   decisions: z.array(AuditLineSchema).optional(),
   /** How alerts have ended. */
   endings: z.array(KeptEndingSchema).optional(),
+  /** Old actions about the findings of open pull requests. As records of their own they would look new to followers. */
+  actions: z.array(ActionRecordSchema).optional(),
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 

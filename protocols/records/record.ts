@@ -442,6 +442,8 @@ const KeptRecordSchema = z.object({
    * treat it as open, even if no other copy follows.
    */
   end: PositionSchema.extend(SettledRecordSchema.pick({ at: true, outcome: true, retries: true }).shape).optional(),
+  /** The event is carried for the state of its pull request or alert, so no later event that changed it is missing. */
+  isCurrent: z.literal(true).optional(),
 });
 export type KeptRecord = z.infer<typeof KeptRecordSchema>;
 

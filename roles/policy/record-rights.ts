@@ -83,7 +83,9 @@ export function findRecordProblem(record: MeshRecord, rights: WriterRights | und
   if (rights === undefined) return `its writer had no valid credential for the record ${record.type}`;
   if (record.type === 'kept') return findRecordProblem(record.record, rights);
   const isPermissionLookup = record.type === 'action' && record.actionType === PERMISSION_ASKED;
-  const allowedRoles = isPermissionLookup ? INGEST : WRITER_ROLES[record.type];
+  // They repeat the actions of any general.
+  const hasActions = record.type === 'outcomes' && record.actions !== undefined;
+  const allowedRoles = isPermissionLookup ? INGEST : hasActions ? ORCHESTRATOR : WRITER_ROLES[record.type];
   if (allowedRoles.some((role) => role !== 'general' && rights.roles.includes(role))) return undefined;
   const general = getRecordGeneral(record);
   if (general !== undefined && isForwarder(general, rights) && !isOwnAnswer(record, general, rights)) return undefined;

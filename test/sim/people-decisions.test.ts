@@ -100,6 +100,6 @@ test('sim / people’s decisions / explain names an overridden finding whose rev
   const sources = { ...parts, queries, redact: maskSecrets, forge: undefined, summaries };
   const view = await createResultsApi({ keepMs: KEEP_MS }, sources).subject({ subject: OF_FINDING.subject });
   const text = eventOrSubjectRendering.table(view, { paint: PLAIN, width: 120, wide: false, now: runtime.wall() });
-  assert.match(text, /findings +1 overridden; the review has expired/);
+  assert.match(text, /findings +1 overridden; unknown, because a review has expired/);
   assert.match(text, /override +finding abc123 overridden by ada: test code/);
 });

@@ -2,6 +2,8 @@ import { compareText, type EventId } from '#protocols/ids.ts';
 import { listFiringIds } from '#roles/policy/alerts.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import { CARRIED_LIMITS } from '#roles/replica/retention/open-subjects.ts';
+import type { OpenSubject } from '#roles/replica/tables/projection.ts';
 import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { listHashes } from './keys.ts';
 
@@ -16,6 +18,21 @@ export async function loadIncident(incident: EventId, tables: Tables): Promise<R
   return (await tables.range('incident_events', { prefix }))
     .flatMap(([key]) => getRow(tables, 'alert_decisions', key.slice(prefix.length)) ?? [])
     .sort((a, b) => a.receivedAt - b.receivedAt || compareText(a.eventId, b.eventId));
+}
+
+/** A group that fires needs its notifications and those of its incident, because another group may have the diagnosis. */
+export async function* listFiringGroups(tables: Tables): AsyncGenerator<OpenSubject> {
+  let count = 0;
+  for await (const [subject, { eventId, alerts }] of eachRow(tables, 'alert_groups')) {
+    if (!alerts?.on.length) continue;
+    if (++count > CARRIED_LIMITS.subjects) return;
+    const own = await loadDecidedEventIds(subject, tables, CARRIED_LIMITS.events);
+    const [incident] = own.flatMap((id) => getAlertDecision(id, tables)?.incident ?? []);
+    // The first notifications of an incident are the ones that were investigated.
+    const related =
+      incident === undefined ? [] : (await loadIncident(incident, tables)).slice(0, CARRIED_LIMITS.events);
+    yield { subject, eventIds: [eventId, ...own, ...related.map((each) => each.eventId)] };
+  }
 }
 
 /** Bounds the cost for a group that changes all the time. */

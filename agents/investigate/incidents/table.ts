@@ -3,6 +3,7 @@ import { isLowerPosition } from '#roles/replica/tables/events.ts';
 import { byType, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
+import { listFiringGroups } from './queries.ts';
 
 /** Decisions about alert groups, and an index of them by incident. Of rival decisions, the lowest position counts. */
 export const ALERT_DECISIONS: Projection = {
@@ -11,6 +12,7 @@ export const ALERT_DECISIONS: Projection = {
   tables: ['alert_decisions', 'incident_events'],
   expireWithEvent: (eventId, tables) =>
     listIncidentKeys(getRow(tables, 'alert_decisions', eventId)).map((key) => remove('incident_events', key)),
+  listOpenSubjects: listFiringGroups,
   project: byType({
     distribution: ({ record: { alert, eventId, subject, revision, at }, position }, rows) => {
       if (alert === undefined || revision > 0) return [];

@@ -11,6 +11,8 @@ import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { hasRecordedModel, listEquippedNodes } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { getKeptCopies } from '#roles/replica/tables/kept.ts';
+import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
 import { findDefinedReviewer, isWithdrawn, omitAbsent } from './defined-reviewers.ts';
 import {
@@ -149,13 +151,16 @@ function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: 
 
 /**
  * Whether this node may have only the remains of a review. Logs expire at different times, so a node that joins just
- * then gets a request without its results.
+ * then gets a request without its results. A review that is carried above the floors is complete (L10).
  */
 export function isPartlyKnown(
-  { commit, generals }: HeadReview,
-  { knownSince = 0 }: Pick<ReviewStateParts, 'knownSince'>,
+  { commit, generals, events }: HeadReview,
+  { knownSince = 0, tables }: Pick<ReviewStateParts, 'knownSince' | 'tables'>,
 ): boolean {
   if (commit === undefined || commit.at >= knownSince) return false;
   const hasAllEnds = commit.generals !== undefined && generals.every(({ end }) => end !== undefined);
-  return !hasAllEnds || generals.every(({ since }) => since < knownSince);
+  const isCarried = events.some(({ eventId }) =>
+    listRecordPositions(eventId, tables).some((position) => getKeptCopies(position, tables).length > 0),
+  );
+  return !hasAllEnds || (!isCarried && generals.every(({ since }) => since < knownSince));
 }

@@ -31,20 +31,22 @@ export async function expireReviews({ cutoff, now, tables, replica }: Sweep): Pr
     const hasEnds = Object.keys(getRow(tables, 'review_ends', eventId)?.ends ?? {}).length > 0;
     return settled?.outcome === 'dead' && settled.at <= cutoff && !hasEnds;
   };
-  const isKept = ([eventId, { at }]: [string, Row<'reviews'>[keyof Row<'reviews'>]]) =>
-    at > since && !isDeadBeforeCutoff(eventId);
   const parts = { tables, replica };
+  await rewriteRows('pulls', parts, (subject, { at }) =>
+    at <= since ? [remove('pulls', subject), remove('open_pulls', subject)] : [],
+  );
+  // An open finding may be in the oldest review of an open pull request.
+  const ofOpenPulls = new Set<string>();
   await rewriteRows('reviews', parts, (subject, requests) => {
     const all = Object.entries(requests);
-    const kept = all.filter(isKept);
+    if (getRow(tables, 'open_pulls', subject) !== undefined) for (const [id] of all) ofOpenPulls.add(id);
+    const kept = all.filter(([id, { at }]) => (at > since || ofOpenPulls.has(id)) && !isDeadBeforeCutoff(id));
     if (kept.length === all.length) return [];
     return [kept.length === 0 ? remove('reviews', subject) : put('reviews', subject, Object.fromEntries(kept))];
   });
-  for (const table of ['pull_heads', 'pull_commits'] as const) {
-    await rewriteRows(table, parts, (key, { at }) => (at <= since ? [remove(table, key)] : []));
-  }
-  await rewriteRows('pulls', parts, (subject, { at }) =>
-    at <= since ? [remove('pulls', subject), remove('open_pulls', subject)] : [],
+  await rewriteRows('pull_heads', parts, (key, { at }) => (at <= since ? [remove('pull_heads', key)] : []));
+  await rewriteRows('pull_commits', parts, (key, { at, requests }) =>
+    at <= since && !Object.keys(requests).some((id) => ofOpenPulls.has(id)) ? [remove('pull_commits', key)] : [],
   );
   await rewriteRows('overrides', parts, (subject, overrides) => {
     const isOpen = getRow(tables, 'open_pulls', subject) !== undefined;
@@ -52,7 +54,7 @@ export async function expireReviews({ cutoff, now, tables, replica }: Sweep): Pr
   });
   await rewriteRows('review_ends', parts, (id, row) => {
     const isExpired = isAboutReview(row) ? row.at <= since : row.at <= cutoff && !isEventKnown(id as EventId, tables);
-    return isExpired ? [remove('review_ends', id)] : [];
+    return isExpired && !ofOpenPulls.has(id) ? [remove('review_ends', id)] : [];
   });
 }
 

@@ -5,16 +5,20 @@ import { isBorrowedName } from '#protocols/orgs/lent-work.ts';
 import { parseIssueSubject } from '#protocols/repositories/subject-name.ts';
 import { isPullRequestChange } from '#roles/policy/forges/forges.ts';
 import { getHeadToReview, hasReviewableChange, type ReviewedHead } from '#roles/policy/review.ts';
-import { type TableOp, tableKey } from '#roles/ports/store/tables.ts';
+import { type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
+import { CARRIED_LIMITS } from '#roles/replica/retention/open-subjects.ts';
 import {
   byType,
   type EntryOf,
+  type OpenSubject,
   type Projection,
   put,
   type RowReader,
   remove,
 } from '#roles/replica/tables/projection.ts';
-import type { Row } from '#roles/replica/tables/rows.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
+import { isAboutReview } from './review-ends.ts';
 
 /** Maximum number of stored review requests per head. */
 const MAX_REQUESTS = 50;
@@ -26,12 +30,27 @@ export const PULLS: Projection = {
   tables: ['pulls', 'open_pulls', 'pull_commits'],
   // A pull request stays open longer than any log lasts. `expireReviews` removes it.
   keeps: () => true,
-  ignoresCopies: true,
+  ignoresCopies: 'outdated',
+  listOpenSubjects: listOpenPulls,
   project: byType({
     event: (entry, rows) => [...projectPull(entry, rows), ...projectRequest(entry, rows)],
     distribution: projectDecision,
   }),
 };
+
+/** An open pull request needs its newest description and its reviews, but not its comments or checks. */
+async function* listOpenPulls(tables: Tables): AsyncGenerator<OpenSubject> {
+  for (const [subject] of await tables.range('open_pulls', { limit: CARRIED_LIMITS.subjects })) {
+    const pull = getRow(tables, 'pulls', subject);
+    if (pull === undefined) continue;
+    const requests = getRow(tables, 'pull_commits', pullCommitKey(subject, pull))?.requests ?? {};
+    const reviews = (await loadDecidedEventIds(subject, tables, Number.POSITIVE_INFINITY)).filter((eventId) => {
+      const ends = getRow(tables, 'review_ends', eventId);
+      return eventId in requests || (ends !== undefined && isAboutReview(ends));
+    });
+    yield { subject, eventIds: [pull.eventId, ...reviews.slice(0, CARRIED_LIMITS.events)] };
+  }
+}
 
 /** Returns the part of a pull request's subject that names its repository. */
 export function getSubjectRepository(subject: string): string {

@@ -19,7 +19,7 @@ export const REVIEW_ENDS: Projection = {
   version: 6,
   tables: ['review_ends'],
   keeps: () => true,
-  ignoresCopies: true,
+  ignoresCopies: 'outdated',
   project: byType({
     distribution: projectDecision,
     done: ({ record }, rows) => {

@@ -15,7 +15,7 @@ export const REVIEWS: Projection = {
   tables: ['reviews', 'pull_heads'],
   // A reviewed head counts longer than any log lasts. `expireReviews` removes it.
   keeps: () => true,
-  ignoresCopies: true,
+  ignoresCopies: 'outdated',
   expire: expireReviews,
   project: byType({ distribution: projectRequest, event: projectHead }),
 };

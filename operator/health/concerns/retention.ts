@@ -56,6 +56,8 @@ function describeItem(item: WaitingItem): readonly [name: string, resolution: st
       ];
     case 'conversation':
       return [`the conversation on ${item.subject}`, 'close the issue'];
+    case 'open-subject':
+      return [item.subject, 'close the pull request or resolve the alert'];
     case 'row':
       return [item.name, 'start an orchestrator, which copies it'];
   }

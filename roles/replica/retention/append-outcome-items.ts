@@ -4,7 +4,7 @@ import type { OutcomesRecord } from '#protocols/records/outcome-records.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 
 /** Appends as many records as these items need. */
-export async function appendOutcomeItems<F extends 'decisions' | 'endings'>(
+export async function appendOutcomeItems<F extends 'decisions' | 'endings' | 'actions'>(
   field: F,
   items: readonly NonNullable<OutcomesRecord[F]>[number][],
   at: number,

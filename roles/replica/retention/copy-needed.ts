@@ -7,8 +7,10 @@ import type { Runtime } from '../../ports/runtime.ts';
 import type { Tables } from '../../ports/store/tables.ts';
 import { type CheckedRecord, checkRecord } from '../log/checked-record.ts';
 import type { Replica } from '../replica.ts';
+import { getRecordEventId } from '../tables/event-history.ts';
 import { getRow } from '../tables/rows.ts';
 import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold } from './holds.ts';
+import type { OpenSubjects } from './open-subjects.ts';
 import { type RetentionVerdict, unwrapKept, type WaitingItem } from './verdicts.ts';
 
 export interface ClassifiedRecord {
@@ -22,6 +24,7 @@ export interface CopyOptions {
   readonly log: LogId & { readonly hasEnded: boolean };
   /** The writer of a needed record from before this time should have copied it long ago; wall-clock milliseconds. */
   readonly overdueAt: number;
+  readonly carried: OpenSubjects['events'];
 }
 
 export interface CopyParts {
@@ -41,9 +44,11 @@ export interface CopyParts {
 export async function copyNeededRecords(options: CopyOptions, parts: CopyParts): Promise<readonly RetentionHold[]> {
   const { self, log, overdueAt } = options;
   const isOurs = log.origin === self || (parts.isMember?.(log.origin) === false && isOrchestrator(self, parts.mesh));
-  // compat: 0.1.0 has dropped its records of dead letters, and cannot copy them after its upgrade.
+  // compat: 0.1.0 has dropped its records of dead letters, and 0.5.0 those of open subjects. After its upgrade, a node
+  // cannot copy them.
+  const adopted = isOrchestrator(self, parts.mesh) ? ['dead-letter', 'open-subject'] : ['dead-letter'];
   const isOrphaned = ({ record, verdict }: ClassifiedRecord) =>
-    verdict.is === 'needed' && verdict.item?.kind === 'dead-letter' && record.at <= overdueAt;
+    verdict.is === 'needed' && adopted.includes(verdict.item?.kind ?? '') && record.at <= overdueAt;
   const isDue = (each: ClassifiedRecord) => (isOurs ? each.verdict.is === 'needed' : isOrphaned(each));
   const wouldFree = await canFreeRecords(parts);
   // An idle log would only repeat itself. One that has ended can be forgotten afterwards.
@@ -80,7 +85,7 @@ interface CopyRefusal {
 
 function buildCopy(
   { position, record: stored, verdict }: ClassifiedRecord,
-  { self }: CopyOptions,
+  { self, carried }: CopyOptions,
   parts: CopyParts,
 ): CheckedRecord | CopyRefusal {
   const { replica, runtime, mesh } = parts;
@@ -101,9 +106,19 @@ function buildCopy(
   // Of two records with the same time the higher position wins, which in the log of another node need not be ours.
   const repeated = { ...record, at: record.at + (position.origin === self ? 0 : 1) };
   const at = timestamp(runtime);
+  const marks = {
+    ...getSettledEnd(record, parts.tables),
+    ...(carried.has(getRecordEventId(record) ?? '') && { isCurrent: true as const }),
+  };
   const copy: MeshRecord = isRepeated
     ? repeated
-    : withVersion({ type: 'kept', at, of, record, ...getSettledEnd(record, parts.tables) });
+    : withVersion({
+        type: 'kept',
+        at,
+        of,
+        record: item?.kind === 'open-subject' ? omitBody(record) : record,
+        ...marks,
+      });
   const problem = replica.writers.ownProblem(copy, { origin: self, epoch: replica.epoch });
   if (problem !== undefined) return refuseWithProblem(problem);
   try {
@@ -112,6 +127,13 @@ function buildCopy(
     if (hasCode(error, 'record-too-large')) return refuseWithProblem(errorMessage(error));
     throw error;
   }
+}
+
+/** The full body of a webhook expires with the retention, so a copy must not send nodes looking for it. */
+function omitBody(record: KeptRecord['record']): KeptRecord['record'] {
+  if (record.type !== 'event') return record;
+  const { dataref: _dataref, ...event } = record.event;
+  return { ...record, event };
 }
 
 function getSettledEnd(record: MeshRecord, tables: Pick<Tables, 'get'>): Pick<KeptRecord, 'end'> {

@@ -86,6 +86,7 @@ export class RetentionHolds {
     const { tables } = this.#parts;
     if (item.kind === 'conversation')
       return (getConversation(item.subject, tables)?.status ?? 'completed') !== 'completed';
+    if (item.kind === 'open-subject') return true;
     if (item.kind === 'row') return getRow(tables, item.table, item.key) !== undefined;
     if (item.kind === 'open-event') return getRow(tables, 'open', item.eventId) !== undefined;
     return listRecordRefs(item.eventId, tables).some(

@@ -9,7 +9,7 @@
 // 4. Deletes the rows and blobs of events that have no records left, and forgets logs that have ended and are empty.
 
 import { sumBy } from '#lib/sum.ts';
-import { type LogId, logKey, type PeerId, type Position } from '#protocols/ids.ts';
+import { type EventId, type LogId, logKey, type PeerId, type Position } from '#protocols/ids.ts';
 import { LIMITS } from '#protocols/names.ts';
 import type { SignedHead } from '#protocols/records/log-chain.ts';
 import type { DecodedRecord } from '#protocols/records/record.ts';
@@ -21,7 +21,7 @@ import type { Batch, Disk } from '../../ports/store/disk.ts';
 import { type BulkTables, KEY_SEPARATOR, tableKey } from '../../ports/store/tables.ts';
 import { findExpiredKeys } from '../queries/lent-texts.ts';
 import type { Replica } from '../replica.ts';
-import { type ClosedParts, isBelowFloor, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
+import { type ClosedParts, isBelowFloor, isEventClosed, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
 import { expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
 import { cutCredentials, retireCredentials } from '../tables/floor-credentials.ts';
 import type { ExpireParts, Sweep } from '../tables/projection.ts';
@@ -33,11 +33,13 @@ import { expireAgents } from './expire-agents.ts';
 import { expireNodes } from './expire-nodes.ts';
 import { expireUsage } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
+import { findOpenSubjects } from './open-subjects.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
+import { renewActions } from './renew-actions.ts';
 import { retainExposures } from './retain-exposures.ts';
 import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
-import { RetentionClassifier, type RetentionVerdict } from './verdicts.ts';
+import { RetentionClassifier, type RetentionVerdict, type SweepFacts } from './verdicts.ts';
 
 export interface RetentionOptions {
   /** How long a settled event and its id are kept, milliseconds. GitHub keeps deliveries for three days. */
@@ -92,6 +94,9 @@ const SWEEP_INTERVAL_MS = 10 * 60_000;
 const MAX_CUT_RECORDS = 4 * LIMITS.groupRecords;
 /** Age at which a checkpoint that no record refers to is dropped. Its record is normally written right after it. */
 const CHECKPOINT_GRACE_MS = 10 * 60_000;
+
+type Needs = Pick<SweepFacts, 'cutoff' | 'letters' | 'carried'>;
+
 interface SegmentEntry {
   readonly position: Position;
   readonly decoded: DecodedRecord;
@@ -164,20 +169,34 @@ export class Retention {
 
   /** Sweeps all logs now. */
   async sweep(): Promise<SweepResult> {
-    const { disk, tables, runtime, meter } = this.#parts;
+    const { disk, tables, runtime, meter, mesh, isMember = () => true } = this.#parts;
+    const { projections } = this.#parts.replica;
     const cutoff = runtime.wall() - this.#options.keepMs;
     await retainExposures({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
     await this.#sets?.sweep(letters.events);
-    const records = await this.#cutLogs(cutoff, letters.events);
+    const members = mesh?.roster.members().filter(({ peer }) => isMember(peer));
+    const open = await findOpenSubjects(cutoff - this.#options.keepMs, {
+      members,
+      projections,
+      tables,
+      replica: this.#floors,
+    });
+    const needs = { cutoff, letters: letters.events, carried: open.events };
+    const records = await this.#cutLogs(needs);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (...args) => this.#parts.replica.note(...args) };
     await expireUsage(cutoff, runtime.wall(), { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
-    const { projections } = this.#parts.replica;
-    for (const { expire } of projections)
-      await expire?.({ cutoff, now: timestamp(runtime), tables, replica, journal: this.#renewingJournal });
-    const events = await expireEvents(cutoff, letters.events, { tables, replica, projections });
+    const describeSweep = (): Sweep => ({
+      cutoff,
+      now: timestamp(runtime),
+      tables,
+      replica,
+      journal: this.#renewingJournal,
+    });
+    for (const { expire } of projections) await expire?.(describeSweep());
+    const events = await expireEvents(cutoff, letters.events.union(open.events), { tables, replica, projections });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
     if (expired.length > 0)
       runtime.log.warn(
@@ -185,9 +204,9 @@ export class Retention {
         'dead letters expired without being retried or dropped; they can no longer be retried',
       );
     await expireDecisions(cutoff, { tables, replica });
-    await expireAgents(cutoff, { tables, replica });
+    await expireAgents(cutoff, await renewActions(open, describeSweep()), { tables, replica });
     await expireStaleSubjects({ tables, replica });
-    await this.#dropBlobs(cutoff);
+    await this.#dropBlobs(needs);
     await this.#retireLogs();
     await this.#dropPositions();
     await expireNodes(this.#parts.mesh?.roster.members() ?? [], runtime.wall(), this.#parts);
@@ -238,16 +257,19 @@ export class Retention {
     });
   }
 
-  /** Drops a body when its event is forgotten, and a checkpoint once no open session needs it. */
-  async #dropBlobs(cutoff: number): Promise<void> {
+  /** Drops a body when its event is forgotten or only carried, and a checkpoint once no open session needs it. */
+  async #dropBlobs({ cutoff, letters, carried }: Needs): Promise<void> {
     const { blobs, tables, runtime } = this.#parts;
     const notes = (await blobs?.notes()) ?? [];
     if (notes.length === 0) return;
     const needed = new Set((await rangeRows(tables, 'sessions')).map(([, { stateRef }]) => stateRef));
+    const atWork = await loadActiveEventIds(tables);
+    const isOnlyCarried = (eventId: EventId) =>
+      carried.has(eventId) && !letters.has(eventId) && isEventClosed(eventId, cutoff, atWork, tables);
     const isExpired = ([name, { at, eventId, kind }]: (typeof notes)[number]) =>
       kind === 'checkpoint'
         ? at <= runtime.wall() - CHECKPOINT_GRACE_MS && !needed.has(name)
-        : at <= cutoff && !isEventKnown(eventId, tables);
+        : at <= cutoff && (!isEventKnown(eventId, tables) || isOnlyCarried(eventId));
     const expired = notes.filter(isExpired);
     if (expired.length > 0) await blobs?.remove(expired.map(([name]) => name));
     const keys = blobs === undefined ? [] : await findExpiredKeys(blobs, runtime.wall(), tables);
@@ -255,14 +277,14 @@ export class Retention {
   }
 
   /** Returns how many records were dropped. */
-  async #cutLogs(cutoff: number, letters: ReadonlySet<string>): Promise<number> {
+  async #cutLogs(needs: Needs): Promise<number> {
     const { replica, tables, lowestOf } = this.#parts;
     const logs = this.#listLogs().filter((log) => replica.isLogProjected(log) && !replica.isQuarantined(log));
     const dropped = () => sumBy(logs, (log) => replica.floorOf(log)?.length ?? 0);
     const before = dropped();
     const isShared = (copy: Position) => !replica.isQuarantined(copy) && copy.seq < lowestOf(copy);
     const prepareClassifier = async (stuck?: ReadonlySet<string>) => {
-      const facts = { cutoff, keepMs: this.#options.keepMs, letters, atWork: await loadActiveEventIds(tables), stuck };
+      const facts = { ...needs, keepMs: this.#options.keepMs, atWork: await loadActiveEventIds(tables), stuck };
       return () =>
         new RetentionClassifier(facts, { tables, replica: this.#floors, isShared, projections: replica.projections });
     };
@@ -278,7 +300,7 @@ export class Retention {
     // An end may have waited for an event in a log that came after its own.
     const stops = await cut(logsOf(await cut(logs)));
     const holds: RetentionHold[] = [];
-    for (const stop of stops) holds.push(...(await this.#unblockFloor(stop, await prepareClassifier())));
+    for (const stop of stops) holds.push(...(await this.#unblockFloor(stop, needs, await prepareClassifier())));
     const stuck = logsOf(stops.filter(({ verdict }) => verdict.is !== 'end'));
     await cut(logsOf(stops), new Set(stuck.map(logKey)));
     this.#holds.note(holds);
@@ -331,13 +353,17 @@ export class Retention {
   }
 
   /** Copies the records that stopped the floor, or would stop it later. Returns the holds that prevent copying. */
-  async #unblockFloor(stop: FloorStop, verdicts: () => RetentionClassifier): Promise<readonly RetentionHold[]> {
+  async #unblockFloor(
+    stop: FloorStop,
+    { carried }: Needs,
+    verdicts: () => RetentionClassifier,
+  ): Promise<readonly RetentionHold[]> {
     const { self } = this.#options;
     if (stop.verdict.is === 'unshared') return [{ by: 'peers', place: stop.verdict.place }];
     if (stop.verdict.is !== 'needed' || self === undefined) return [];
     const overdueAt = this.#parts.runtime.wall() - 1.5 * this.#options.keepMs;
     return copyNeededRecords(
-      { self, log: stop.log, overdueAt },
+      { self, log: stop.log, overdueAt, carried },
       { ...this.#parts, oldRecords: () => this.#iterateOldRecords(stop, verdicts) },
     );
   }

@@ -15,11 +15,13 @@ import type { Projection, RowInForce } from '../tables/projection.ts';
 import { listRecordPositions } from '../tables/record-positions.ts';
 import { getRow } from '../tables/rows.ts';
 import { isInForce } from './in-force.ts';
+import { CARRIED_TYPES, type OpenSubjects } from './open-subjects.ts';
 
 /** What a record is needed for beyond the retention. */
 export type WaitingItem =
   | { readonly kind: 'open-event' | 'dead-letter'; readonly eventId: EventId }
   | { readonly kind: 'conversation'; readonly subject: string }
+  | { readonly kind: 'open-subject'; readonly subject: string }
   | ({ readonly kind: 'row' } & RowInForce);
 
 /**
@@ -43,6 +45,7 @@ export interface SweepFacts {
   readonly keepMs: number;
   /** Events that stay for their dead letters. */
   readonly letters: ReadonlySet<string>;
+  readonly carried: OpenSubjects['events'];
   readonly atWork: ReadonlySet<string>;
   /** Logs whose floors were stopped by something other than an end. Absent: not known yet. */
   readonly stuck?: ReadonlySet<string>;
@@ -92,7 +95,7 @@ export class RetentionClassifier {
 
   /** @param position where the record or its copy is stored */
   #classifyOriginal({ of, record }: OriginalRecord, position: Position, isAged: boolean): RetentionVerdict {
-    const { cutoff, keepMs, letters } = this.#facts;
+    const { cutoff, keepMs, letters, carried } = this.#facts;
     const { tables } = this.#parts;
     for (const { findRowInForce } of this.#parts.projections) {
       const row = findRowInForce?.(record, of, tables);
@@ -100,7 +103,11 @@ export class RetentionClassifier {
     }
     if (isInForce(record, of, tables)) return { is: 'needed', item: toConversationItem(record) };
     const eventId = 'eventId' in record ? record.eventId : getRecordEventId(record);
-    if (eventId !== undefined && this.#isClosed(eventId)) return this.#classifyEnded(record, eventId, position);
+    if (eventId !== undefined && this.#isClosed(eventId)) {
+      const subject = CARRIED_TYPES.has(record.type) ? carried.get(eventId) : undefined;
+      if (subject !== undefined) return { is: 'needed', item: { kind: 'open-subject', subject } };
+      return this.#classifyEnded(record, eventId, position);
+    }
     if (eventId === undefined || !isEventKnown(eventId, tables) || !this.#isNeeded(record, of))
       return isAged ? OVER : YOUNG;
     if (letters.has(eventId)) return { is: 'needed', item: { kind: 'dead-letter', eventId } };

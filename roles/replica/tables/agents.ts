@@ -12,7 +12,7 @@ import { decodeRow, type Row } from './rows.ts';
  */
 export const AGENTS: Projection = {
   name: 'agents',
-  version: 4,
+  version: 5,
   tables: [
     'conversations',
     'conversations_issue_id',
@@ -29,7 +29,12 @@ export const AGENTS: Projection = {
   // Rows may describe something that stays open longer than any log lasts, and each row holds the full content of its
   // record.
   keeps: (table, _key, row, isCut) => table !== 'agent_rows' || isRowCut(decodeRow('agent_rows', row), isCut),
-  project: byType({ conversation: projectConversation, action: projectAction, 'code-generation': projectGeneration }),
+  project: byType({
+    conversation: projectConversation,
+    action: projectAction,
+    'code-generation': projectGeneration,
+    outcomes: projectRenewedActions,
+  }),
 };
 
 function projectConversation(entry: EntryOf<'conversation'>, rows: RowReader): readonly TableOp[] {
@@ -88,7 +93,17 @@ function projectGeneration(entry: EntryOf<'code-generation'>, rows: RowReader): 
   ];
 }
 
-function projectAction({ record }: EntryOf<'action'>, rows: RowReader): readonly TableOp[] {
+/** Their rows in `agent_rows` say when they were last renewed. */
+function projectRenewedActions({ record, position }: EntryOf<'outcomes'>, rows: RowReader): readonly TableOp[] {
+  return (record.actions ?? []).flatMap((action) => [
+    ...projectAction({ record: action }, rows),
+    ...[
+      putRowMeta('agent_actions', action.actionId, { position, record: { ...action, at: record.at } }, rows) ?? [],
+    ].flat(),
+  ]);
+}
+
+function projectAction({ record }: Pick<EntryOf<'action'>, 'record'>, rows: RowReader): readonly TableOp[] {
   const { actionId: id, conversationId, agentType, actionType, payload, at, eventId, slot, actor } = record;
   const row: Row<'agent_actions'> = {
     id,
@@ -131,7 +146,7 @@ function toAgentType(general: string): string {
 function putRowMeta(
   table: TableName,
   id: string,
-  { position, record }: EntryOf<'conversation'> | EntryOf<'code-generation'>,
+  { position, record }: Omit<EntryOf<'conversation' | 'code-generation' | 'action'>, 'mine'>,
   rows: RowReader,
   extra: Pick<Row<'agent_rows'>, 'textHash' | 'code'> = {},
 ): TableOp | undefined {

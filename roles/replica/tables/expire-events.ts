@@ -23,11 +23,11 @@ const PAGE_SIZE = 512;
 /**
  * Expires events that ended before the cutoff and of which no log holds a record any more. Until then a duplicate event
  * is recognised by its id (L10). Returns how many events expired.
- * @param letters events that stay for their dead letters
+ * @param retained events that stay for their dead letters or their open subjects
  */
 export async function expireEvents(
   cutoff: number,
-  letters: ReadonlySet<string>,
+  retained: ReadonlySet<string>,
   parts: ExpireParts & DeletionParts,
 ): Promise<number> {
   let expired = 0;
@@ -36,7 +36,7 @@ export async function expireEvents(
     const expiring = decodeRows('events', page)
       .map(([, { eventId }]) => eventId)
       .filter(
-        (id) => !letters.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
+        (id) => !retained.has(id) && isEventClosed(id, cutoff, atWork, parts.tables) && isWithoutRecords(id, parts),
       );
     expired += expiring.length;
     if (expiring.length === 0) continue;

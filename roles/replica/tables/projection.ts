@@ -43,8 +43,11 @@ export interface Projection {
   /** Tables that only this projection writes. It reads no others, so that each projection can be rebuilt on its own. */
   readonly tables: readonly TableName[];
   readonly project: ProjectFn;
-  /** True if records as old as those that `kept` records carry say nothing about these tables any more. */
-  readonly ignoresCopies?: true;
+  /**
+   * True if records as old as those that `kept` records carry say nothing about these tables any more. `outdated`: only
+   * the copies that carry the current state of a subject do.
+   */
+  readonly ignoresCopies?: true | 'outdated';
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
   /** Deletes old rows. Each sweep calls it before events expire. `EVENT_TABLES` and `TASK_TABLES` need none. */
@@ -55,6 +58,13 @@ export interface Projection {
   expireWithRecord?(record: MeshRecord, position: Position): readonly TableOp[];
   /** Returns the row whose current state a record is, if nodes that join after the retention must learn of it (L10). */
   findRowInForce?(record: MeshRecord, position: Position, tables: Pick<Tables, 'get'>): RowInForce | undefined;
+  /** Yields what is still open, with the events that must outlive the retention for it (L10). */
+  listOpenSubjects?(tables: Tables): AsyncIterable<OpenSubject>;
+}
+
+export interface OpenSubject {
+  readonly subject: string;
+  readonly eventIds: readonly EventId[];
 }
 
 export interface RowInForce {

@@ -33,14 +33,15 @@ export class Projector {
     const isNew = ({ name }: Projection) => seen === undefined || (seen[name] ?? 0) <= position.seq;
     this.#apply({ position, decoded, mine: position.origin === self }, draft, isNew);
     if (!decoded.ok || decoded.record.type !== 'kept') return;
-    const { of, record } = decoded.record;
+    const { of, record, isCurrent } = decoded.record;
     const copy: ProjectionEntry = {
       position: of,
       decoded: { ok: true, record },
       mine: of.origin === self,
       isCopy: true,
     };
-    this.#apply(copy, draft, (projection) => isNew(projection) && !projection.ignoresCopies);
+    const isIgnored = ({ ignoresCopies }: Projection) => (ignoresCopies === 'outdated' ? !isCurrent : ignoresCopies);
+    this.#apply(copy, draft, (projection) => isNew(projection) && !isIgnored(projection));
   }
 
   #apply(entry: ProjectionEntry, draft: Draft, isWanted: (projection: Projection) => boolean): void {

@@ -56,7 +56,10 @@ export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
 
 /** Returns the subjects whose remarks a record may change, although it is in the history of no event. */
 function listJudgedSubjects(record: MeshRecord): readonly string[] {
-  if (record.type === 'outcomes') return [...new Set(record.remarks.map(({ subject }) => subject))];
+  if (record.type === 'outcomes') {
+    const renewed = (record.actions ?? []).flatMap(listJudgedSubjects);
+    return [...new Set([...record.remarks.map(({ subject }) => subject), ...renewed])];
+  }
   if (record.type === 'override') return [record.subject];
   if (record.type !== 'action' || record.conversationId === undefined) return [];
   return isAboutRemarks(record.actionType) ? [record.conversationId] : [];

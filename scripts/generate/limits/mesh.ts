@@ -10,6 +10,7 @@ import { LAST_CHANCE_MS } from '../../../roles/orchestrator/event-worker.ts';
 import { AGEING_MS } from '../../../roles/policy/priority.ts';
 import { FORMER_TTL_MS, REPLACED_TTL_MS } from '../../../roles/replica/retention/expire-nodes.ts';
 import { USAGE_TTL_MS } from '../../../roles/replica/retention/expire-usage.ts';
+import { CARRIED_LIMITS } from '../../../roles/replica/retention/open-subjects.ts';
 import { MAX_LINKS } from '../../../roles/replica/sync/choose-links.ts';
 import { ANSWER_TIMEOUT_MS, UNREACHABLE_TIMEOUT_MS } from '../../../roles/replica/sync/floor-wait.ts';
 import { MAX_PEER_HOLD_MS } from '../../../roles/replica/sync/peer-progress.ts';
@@ -35,7 +36,18 @@ export const MESH_LIMITS: Limits = {
       'The data is deleted.',
     ],
     ['Model usage, outcomes, and people’s decisions in the audit', duration(USAGE_TTL_MS), 'They are deleted.'],
-    ['Review state and overrides of an inactive pull request', duration(REVIEW_TTL_MS), 'They are deleted.'],
+    ['Reviews and overrides of an inactive pull request', duration(REVIEW_TTL_MS), 'They are deleted.'],
+    [
+      'Open pull requests, and firing alert groups, that outlive `node.retention`',
+      `${count(CARRIED_LIMITS.subjects)} of each`,
+      'The events of the others expire.',
+    ],
+    [
+      'Kept reviews of a pull request, or notifications of an alert group or incident',
+      count(CARRIED_LIMITS.events),
+      'The others expire. The findings of the pull request show as unknown.',
+    ],
+    ['Kept verdicts, proofs and thread changes of a pull request', count(CARRIED_LIMITS.actions), 'The oldest expire.'],
   ],
   'Task scheduling': [
     ['Attempts of a task', count(MAX_ATTEMPTS), 'The task becomes a dead letter.'],

@@ -18,7 +18,7 @@ import { type Chance, chanceOf } from '../whole/chance.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
-import type { SimNode } from '../whole/sim-node.ts';
+import { type SimNode, sweep } from '../whole/sim-node.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
@@ -173,12 +173,6 @@ export class AlertMesh {
       node && (findOwnPresence(node) ? this.#chat.attach(name) : node.runtime.after(10, attach));
     if (node?.aggregator && this.#hasChat) attach();
   }
-}
-
-/** A floor can only lie at a credential, which the daemon records whenever it is renewed. */
-async function sweep({ replica, retention, runtime, card }: SimNode): Promise<void> {
-  if (replica.lacksCredential) await replica.append({ type: 'card', at: runtime.wall(), card });
-  await retention?.sweep();
 }
 
 function findOwnPresence({ roster, card }: SimNode) {

@@ -16,7 +16,7 @@ import { signatureOf } from '../../support/github.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
-import type { Office, OptIn, SimNode } from '../whole/sim-node.ts';
+import { type Office, type OptIn, type SimNode, sweep } from '../whole/sim-node.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
@@ -39,6 +39,7 @@ export const WITHOUT_FORGE: Partial<NodeCard> = {
   answersQuestions: undefined,
 };
 const LOOK_EVERY_MS = 1_000;
+const PROGRESS_MS = 20_000;
 const QUIET_MS = 5_000;
 /** GitHub's time limit for an answer. */
 const ANSWER_MS = 10_000;
@@ -87,6 +88,7 @@ export class OfficeMesh {
   readonly #world: World;
   readonly #writers = new Map<MeshRecord, string>();
   #sent = 0;
+  #skippedMs = 0;
   /** Number of unanswered webhooks. */
   #pending = 0;
 
@@ -129,7 +131,7 @@ export class OfficeMesh {
     this.model = new TeamModel();
     this.github = new TeamGitHub(
       (event, payload) => this.tell(event, payload),
-      () => new Date(wallAt(clock.now)).toISOString(),
+      () => new Date(this.wall).toISOString(),
     );
     const office = {
       routes: mergeRoutes([], { reviewers: options.reviewers }),
@@ -167,6 +169,20 @@ export class OfficeMesh {
     return this.#world.clock.now;
   }
 
+  /** The nodes' wall clock. */
+  get wall(): number {
+    return wallAt(this.now) + this.#skippedMs;
+  }
+
+  /** Advances only the wall clocks, and lets every node sweep. Needs `skipsTime`. */
+  async skip(ms: number): Promise<void> {
+    this.#skippedMs += ms;
+    for (const host of this.#world.hosts.values()) host.aheadMs = this.#skippedMs;
+    // Peers report what they have stored only now and then.
+    await this.pass(PROGRESS_MS);
+    await this.during(Promise.all(this.#world.running().map(sweep)));
+  }
+
   /** Sends a webhook as GitHub does. */
   tell(event: string, payload: object): void {
     const body = Buffer.from(JSON.stringify(payload));
@@ -175,7 +191,7 @@ export class OfficeMesh {
       'x-github-delivery': `delivery-${++this.#sent}`,
       'x-hub-signature-256': signatureOf(SECRET, body),
     };
-    const receivedAt = wallAt(this.#world.clock.now);
+    const receivedAt = this.wall;
     const delivery = readDelivery({ source: 'github', headers, body, receivedAt }, { secrets: [SECRET], org: 'acme' });
     if (this.weather === undefined) {
       this.#pending += 1;
@@ -219,9 +235,8 @@ export class OfficeMesh {
 
   /** Returns what a running node knows. */
   partsOf(name: string): ReviewStateParts {
-    const { clock } = this.#world;
     const { replica } = this.nodeOf(name);
-    return { journal: replica, tables: replica.tables, runtime: { wall: () => wallAt(clock.now) } };
+    return { journal: replica, tables: replica.tables, runtime: { wall: () => this.wall } };
   }
 
   /** Lets time pass until the promise is settled: a simulated disk needs it. */

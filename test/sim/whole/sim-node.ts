@@ -109,6 +109,8 @@ export interface Office {
   readonly feed?: Feed;
   /** Whether days pass on the wall clocks alone. */
   readonly skipsTime?: boolean;
+  /** Whether this node drops no records, whatever the retention of the others. */
+  readonly keepsAll?: boolean;
   readonly approvers?: ApproverOptions;
   /** Plants a bug in what the nodes record. */
   readonly journal?: ((journal: Journal) => Journal) | undefined;
@@ -218,7 +220,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const readiness = new Readiness({}, { sync: logSync, runtime });
   const isReady = () => stalls.state === 'working' && readiness.isReady();
   const retention =
-    keepMs === undefined
+    keepMs === undefined || office?.keepsAll
       ? undefined
       : new Retention(
           { keepMs, self: card.peer },
@@ -516,4 +518,10 @@ function observed(dispatcher: MeshDispatcher, { card }: SimNodeOptions, probe: P
     },
     note: (peer, note) => dispatcher.note(peer, note),
   };
+}
+
+/** A floor can only lie at a credential, which the daemon records whenever it is renewed. */
+export async function sweep({ replica, retention, runtime, card }: SimNode): Promise<void> {
+  if (replica.lacksCredential) await replica.append({ type: 'card', at: runtime.wall(), card });
+  await retention?.sweep();
 }

@@ -1,5 +1,5 @@
 import type { PeerId } from '../../../protocols/ids.ts';
-import type { NodeCard } from '../../../protocols/presence.ts';
+import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import { digestHookName } from '../../../roles/aggregator/github/sweeper.ts';
 import type { Identity } from '../../../roles/ports/runtime.ts';
 import { peerNamed } from '../../fakes/cards.ts';
@@ -189,6 +189,7 @@ export class World {
       ...sweeps,
       ...(this.#options.office && role === 'general' && { writes: Object.keys(this.#options.office.adapters) }),
       version: isNext ? NEXT_VERSION : '0.1.0',
+      level: NODE_LEVEL,
       ...own,
     };
     const honest = this.#options.plant !== 'no sync';

@@ -62,7 +62,7 @@ const schema = z
       'Size of a file that reserves disk space. It is deleted when the disk is full, so that accepted work can finish and the node can start again. 0 reserves none.',
     ),
     retention: duration('7d').describe(
-      'How long an event is kept after its tasks have ended. Duplicates of the event are recognised for the same time. Must not be shorter than routing.deadline and routing.waitingDeadline.',
+      'How long an event is kept after its tasks have ended. Duplicates of the event are recognised for the same time. The state of an open pull request or a firing alert is kept for longer. Must not be shorter than routing.deadline and routing.waitingDeadline.',
     ),
     generalsDir: z
       .string()

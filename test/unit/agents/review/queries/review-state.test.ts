@@ -252,7 +252,8 @@ for (const [name, commit, generals, expected] of [
   ['an old request with old results', { at: 9, generals: [] }, [{ since: 9, end: {} }], true],
   ['an old request that has ended recently', { at: 9, generals: [] }, [{ since: 11, end: {} }], false],
 ] as const) {
-  test(`review state / whether a young node may know only a part of ${name}`, () => {
-    assert.equal(isPartlyKnown({ commit, generals } as unknown as HeadReview, { knownSince: 10 }), expected);
+  test(`review state / whether a young node may know only a part of ${name}`, async () => {
+    const review = { commit, generals, events: [] } as unknown as HeadReview;
+    assert.equal(isPartlyKnown(review, { knownSince: 10, tables: await projected([]) }), expected);
   });
 }

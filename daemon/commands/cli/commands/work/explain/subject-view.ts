@@ -19,6 +19,7 @@ import {
   formatSeverityCounts,
   isUnfixed,
   REVIEW_STATE_LABELS,
+  UNKNOWN_FINDINGS,
 } from '#protocols/display/results-text.ts';
 import { formatAmount, formatNanoUsd } from '#protocols/work/cost.ts';
 import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
@@ -93,6 +94,7 @@ function summarizeFindings({
   reviews = [],
   timeline,
   hidden,
+  unknownUpTo,
 }: SubjectView): string {
   const open = formatSeverityCounts(countBySeverity(findings.filter(isUnfixed)));
   const overridden =
@@ -102,7 +104,8 @@ function summarizeFindings({
   const parts = [
     open !== '' && (status === 'merged' ? `${open}, merged unfixed` : open),
     overridden > 0 && `${overridden} overridden`,
-    hasExpired && findings.length === 0 && 'the review has expired here: see the pull request',
+    (unknownUpTo !== undefined || (hasExpired && findings.length === 0)) &&
+      `${findings.length > 0 ? 'others are ' : ''}${UNKNOWN_FINDINGS}`,
   ];
   return parts.filter(Boolean).join('; ') || 'none open';
 }

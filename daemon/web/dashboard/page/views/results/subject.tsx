@@ -1,6 +1,6 @@
 import type { SubjectView } from '#protocols/api/results.ts';
 import { describeFindingOverride, describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
-import { countBySeverity, countSerious, isUnfixed } from '#protocols/display/results-text.ts';
+import { countBySeverity, countSerious, isUnfixed, UNKNOWN_FINDINGS } from '#protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
@@ -75,6 +75,11 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
       {view.status === 'merged' && serious > 0 && (
         <p class="card attention high">
           <strong>Merged with {count(serious, 'serious finding')} open</strong>
+        </p>
+      )}
+      {view.unknownUpTo && (
+        <p class={`card attention ${view.unknownUpTo === 'critical' ? 'high' : 'medium'}`}>
+          {`${findings.length > 0 ? 'Further findings' : 'The findings'} are ${UNKNOWN_FINDINGS}.`}
         </p>
       )}
       {view.dismissed && (
