@@ -13,9 +13,11 @@ import { describeLimit, formatPlace, REPETITION } from '#protocols/display/alert
 import type { EventId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import type { Result } from '#protocols/work/result.ts';
-import { isFiringAlert, isQuiet } from '#roles/policy/alerts.ts';
+import { isFiringAlert, isQuiet, UNKNOWN_SEVERITY } from '#roles/policy/alerts.ts';
+import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
 import type { AskParts } from '../asking/ask.ts';
 import { loadFollowUpIds } from '../asking/follow-up.ts';
 import { listWaiting } from '../results/summary.ts';
@@ -32,7 +34,7 @@ export async function loadIncidentView(
   parts: AskParts & EndingParts,
 ): Promise<IncidentView | undefined> {
   const { tables, clusterLabel } = parts;
-  const group = await loadAllFirings(subject, parts);
+  const group = await loadGroup(subject, parts);
   const own =
     group.find(
       ({ event, endId, investigations }) => wanted && [event.id, endId, ...investigations].includes(wanted as EventId),
@@ -68,7 +70,7 @@ export async function loadIncidentView(
     place,
     alerts: alerts.slice(0, INCIDENT_VIEW_LIMITS.alerts).map((each) => ({
       subject: each.event.subject,
-      name: each.labels.alertname ?? each.event.data.alert?.name ?? '',
+      name: `${each.labels.alertname ?? ''}${each.unlisted ? ` (${each.unlisted} more)` : ''}`,
       severity: each.severity,
       place: formatPlace(locate([each])),
       startedAt: each.startedAt,
@@ -83,6 +85,16 @@ export async function loadIncidentView(
       .sort((a, b) => getTime(a) - getTime(b))
       .slice(-INCIDENT_VIEW_LIMITS.questions),
   };
+}
+
+/** If the start of an alert that still fires has expired, the latest notification stands for it. */
+async function loadGroup(subject: string, parts: EndingParts): Promise<Firing[]> {
+  const firings = await loadAllFirings(subject, parts);
+  const latest = firings.some(isFiring) ? undefined : getRow(parts.tables, 'alert_groups', subject);
+  const event = latest && (await loadEventHistory(latest.eventId, parts)).event;
+  if (latest === undefined || event?.data.alert === undefined || !isFiringAlert(event)) return firings;
+  const alert = { labels: event.data.alert.labels, severity: event.severity ?? UNKNOWN_SEVERITY };
+  return [...firings, { ...alert, event, investigations: [], startedAt: latest.at, endedAt: Infinity }];
 }
 
 function isFiring({ endId }: Firing): boolean {
@@ -127,7 +139,7 @@ function describeProgress(
   if (diagnosis !== undefined) return undefined;
   if (task?.done) return `No diagnosis. ${task.done.result.answer.summary}`;
   if (reason === 'repeated') return `Not investigated, because ${REPETITION}.`;
-  if (!isFiringAlert(own.event)) return 'Only the end of this alert is stored.';
+  if (own.investigations.length === 0) return 'The start of this alert is not stored.';
   return `Not investigated, because ${isQuiet(own.severity) ? `its severity is ${own.severity}` : 'no route sends it to a general that investigates'}.`;
 }
 

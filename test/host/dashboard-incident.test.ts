@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runCli } from '../../daemon/commands/cli/cli.ts';
 import { NODE, testNode } from '../e2e/mesh.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { startApiServer } from '../support/alerting/api-server.ts';
@@ -8,6 +9,8 @@ import { type GivenAlert, notification } from '../support/alerts.ts';
 import { openBrowser } from '../support/browser.ts';
 import { completeChat } from '../support/model-servers/chat.ts';
 import { Refusal, startModelServer } from '../support/model-servers/model-server.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { DashboardPage } from './dashboard-page.ts';
 import { needTool } from './need.ts';
 
@@ -100,7 +103,7 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
       await top.innerText(),
       /^Cluster\s+eu\s+Namespace\s+shop\s+Workload\s+orders\s+Pod\s+orders-.*Diagnosis without a model.*shop\/orders.*Next step.*kubectl/s,
     );
-    const lines = (await page.locator('.evidence .prose').first().innerText()).split('\n');
+    const lines = await page.locator('.evidence .prose').allInnerTexts();
     assert.ok(lines.length > 1 && lines.some((line) => line.includes(CRASH_LINE)), lines.join('\n'));
     assert.equal(await top.getByRole('button', { name: 'Investigate again' }).count(), 0);
     await view.checkLooks('incident-leads');
@@ -131,6 +134,12 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await row(PODS[0]).getByRole('link').click();
     await page.getByRole('heading', { name: 'KubePodCrashLooping' }).waitFor();
     await view.card('Since when?').getByText('For five minutes.').waitFor();
+    const first = await client.ask({ question: 'Is the disk full?' });
+    const next = await client.ask({ question: 'And the memory?', follows: first.eventId });
+    assert.deepEqual((await client.explain(first.eventId)).followUps, [next.eventId]);
+    const readPrompt = () =>
+      model.requests.map(({ body }) => JSON.stringify(body)).find((text) => text.includes('And the memory?'));
+    assert.match(await waitFor('the follow-up', readPrompt, RECOVERY_MS), /Is the disk full\?/);
     await assert.rejects(client.ask({ question: 'Why?', follows: 'question:unknown' }), /question or alert/);
   });
 
@@ -140,6 +149,13 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await row(PODS[1]).getByText('firing').waitFor();
     assert.ok(!(await top.innerText()).includes(PODS[0]));
     await view.checkLooks('incident');
+    const [{ subject } = assert.fail()] = await client.subjects({ type: 'alert', search: 'KubePodCrashLooping' });
+    const terminal = fakeTerminal({ env: { MINDMESH_SOCKET: mesh.sockets[NODE] ?? '' } });
+    await runCli(['explain', subject], terminal);
+    assert.match(
+      terminal.out(),
+      /b7k9q: firing.*x2x4z: resolved\s+cause +Diagnosis: The price list is missing\.\s+next +Run/s,
+    );
     await crash('resolved', 'resolved');
     await mismatch('resolved');
     await page.getByText(/^Fired for /).waitFor();
@@ -150,7 +166,6 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
   await t.test('another investigation does not make a resolved alert fire again', async () => {
     await view.press('Investigate again');
     await view.confirm('Investigate again');
-    await page.getByText('Timeline').click();
     await page.locator('.timeline').getByText('replayed').waitFor();
     const firing = await client.subjects({ type: 'alert', status: 'firing' });
     assert.deepEqual(

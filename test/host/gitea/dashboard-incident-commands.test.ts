@@ -13,7 +13,11 @@ test('host / gitea / dashboard / the commands of an incident open a revert and a
   const { pullRequest } = await startIncident('cart');
   const view = await DashboardPage.open(browser, (await mesh.client('orchestrator').signInLink()).url);
   await view.page.getByText('Fails_cart in cart/cart').click();
-  await view.page.getByText(`Suspect: pull request ${gitea.repository}#${pullRequest}`).waitFor();
+  // Only one text above the timeline may match.
+  await view.page
+    .locator('.incident > .markdown')
+    .getByText(`pull request ${gitea.repository}#${pullRequest} “Add cart”`)
+    .waitFor();
   for (const [command, result] of [
     ['Propose a revert', `/pulls/${pullRequest + 1} reverts #${pullRequest}`],
     ['Open an issue', `/issues/${pullRequest + 2}`],

@@ -3,6 +3,7 @@ import type { SubjectView } from '#protocols/api/results.ts';
 import { listPlaceFacts } from '#protocols/display/alert-text.ts';
 import { formatChangeVerdict } from '#protocols/display/change-text.ts';
 import { formatEnding } from '#protocols/display/ending-text.ts';
+import { formatCause } from '#protocols/work/incomplete.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { runAction } from '../../actions.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
@@ -58,7 +59,7 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
       {diagnosis && <Evidence {...diagnosis} />}
       {change && (
         <>
-          <h2>Suspect change</h2>
+          <h2>{diagnosis?.result.change?.suspect ? 'Suspect change' : 'Changes'}</h2>
           <Markdown>{change}</Markdown>
         </>
       )}
@@ -95,12 +96,9 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
       )}
       <h2>Questions and commands</h2>
       <FollowUps follows={eventId} questions={incident.questions} />
-      <details>
-        <summary>
-          <h2>Timeline</h2>
-        </summary>
-        <Timeline entries={view.timeline} />
-      </details>
+      <h2>Timeline</h2>
+      {view.omitted > 0 && <p class="banner">The timeline omits {count(view.omitted, 'older event')}.</p>}
+      <Timeline entries={view.timeline} />
     </article>
   );
 }
@@ -123,7 +121,7 @@ function Summary({ incident, tone }: { readonly incident: IncidentView; readonly
       <h2>{diagnosis?.label ?? 'Diagnosis'}</h2>
       {diagnosis && (
         <div class="cause">
-          <Markdown>{diagnosis.cause}</Markdown>
+          {diagnosis.result.isFromLeads ? <Text>{diagnosis.cause}</Text> : <Markdown>{diagnosis.cause}</Markdown>}
         </div>
       )}
       {progress && (
@@ -151,19 +149,18 @@ function Summary({ incident, tone }: { readonly incident: IncidentView; readonly
 }
 
 function Evidence({ cause, result }: { readonly cause: string; readonly result: Result }) {
-  const { answer, general, cluster, caveats = [], isFromLeads } = result;
-  // The evidence of a lead is lines of logs and events, not Markdown.
-  const Detail = isFromLeads ? Prose : Markdown;
+  const { answer, general, cluster, caveats = [], isFromLeads, change, incomplete } = result;
+  // The summary includes the verdict on changes, which has its own section.
+  const text = answer.summary.replace(change ? formatChangeVerdict(change) : '', '').trim();
+  const gap = incomplete && !isFromLeads && `The diagnosis is partial, because ${formatCause(incomplete)}.`;
   return (
     <>
       <h2>Evidence</h2>
       <Markdown>
-        {[answer.summary.startsWith(cause) ? answer.summary.slice(cause.length) : answer.summary, ...caveats].join(
-          '\n\n',
-        )}
+        {[text.startsWith(cause) ? text.slice(cause.length) : text, gap, ...caveats].filter(Boolean).join('\n\n')}
       </Markdown>
       {answer.findings.map(({ title, where, detail }, at) => (
-        <section key={at} class={`card evidence ${isFromLeads ? 'lead' : ''}`}>
+        <section key={at} class="card evidence">
           <h3>
             <Text>{title}</Text>
           </h3>
@@ -172,7 +169,12 @@ function Evidence({ cause, result }: { readonly cause: string; readonly result: 
               <Text>{where}</Text>
             </small>
           )}
-          <Detail>{detail}</Detail>
+          {/* The evidence of a lead is lines of logs and events, not Markdown. */}
+          {isFromLeads ? (
+            detail.split('\n').map((line, at) => <Prose key={at}>{line}</Prose>)
+          ) : (
+            <Markdown>{detail}</Markdown>
+          )}
         </section>
       ))}
       <p class="quiet">

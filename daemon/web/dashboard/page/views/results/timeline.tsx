@@ -74,7 +74,7 @@ function TaskSpan({ task, from, to, isAlone }: TaskSpanProps) {
       <div>
         {problem && (
           <p>
-            <strong>Incomplete:</strong> <Text>{problem}</Text>
+            <strong>{state === 'waiting' ? 'Waiting' : 'Incomplete'}:</strong> <Text>{problem}</Text>
           </p>
         )}
         {summary && <Markdown>{summary}</Markdown>}
