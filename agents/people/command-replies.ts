@@ -31,8 +31,11 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { canActorUse, getPermissionLookup } from '#roles/replica/queries/permissions.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
+import type { Redact } from '#roles/text/secrets/redact.ts';
 import { findThreadTarget } from '../context/task/tool-context.ts';
 import { CODE_DIGITS } from '../develop/routing/approval-code.ts';
+import { findUnseenDenial } from '../develop/routing/approvals.ts';
+import { READY_LABEL } from '../develop/tables/development-rule.ts';
 import { getLessonRow } from '../repository/lessons/queries.ts';
 import { listOverrideCommands } from '../review/overrides/override.ts';
 import {
@@ -42,6 +45,7 @@ import {
   OWN_ACCOUNT_REPLY,
   UNCONFIRMED_REPLY,
 } from './command-reply.ts';
+import { formatDecision, formatPostedDecision, isDecisionEvent, isStandingDenial } from './decisions.ts';
 import { describeOutcome, explainUnstarted, listUsedCommands } from './defined-commands.ts';
 import { type DecidedComment, explainIneffectiveCommands } from './ineffective-commands.ts';
 import { describeOverrides } from './override-reply.ts';
@@ -58,7 +62,10 @@ export interface CommandRepliesParts {
   readonly roster: Roster;
   readonly service: EffectService;
   readonly runtime: QueueRuntime;
+  readonly redact: Redact;
 }
+
+type Reply = CommandReply | { readonly unlabel: string };
 
 const SLOT = buildSlotId('commands');
 /** Long enough for the previous node to have recorded its reply. */
@@ -75,6 +82,7 @@ const STARTUP_SCAN_LIMIT = 1_000;
  * otherwise with the reason. Others get no reply. Commands run when their event is decided, so the reply waits for that.
  * A command in a form that does not run gets a hint.
  * If a Markdown general ends without answering its command, a second reply reports that.
+ * A decision that was made outside the forge is posted in place of its comment.
  */
 export class CommandReplies {
   readonly #options: CommandRepliesOptions;
@@ -93,7 +101,10 @@ export class CommandReplies {
       for (const { decoded } of entries) {
         if (!decoded.ok) continue;
         const { record } = decoded;
-        if (record.type === 'event' && addressesMesh(record.event, options.approvers))
+        if (
+          record.type === 'event' &&
+          (isDecisionEvent(record.event.id) || addressesMesh(record.event, options.approvers))
+        )
           this.#scheduleReply(record.event.id, record.at);
         if (record.type === 'distribution' && this.#undecided.delete(record.eventId)) {
           this.#scheduleReply(record.eventId, record.at);
@@ -107,7 +118,7 @@ export class CommandReplies {
   /** Schedules the replies that an earlier boot did not post. */
   async start(): Promise<void> {
     for (const [, line] of await rangeRows(this.#parts.tables, 'events', { limit: STARTUP_SCAN_LIMIT })) {
-      if (COMMENT_KINDS.includes(line.kind) || line.kind === 'review_submitted')
+      if (COMMENT_KINDS.includes(line.kind) || line.kind === 'review_submitted' || isDecisionEvent(line.eventId))
         this.#scheduleReply(line.eventId, line.at);
     }
   }
@@ -152,7 +163,7 @@ export class CommandReplies {
     const used = listUsedCommands(comment);
     const thread = used.length > 0 ? findThreadTarget(event) : undefined;
     const isRecent = (at = 0) => at >= runtime.wall() - MAX_REPLY_AGE_MS;
-    const post = async (name: string, reply: CommandReply | undefined) => {
+    const post = async (name: string, reply: Reply | undefined) => {
       const effect = reply && toEffect(event, reply, name, thread);
       if (effect !== undefined && service.serves(effect.kind)) await service.perform(effect, signal);
     };
@@ -162,7 +173,10 @@ export class CommandReplies {
       const say = command && describeOutcome(command.name, task, event);
       if (say !== undefined) await post(`${task.state}-${task.slot}`, { say });
     }
+    const decision = formatPostedDecision(event, this.#parts.redact);
+    if (decision !== undefined) await post('decision', { say: decision });
     if (isRecent(since)) await post('reply', await this.#buildReply(comment));
+    if (isStandingDenial(event, tables)) await post('unready', { unlabel: READY_LABEL });
   }
 
   async #buildReply(comment: DecidedComment): Promise<CommandReply | undefined> {
@@ -200,7 +214,9 @@ export class CommandReplies {
     const unforgotten = commands
       .flatMap((command) => (command.name === 'forget' ? [command.id] : []))
       .filter((id) => getLessonRow(event, id, tables)?.forgotten === undefined);
+    const denial = findUnseenDenial(event, tables);
     return chooseReply({
+      denial: denial && formatDecision(denial, this.#parts.redact),
       commands,
       unforgotten,
       misspelt: findMisspeltCommand(statement.body, defined),
@@ -248,7 +264,7 @@ function addressesMesh(event: MeshEvent, approvers: ApproverOptions | undefined)
 /** Undefined if nobody could read the reply. */
 function toEffect(
   event: MeshEvent,
-  reply: CommandReply,
+  reply: Reply,
   name: string,
   thread: Effect['target'] | undefined,
 ): Effect | undefined {
@@ -258,6 +274,8 @@ function toEffect(
   if (number === undefined || readers === 'nobody' || hops + 1 > MAX_HOPS) return undefined;
   // Another node may have written it before this one took its turn.
   const base = { eventId, slot: SLOT, name, hops: hops + 1, isRepeat: true };
+  if ('unlabel' in reply)
+    return { ...base, kind: 'label', target: { repository, number }, body: { remove: [reply.unlabel] } };
   if ('say' in reply) {
     if (thread !== undefined) return { ...base, kind: 'reply', target: thread, body: reply.say };
     const since = new Date(Date.parse(time) - MAX_CLOCK_SKEW_MS).toISOString();

@@ -20,6 +20,8 @@ export interface CommentCommands {
   readonly overridden?: string;
   /** Whether the comment approved or denied a text. */
   readonly isDecisionRecorded: boolean;
+  /** Who denied the issue's text, and why, as Markdown. */
+  readonly denial?: string;
   /** Ids that the comment asks to forget, and that match no forgotten lesson. */
   readonly unforgotten?: readonly string[];
   /** Code that approves the issue in its current form; absent if nothing can be approved. */
@@ -55,12 +57,12 @@ export function explainLooseCommand({ name }: LooseCommand, usable: UsableComman
 }
 
 function findProblem(comment: CommentCommands): string | undefined {
-  const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, unmet } = comment;
+  const { commands, usable, misspelt, isDecisionRecorded, unforgotten = [], code, denial, unmet } = comment;
   if (misspelt !== undefined) return explainMisspelt(misspelt, usable);
   const obstacle = commands.map(({ name }) => findObstacle(name, usable)).find((text) => text !== undefined);
   if (obstacle !== undefined) return obstacle;
   const isApproval = commands.some(({ name }) => name === 'ok');
-  if (isApproval && !isDecisionRecorded) return `Nothing was approved. ${describeNextStep(code)}`;
+  if (isApproval && !isDecisionRecorded) return `Nothing was approved. ${describeNextStep(code, denial)}`;
   if (commands.some(({ name }) => name === 'deny') && !isDecisionRecorded)
     return 'Nothing was denied: no pending approval here matches.';
   if (unmet !== undefined || unforgotten.length === 0) return unmet;
@@ -96,7 +98,9 @@ function findObstacle(name: CommandName, { place, names }: UsableCommands): stri
   return `\`/mindmesh ${name}\` works on ${row.only}s, not on ${place}s. ${row.elsewhere ?? ''}`.trimEnd();
 }
 
-function describeNextStep(code: string | undefined): string {
+function describeNextStep(code: string | undefined, denial: string | undefined): string {
+  if (denial !== undefined)
+    return `${denial}\n\nTo approve it despite that, comment \`/mindmesh ok ${code ? `${code} ` : ''}anyway\`.`;
   if (code === undefined) return 'Wait for the comment that asks for approval; it contains the code.';
   return `To approve the current text of this issue, comment \`/mindmesh ok ${code}\`.`;
 }

@@ -4,15 +4,16 @@ import { parseSplit } from '#agents/develop/tables/issue-plan.ts';
 import type { Issue, MeshEvent } from '#protocols/events/event.ts';
 import { buildEventId } from '#protocols/ids.ts';
 import { parseBrief } from '#protocols/work/proposal.ts';
+import type { ConversationRow } from '#roles/replica/queries/conversation.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
 
 export interface ApprovalEventOptions {
-  readonly conversation: Row<'conversations'>;
+  readonly conversation: ConversationRow;
   /** URL of the conversation's repository. */
   readonly source: string;
-  /** Hash of the approved text. */
-  readonly textHash: string;
-  readonly by: string;
+  readonly decision: Pick<Row<'approvals'>, 'verdict' | 'by' | 'reason'>;
+  /** The same decision was made before, so it is not posted again. */
+  readonly isRepeat: boolean;
   /** Wall-clock milliseconds. */
   readonly at: number;
   readonly org: string;
@@ -23,12 +24,14 @@ export interface ApprovalEventOptions {
 }
 
 /**
- * Returns an event for an approval that was given outside of the forge, so that the approval has its place among the
- * events of the issue and development can start from it. The event carries the approved hash, and the label that
- * matches the conversation's state.
+ * Returns an event for a decision that was made outside of the forge, so that it has its place among the events of the
+ * issue, is posted there, and can start development. The event carries the hash of the text, and the label that
+ * matches the decision.
  */
 export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
-  const { conversation, source, textHash, by, at, org, unique, last } = options;
+  const { conversation, source, decision, isRepeat, at, org, unique, last } = options;
+  const { textHash } = conversation;
+  const { verdict, by, reason } = decision;
   const id = buildEventId(APPROVAL_SOURCE, unique);
   // The event of a brief is about whatever started its general.
   const brief = parseBrief(conversation);
@@ -51,16 +54,25 @@ export function createApprovalEvent(options: ApprovalEventOptions): MeshEvent {
     correlationid: last?.correlationid ?? id,
     ...(last && { causationid: last.id }),
     data: {
-      action: 'approved',
-      issue: buildIssue(conversation, brief === undefined ? last?.data.issue : undefined),
-      facts: { textHash, ...(brief && { isBrief: true }), ...(parseSplit(conversation).plan && { decidedAt: at }) },
+      action: verdict,
+      issue: buildIssue(conversation, verdict === 'approved', brief === undefined ? last?.data.issue : undefined),
+      facts: {
+        textHash,
+        ...(!isRepeat && { verdict, ...(reason && { reason }) }),
+        ...(brief && { isBrief: true }),
+        ...(parseSplit(conversation).plan && { decidedAt: at }),
+      },
       defaultBranch,
     },
   };
 }
 
-function buildIssue({ issue_number: number, status }: Row<'conversations'>, last: Issue | undefined): Issue {
+function buildIssue(
+  { issue_number: number }: Row<'conversations'>,
+  isApproved: boolean,
+  last: Issue | undefined,
+): Issue {
   const known = last ?? createBlankIssue(number);
   const labels = known.labels.filter((label) => label.toLowerCase() !== READY_LABEL);
-  return { ...known, state: 'open', labels: status === 'ready_for_dev' ? [...labels, READY_LABEL] : labels };
+  return { ...known, state: 'open', labels: isApproved ? [...labels, READY_LABEL] : labels };
 }

@@ -21,7 +21,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { paginate, sortAfter } from '../paging.ts';
-import { createApprovalEvent } from './approval-event.ts';
+import { type ApprovalEventOptions, createApprovalEvent } from './approval-event.ts';
 
 /** The part of the product owner's analysis that an approver sees. */
 const AnalysisSchema = z.object({ refined_description: z.string() });
@@ -89,8 +89,9 @@ export class Approvals {
       ...(plan && { plan: computePlanHash(plan) }),
     };
     const records: NewRecord[] = [{ type: 'approval', at, ...approval }];
-    if (verdict === 'approved' && ready?.textHash === line.textHash)
-      records.push(await this.#buildEvent(ready, by, at));
+    const isRepeat = line.state === verdict && (reason ?? line.reason) === line.reason;
+    if (ready?.textHash === line.textHash)
+      records.push(await this.#buildEvent(ready, { decision: approval, isRepeat, at }));
     // In one commit: after a crash in between, the text would be neither pending nor built.
     await Promise.all(records.map((record) => this.#parts.journal.append(record)));
     if (verdict === 'denied') await this.#stopDevelopment(line, by, at);
@@ -140,13 +141,15 @@ export class Approvals {
   }
 
   /** The event notifies the owning orchestrator, and may start development. */
-  async #buildEvent(conversation: ConversationRow, by: string, at: number): Promise<NewRecord> {
+  async #buildEvent(
+    conversation: ConversationRow,
+    made: Pick<ApprovalEventOptions, 'decision' | 'isRepeat' | 'at'>,
+  ): Promise<NewRecord> {
     const { runtime, org, addresses } = this.#parts;
-    const { textHash } = conversation;
     const { event: last } = await loadEventHistory(conversation.eventId, this.#parts);
     const source = addresses.repositoryUrl(conversation.repo_full_name);
-    const event = createApprovalEvent({ conversation, source, textHash, by, at, org, unique: runtime.ulid(), last });
-    return { type: 'event', at, event };
+    const event = createApprovalEvent({ conversation, source, ...made, org, unique: runtime.ulid(), last });
+    return { type: 'event', at: made.at, event };
   }
 
   /** Returns each text once: requests of agents, and issues that are ready and wait for a member. */

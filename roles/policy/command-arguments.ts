@@ -15,7 +15,8 @@ export interface CommandArguments {
   prove: NoArguments;
   /** `finding` is the id of a remark. The reason may be empty, so that the reply can say what is missing. */
   override: { readonly hash?: string; readonly finding?: string; readonly reason: string };
-  ok: { readonly hash?: string };
+  /** `isAnyway`: also if the text was denied. */
+  ok: { readonly hash?: string; readonly isAnyway?: true };
   deny: { readonly hash?: string; readonly reason?: string };
   steer: { readonly text: string };
   pause: NoArguments;
@@ -62,9 +63,13 @@ export function splitWords(line: string): string[] {
 }
 
 export function parseOk(args: string): CommandArguments['ok'] | undefined {
-  if (args === '') return {};
-  const hash = args.toLowerCase();
-  return isHashPrefix(hash) ? { hash } : undefined;
+  const hash = args
+    .toLowerCase()
+    .replace(/(?:^|[ \t])anyway$/, '')
+    .trimEnd();
+  const anyway = hash.length < args.length && { isAnyway: true as const };
+  if (hash === '') return { ...anyway };
+  return isHashPrefix(hash) ? { hash, ...anyway } : undefined;
 }
 
 export function parseDeny(args: string): CommandArguments['deny'] {

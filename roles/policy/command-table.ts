@@ -123,6 +123,7 @@ export const COMMANDS = {
           'Approves this issue for development, as the comment with that code describes it. Without CODE, approves your own issue or the text last announced as ready',
         only: 'issue',
       },
+      { args: '[CODE] anyway', effect: 'Approves an issue that somebody else has denied', only: 'issue' },
     ],
     parse: parseOk,
     who: 'approvers',

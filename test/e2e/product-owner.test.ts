@@ -162,6 +162,28 @@ describe('a product owner at GitHub, without a model', () => {
     assert.deepEqual(await developed(number), ['issue_updated']);
   });
 
+  it('e2e / product owner / a denial has the same effects by comment and on the command line', async () => {
+    const denials = {
+      '`alice`': (number: number) => lab.as('alice').comment(number, '/mindmesh deny Not now.'),
+      'An operator of mindmesh': (number: number) =>
+        mesh.client(NODE).approve({ subject: `${REPOSITORY}#${number}`, verdict: 'denied', reason: 'Not now.' }),
+    };
+    for (const [who, deny] of Object.entries(denials)) {
+      const number = await lab.as('alice').openIssue({ title: 'The list crashes at night', body: BUG });
+      await isLabeled(number, 'ready-for-dev');
+      await settled(number);
+      await deny(number);
+      await isLabeled(number, '');
+      await lab.as('bob').comment(number, '/mindmesh ok');
+      const refusal = `Nothing was approved. ${who} denied the development of this issue. Reason: Not now.`;
+      const isRefused = async () => (await commentsOn(number)).some((body) => body.startsWith(refusal));
+      await waitFor('the reply', isRefused, WAIT_MS);
+      assert.deepEqual(await developed(number), []);
+      await lab.as('bob').comment(number, '/mindmesh ok anyway');
+      await waitFor('development to begin', async () => (await developed(number)).length > 0, WAIT_MS);
+    }
+  });
+
   it('e2e / product owner / GitHub decides whether a member with a private membership may approve', async () => {
     const number = await lab.as('alice').openIssue({ title: 'The list crashes once more', body: BUG });
     await isLabeled(number, 'ready-for-dev');

@@ -10,7 +10,7 @@ import type { EventHistoryParts } from '#roles/replica/queries/event-histories.t
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { findNewestHead, loadOpenSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import { isEnded } from '#roles/replica/tables/event-history.ts';
-import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
+import { getRow, type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { computeEventTextHash } from '../tables/development-rule.ts';
 import { computePlanHash, parseSplit } from '../tables/issue-plan.ts';
 import { findApprovalRound } from '../tables/rounds.ts';
@@ -37,6 +37,7 @@ export class Approvals {
     const announced = this.#conversationOf(event);
     const textHash = await this.#resolveTextHash(event, command);
     if (textHash === undefined) return [];
+    if (command.name === 'ok' && !command.isAnyway && findUnseenDenial(event, this.#parts.tables)) return [];
     const { plan } = announced?.textHash === textHash ? parseSplit(announced) : {};
     const isForPlan = plan !== undefined && plan.isDone !== true && command.name === 'ok' && command.hash !== textHash;
     // Anyone's comment may have replaced the plan, so only the approval code shows which version was read.
@@ -141,6 +142,13 @@ export class Approvals {
     const isOpen = (eventId: string) => getRow(this.#parts.tables, 'open', eventId) !== undefined;
     return rows.flatMap(([, row]) => (row.subject === subject && isOpen(row.eventId) ? [row.textHash] : []));
   }
+}
+
+/** Returns the denial of the issue's text, unless the actor wrote it or it only marks a lapsed approval. */
+export function findUnseenDenial(event: MeshEvent, tables: Pick<Tables, 'get'>): Row<'approvals'> | undefined {
+  const row = getRow(tables, 'approvals', tableKey(event.subject, computeEventTextHash(event) ?? ''));
+  const isOwn = row?.via === 'comment' && row.by === event.actor;
+  return row?.verdict === 'denied' && row.lapsed !== true && !isOwn ? row : undefined;
 }
 
 /** True for an issue if exactly this text has not been announced as ready yet. */

@@ -39,7 +39,7 @@ export async function composeEffects(
     { self: card.peer },
     { ...parts, roster, service, redact, isPermitted: (general) => isGeneralPermitted(core, general) },
   );
-  const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service });
+  const replies = new CommandReplies({ self: card.peer, approvers }, { ...parts, roster, service, redact });
   const settings = new SettingsChecks(
     { self: card.peer },
     { ...parts, ...repositories, roster, service, redact, sets },

@@ -1,5 +1,6 @@
 import { test } from 'node:test';
 import { type CommentCommands, chooseReply, OWN_ACCOUNT_REPLY } from '../../../agents/people/command-reply.ts';
+import { formatDecision } from '../../../agents/people/decisions.ts';
 import { describeOutcome, explainUnstarted } from '../../../agents/people/defined-commands.ts';
 import { describeNoAgent, explainIneffectiveCommands } from '../../../agents/people/ineffective-commands.ts';
 import { describeOverride, describeOverrides, describeRefusal } from '../../../agents/people/override-reply.ts';
@@ -17,6 +18,7 @@ import { answered, assertPosts } from './posts.ts';
 const PULL = { place: 'pull request', names: COMMAND_NAMES } as const;
 const ISSUE = { ...PULL, place: 'issue' } as const;
 const EVENT = replyEvent('/mindmesh override hotfix');
+const DENIAL = { verdict: 'denied', by: 'ada', via: 'comment', reason: 'Not before the release.' } as const;
 const NOBODY = { ...distributionRecord(1, [SELF]), slots: [], waiting: [] };
 
 function reply(text: string, more: Partial<CommentCommands> = {}): string | undefined {
@@ -55,6 +57,7 @@ test('posts / comment commands', async () => {
     'Nothing to act on': [
       reply('/mindmesh ok'),
       reply('/mindmesh ok', { code: 'c0dec0dec0de' }),
+      reply('/mindmesh ok', { code: 'c0dec0dec0de', denial: formatDecision(DENIAL, (text) => text) }),
       reply('/mindmesh deny'),
       reply('', { unforgotten: ['c0ffee12'] }),
       await ineffective('/mindmesh pause'),

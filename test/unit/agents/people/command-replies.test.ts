@@ -41,7 +41,7 @@ async function world() {
   const replies = () =>
     new CommandReplies(
       { self: peer, approvers: { isOwn, isAskable: isOwn } },
-      { journal, tables, roster, service: effects, runtime },
+      { journal, tables, roster, service: effects, runtime, redact: (text) => text },
     );
   const at = runtime.wall();
   const takeIn = (event: MeshEvent) => journal.append({ ...records.eventRecord(1), at, event });

@@ -9,6 +9,12 @@ const SAID: readonly { id: string; text: string; commands: readonly CommentComma
   { id: 'ok with a short hash', text: '/mindmesh ok 1F0C9A2', commands: [{ name: 'ok', hash: '1f0c9a2' }] },
   { id: 'ok with a whole hash', text: `/mindmesh ok ${HASH}`, commands: [{ name: 'ok', hash: HASH }] },
   { id: 'within a comment', text: 'Looks good.\r\n\r\n/mindmesh ok\r\nThanks!', commands: [{ name: 'ok' }] },
+  { id: 'ok anyway', text: '/mindmesh ok anyway', commands: [{ name: 'ok', isAnyway: true }] },
+  {
+    id: 'ok anyway, with a code',
+    text: '/mindmesh ok 1F0C9A2  anyway',
+    commands: [{ name: 'ok', hash: '1f0c9a2', isAnyway: true }],
+  },
   { id: 'deny', text: '/mindmesh deny', commands: [{ name: 'deny' }] },
   {
     id: 'deny with a hash and a reason',

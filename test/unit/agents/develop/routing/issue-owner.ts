@@ -40,7 +40,7 @@ export class IssueOwner {
 
   says(body: string, issue: Partial<Issue> = {}, fields: Partial<MeshEvent> = {}) {
     const { data } = issueEvent({ labels: [READY_LABEL], ...issue });
-    const comment = { id: this.#count, body, author: 'ada', url: '' };
+    const comment = { id: this.#count, body, author: fields.actor ?? 'ada', url: '' };
     return this.hears({
       ...issueEvent(),
       kind: 'issue_commented',

@@ -46,6 +46,20 @@ test('orchestrator / rounds / a denial on the command line cancels the developme
   assert.deepEqual(listCancelled(await recordsOn(tables)), owner.began.map(eventId));
 });
 
+test('orchestrator / rounds / only the writer of a denial withdraws it without the word anyway', async () => {
+  for (const [actor, command, builds] of [
+    ['bob', OK, 0],
+    ['bob', `${OK} anyway`, 1],
+    ['ada', OK, 1],
+  ] as const) {
+    const owner = new IssueOwner(await startedNode('owner'));
+    await owner.knows({ status: 'ready_for_dev' });
+    await owner.says('/mindmesh deny', {}, { actor: 'ada' });
+    await owner.says(command, {}, { actor });
+    assert.equal(owner.began.length, builds, `${actor}: ${command}`);
+  }
+});
+
 test('orchestrator / rounds / a closing that is delivered late, or replayed, cancels nothing', async () => {
   const owner = await building();
   assert.deepEqual(await owner.changes('closed', { time: '2001-01-01T00:00:00Z' }), []);
