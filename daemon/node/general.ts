@@ -154,7 +154,7 @@ export async function composeGeneral(
 
 /** Returns a lookup of which work of a repository goes to coding agents, and under which terms. */
 function composeRunTerms({ runs }: Pick<Config, 'runs'>, { of }: Platforms) {
-  return (repository: string, source: RunSource): RunTerms | undefined =>
+  return (repository: string, source?: RunSource): RunTerms | undefined =>
     resolveRunTerms(repository, source, { rules: runs, gitUrl: of(repository).addresses.siteUrl });
 }
 

@@ -7,7 +7,7 @@ import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/rep
 import { getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { PUBLIC_HOST, parseTypedName, type TypedName } from './typed-name.ts';
 
-interface Resolved extends Pick<TypedName, 'suffix' | 'isOtherPage'> {
+interface Resolved extends Pick<TypedName, 'host' | 'suffix' | 'isOtherPage'> {
   readonly repository: string;
   /** False if the name was only derived from a URL. */
   readonly isKnown: boolean;
@@ -51,12 +51,12 @@ export class NameResolver {
 
   async #resolveRepository(text: string): Promise<string> {
     for (const separator of ['#', '@', '/', KEY_SEPARATOR]) if (await this.#hasEvents(text + separator)) return text;
-    return (await this.#find(text))?.repository ?? text;
+    return (await this.find(text))?.repository ?? text;
   }
 
   async #resolveSubject(text: string): Promise<string> {
     if (await this.#isSubject(text)) return text;
-    const found = await this.#find(text);
+    const found = await this.find(text);
     // `host/owner/name/alert` only looks like a page.
     if (found === undefined || (found.isOtherPage && !text.includes('://'))) return text;
     return found.repository + found.suffix;
@@ -66,7 +66,7 @@ export class NameResolver {
   async #extractFilters({ search, ...filters }: NamingFields): Promise<NamingFields> {
     const words = search?.split(/\s+/) ?? [];
     for (const word of words.filter((each) => /#\d|\/.*\//.test(each))) {
-      const found = await this.#find(word);
+      const found = await this.find(word);
       if (found?.isKnown !== true || found.isOtherPage) continue;
       const { repository, suffix } = found;
       const rest = words.filter((each) => each !== word).join(' ');
@@ -77,7 +77,8 @@ export class NameResolver {
     return {};
   }
 
-  async #find(text: string): Promise<Resolved | undefined> {
+  /** Returns undefined for a short name that the mesh does not know. @throws MeshError `repository-ambiguous` */
+  async find(text: string): Promise<Resolved | undefined> {
     const readings = parseTypedName(text);
     for (const reading of readings) {
       const repository = reading.host === undefined ? await this.#findShort(reading) : this.#findAtHost(reading);

@@ -8,24 +8,24 @@ import { DEVELOPER } from '#protocols/generals.ts';
 import { buildEventId, computeDigest } from '#protocols/ids.ts';
 import { borrowedName } from '#protocols/orgs/lent-work.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
+import { parseForgeHost, parseRepositoryName, withoutHost } from '#protocols/repositories/repository-name.ts';
 import { timestamp } from '#protocols/time.ts';
 import { RunTaskSchema } from '#protocols/work/run.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
-import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { resolveKeyName } from '#roles/replica/tables/repository-names.ts';
+import { listConnections } from '#roles/replica/tables/connections.ts';
 import { createRunEvent } from '../runs/run-event.ts';
+import { type RepositoryParts, resolveScheduledRepository } from './scheduled-repository.ts';
 
 export interface ScheduleContext {
   /** The org of this node. */
   readonly org: string;
   /** Other orgs that the policy of this node names. */
   readonly partners: readonly string[];
-  /** Repositories from which events came. */
-  readonly repositories: readonly string[];
-  /** URL of the git server. */
-  readonly gitUrl: string;
+  readonly repository: string;
+  /** URL of the repository's page. */
+  readonly url: string;
   /** Wall-clock milliseconds. */
   readonly now: number;
   readonly unique: string;
@@ -36,9 +36,8 @@ export interface ScheduleContext {
 /** Marks events of tasks that no issue describes. */
 const SCHEDULED_FACTS = { scheduled: true };
 
-export interface ScheduleParts {
+export interface ScheduleParts extends RepositoryParts {
   readonly journal: Journal;
-  readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall' | 'after'>;
   /** Calls back with each new state of an event; the returned function unsubscribes. */
   readonly onEvent: (listener: (line: EventLine) => void) => () => void;
@@ -49,17 +48,19 @@ const DECISION_TIMEOUT_MS = 3_000;
 
 /**
  * Records a task, and reports its assignment if that is decided in time.
- * @throws MeshError `not-found`, `usage`, `job-refused`
+ * @throws MeshError `not-found`, `usage`, `job-refused`, `repository-ambiguous`, `forge-unconfigured`
  */
 export async function schedule(
   request: ScheduleRequest,
-  context: Omit<ScheduleContext, 'repositories' | 'now'>,
-  { journal, tables, runtime, onEvent }: ScheduleParts,
+  context: Omit<ScheduleContext, 'repository' | 'url' | 'now'>,
+  { journal, tables, platform, signal, runtime, onEvent }: ScheduleParts,
 ): Promise<ScheduleResult> {
-  const names = (await tables.range('repositories')).flatMap(([key]) => resolveKeyName(key, tables) ?? []);
-  const repositories = [...new Set(names)];
+  const known = new Set((await listConnections(tables)).map(([, { name }]) => name));
+  const typed = request.repository?.trim() ?? inferRepository(request.task, [...known]);
+  const repository = await resolveScheduledRepository(typed, { platform, tables, signal });
+  const url = platform.addresses.repositoryUrl(repository);
   const at = timestamp(runtime);
-  const event = createScheduledEvent(request, { ...context, repositories, now: at });
+  const event = createScheduledEvent(request, { ...context, repository, url, now: at });
   const problem = request.org === context.org ? context.obstacle : undefined;
   if (problem !== undefined && request.ifRunnable === true) {
     const fix = 'The task was not scheduled. Schedule it again when a coding agent can start.';
@@ -78,7 +79,7 @@ export async function schedule(
     cancel();
   }
   const { distribution } = await loadEventHistory(event.id, { journal, tables });
-  const base = { eventId: event.id, status: 'scheduled', org: request.org, repository: event.repository } as const;
+  const base = { eventId: event.id, status: 'scheduled', org: request.org, repository } as const;
   return {
     ...base,
     ...describeAssignment(distribution),
@@ -86,9 +87,9 @@ export async function schedule(
   };
 }
 
-/** Returns the event of a task. @throws MeshError `not-found`, `usage` */
+/** Returns the event of a task. @throws MeshError `not-found` */
 export function createScheduledEvent(request: ScheduleRequest, context: ScheduleContext): MeshEvent {
-  const { org, partners, gitUrl, now, unique } = context;
+  const { org, partners, repository, url, now, unique } = context;
   if (request.org !== org && !partners.includes(request.org)) {
     throw new MeshError(
       'not-found',
@@ -97,12 +98,11 @@ export function createScheduledEvent(request: ScheduleRequest, context: Schedule
     );
   }
   const { by = 'operator', task, labels = [] } = request;
-  const repository = request.repository ?? inferRepository(task, context.repositories);
   const [title = '', ...rest] = task.trim().split('\n');
   const text = { title: title.slice(0, TEXT_LIMITS.title), body: rest.join('\n').trim() };
   const number = deriveTaskNumber(unique);
   if (request.org === org) {
-    const repositoryUrl = `${gitUrl}/${repository}.git`;
+    const repositoryUrl = `${url}.git`;
     const run = RunTaskSchema.parse({
       kind: 'code',
       spec: {
@@ -112,17 +112,18 @@ export function createScheduledEvent(request: ScheduleRequest, context: Schedule
         toolConfig: 'minimal',
         repositoryUrl,
         docsRepositoryUrl: repositoryUrl,
-        githubUser: repository.split('/')[0],
+        // The general replaces it if one of its `runs` matches.
+        githubUser: 'mindmesh',
       },
     });
-    const event = createRunEvent(run, { by, at: now, org, unique });
+    const event = createRunEvent(run, { by, at: now, org, unique, forges: [parseForgeHost(repository) ?? []].flat() });
     return { ...event, data: { ...event.data, facts: SCHEDULED_FACTS } };
   }
   const id = buildEventId('schedule', unique);
   const issue = { number, ...text, url: '', state: 'open', author: by, labels, comments: 0, isPullRequest: false };
   return createRootEvent({
     id,
-    source: `${gitUrl}/${repository}`,
+    source: url,
     type: 'dev.mindmesh.schedule',
     subject: `${repository}#${number}`,
     time: new Date(now).toISOString(),
@@ -149,8 +150,8 @@ function describeAssignment(decision?: DistributionRecord): Pick<ScheduleResult,
 }
 
 /** @throws MeshError `usage` */
-function inferRepository(task: string, known: readonly string[]): string {
-  const named = known.filter((name) => task.toLowerCase().includes(name.toLowerCase()));
+export function inferRepository(task: string, known: readonly string[]): string {
+  const named = known.filter((name) => task.toLowerCase().includes(withoutHost(name).toLowerCase()));
   const [only, ...others] = named.length > 0 ? named : known;
   if (only !== undefined && others.length === 0) return only;
   throw new MeshError(
@@ -171,7 +172,7 @@ function deriveTaskNumber(unique: string): number {
 }
 
 function toServiceName(repository: string): string {
-  const name = repository.split('/')[1] ?? '';
+  const { name } = parseRepositoryName(repository);
   return (
     name
       .toLowerCase()

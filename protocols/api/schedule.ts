@@ -9,11 +9,8 @@ const ScheduleRequestSchema = z.object({
   org: z.string().min(1).max(100),
   /** What to do. The first line is the title. */
   task: z.string().min(1).max(TEXT_LIMITS.body),
-  /** `owner/name`. Default: the known repository that the task names, or the only one. */
-  repository: z
-    .string()
-    .regex(/^[\w.-]+\/[\w.-]+$/, 'expected a repository as OWNER/NAME')
-    .optional(),
+  /** Its name in the mesh, or its URL. Default: the known repository that the task names, or the only one. */
+  repository: z.string().max(400).optional(),
   /** Matched by the rules that decide whether a task may be sent to another org. */
   labels: z.array(z.string().max(100)).max(20).optional(),
   /** Rejects a task that is known to fail immediately, instead of recording it with a `warning`. */

@@ -30,6 +30,10 @@ export const CORRECTIONS: readonly Correction[] = [
     change: `configuration: ${key} "disk" is now "auto"`,
     because: 'A lost disk cost accepted webhooks although a peer was connected. Responses keep their status codes.',
   })),
+  ...['operator POST /v1/schedule', 'orchestrator POST /schedule'].map((route) => ({
+    change: `routes: ${route}.body application/json.repository: max none is now 400`,
+    because: 'The field now also takes a URL. No forge has a name of that length.',
+  })),
   ...['definitions-unsupported', 'git-conflict', 'org-undecided', 'run-awaited', 'session-paused'].map((code) => ({
     change: `errors: ${code}: removed`,
     because: 'Nothing throws it between supported versions, and records store codes as text.',

@@ -17,15 +17,16 @@ export interface RunRule extends Pick<RunTerms, 'githubUser' | 'model'> {
 /**
  * Returns the terms under which coding agents take on work of a repository; undefined if generals do it themselves.
  * Only the first rule that matches the repository counts, even if it does not name the source.
+ * @param source undefined for a task that a person scheduled
  * @param gitUrl URL of the git server
  */
 export function resolveRunTerms(
   repository: string,
-  source: RunSource,
+  source: RunSource | undefined,
   { rules, gitUrl }: { readonly rules: readonly RunRule[]; readonly gitUrl: string },
 ): RunTerms | undefined {
   const rule = rules.find((each) => matchesRepository(each.repository, repository));
-  if (rule?.from.includes(source) !== true) return undefined;
+  if (rule === undefined || (source !== undefined && !rule.from.includes(source))) return undefined;
   const { githubUser, signIn, model } = rule;
   const path = withoutHost(repository);
   const repositoryUrl = signIn === 'key' ? `git@${new URL(gitUrl).hostname}:${path}.git` : `${gitUrl}/${path}.git`;

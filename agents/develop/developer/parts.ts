@@ -9,7 +9,7 @@ export interface DevelopmentParts extends AgentParts {
   /** Returns the cluster whose runs write to a repository (E3). */
   readonly homeOf: (repository: string) => string;
   /** Returns how coding agents open a repository; undefined if the general does the work itself. */
-  readonly runTerms: (repository: string, source: RunSource) => RunTerms | undefined;
+  readonly runTerms: (repository: string, source?: RunSource) => RunTerms | undefined;
   /** Absent on a node without a sandbox. */
   readonly workspaces?: Workspaces;
 }

@@ -17,6 +17,7 @@ import { isDevelopment } from '../../develop/developer/handler.ts';
 import { HOP_LIMIT } from '../../develop/developer/hop-limit.ts';
 import type { DevelopmentParts } from '../../develop/developer/parts.ts';
 import type { ReviewParts } from '../../develop/developer/publish.ts';
+import { isHostedAt } from '../controller/repository-grants.ts';
 import { isRunBranchName } from '../run-branch.ts';
 import { buildDevelopmentTask } from './development-task.ts';
 
@@ -30,7 +31,7 @@ export async function selectTaskFinder(
 ): Promise<FindTask | undefined> {
   // A Markdown file only instructs a model, even if a route sends it the request for a run (T12).
   if (assignment === undefined || isMarkdownGeneral(general.name, parts)) return undefined;
-  if (event.data.run !== undefined) return findAppliedTask;
+  if (event.data.run !== undefined) return (context) => findAppliedTask(context, parts);
   const { repository, data, kind } = event;
   if (hasTrait(general.name, 'develops')) {
     const terms = parts.runTerms(repository, 'issues');
@@ -52,11 +53,18 @@ export async function selectTaskFinder(
   return async (context) => buildDocumentationTask(terms, context.event, parts);
 }
 
-async function findAppliedTask({ event }: TaskContext): Promise<RunTask | string> {
+async function findAppliedTask({ event }: TaskContext, parts: DevelopmentParts): Promise<RunTask | string> {
   if (event.data.run === undefined) return 'The event contains no run.';
   return canAgentWrite(getTrustLevel(event))
-    ? event.data.run
+    ? applyTerms(event.data.run, event.data.facts?.scheduled === true ? parts.runTerms(event.repository) : undefined)
     : 'No coding agent was started: the event’s sender is not an owner, member or collaborator. Ask one of them to request the run.';
+}
+
+/** A node that is not configured for the repository's forge has terms for GitHub, whose URL must not be used. */
+function applyTerms(task: RunTask, terms: RunTerms | undefined): RunTask {
+  if (terms === undefined || task.kind !== 'code') return task;
+  const url = isHostedAt(terms.repositoryUrl, task.spec.repositoryUrl) ? terms.repositoryUrl : task.spec.repositoryUrl;
+  return { ...task, spec: { ...task.spec, ...terms, repositoryUrl: url, docsRepositoryUrl: url } };
 }
 
 function hasReviewParts(parts: DevelopmentParts): parts is ReviewParts {

@@ -48,7 +48,7 @@ const EventsShape = z.object({
 const TaskShape = z.object({
   org: z.string(),
   task: z.string().describe('What the coding agent should do. The first line is the title.'),
-  repository: z.string().optional().describe('Repository, as owner/name.'),
+  repository: z.string().optional().describe('Repository, as owner/name, host/owner/name or URL.'),
   labels: z.array(z.string()).optional(),
 });
 

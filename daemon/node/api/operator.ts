@@ -56,6 +56,7 @@ export interface OperatorParts extends HealthParts {
 
 /** Reads may hang with the writes, and `status` must still name the cause. */
 const STALLED_READ_MS = 5_000;
+const FORGE_LOOKUP_MS = 10_000;
 
 /** Composes the handlers of the operator API. */
 export function composeOperatorApi(parts: OperatorParts): OperatorApi {
@@ -136,7 +137,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       return schedule(
         request,
         { ...buildScheduleContext(core), obstacle: roles.runObstacle?.() },
-        { ...logs, onEvent },
+        { ...logs, platform: core.platform, signal: AbortSignal.timeout(FORGE_LOOKUP_MS), onEvent },
       );
     },
     ask: async (request) => {
@@ -183,9 +184,9 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
   };
 }
 
-function buildScheduleContext({ card, runtime, orgPolicy, platform }: Core) {
+function buildScheduleContext({ card, runtime, orgPolicy }: Core) {
   const partners = orgPolicy.orgs().map(({ name }) => name);
-  return { org: card.org, partners, gitUrl: platform.github.addresses.siteUrl, unique: runtime.ulid() };
+  return { org: card.org, partners, unique: runtime.ulid() };
 }
 
 async function loadStatus(parts: OperatorParts): Promise<StatusView> {

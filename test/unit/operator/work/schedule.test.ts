@@ -1,19 +1,25 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createScheduledEvent, schedule } from '../../../../operator/work/schedule.ts';
+import { createScheduledEvent, inferRepository, schedule } from '../../../../operator/work/schedule.ts';
 import { MeshEventSchema } from '../../../../protocols/events/event.ts';
 import { bootGeneral, recordsOn } from '../../../fakes/general-node.ts';
 import { distributionRecord } from '../../../fakes/records.ts';
+import { createPlatforms } from './platforms.ts';
 
 const CONTEXT = {
   org: 'acme',
   partners: ['globex'],
-  gitUrl: 'https://github.com',
+  url: 'https://github.com/acme/api',
   unique: 'u',
-  repositories: ['acme/api', 'acme/web'],
+  repository: 'acme/api',
   now: 1_700_000_000_000,
 };
-const TASK = { org: 'acme', task: 'Say how to run the tests\n\nIn the README.', repository: 'acme/api', by: 'ada' };
+const TASK = {
+  org: 'acme',
+  task: 'Say how to run the tests\n\nIn the README.',
+  repository: 'https://github.com/acme/api',
+  by: 'ada',
+};
 
 test('operator / schedule / a task for this org is a run that no issue describes', () => {
   const event = MeshEventSchema.parse(createScheduledEvent(TASK, CONTEXT));
@@ -38,11 +44,12 @@ const REPOSITORIES = [
   { task: 'Mend it', known: ['acme/api'], is: 'acme/api' },
   { task: 'Mend it', known: ['acme/api', 'acme/web'] },
   { task: 'Mend acme/api and acme/web', known: ['acme/api', 'acme/web'] },
+  { task: 'Mend acme/web', known: ['acme/api', 'git.test/acme/web'], is: 'git.test/acme/web' },
   { task: 'Mend it', known: [] },
 ];
 for (const { task, known, is } of REPOSITORIES) {
   test(`operator / schedule / "${task}", of ${known.length} repositories: ${is ?? 'which one is asked'}`, () => {
-    const make = () => createScheduledEvent({ org: 'acme', task }, { ...CONTEXT, repositories: known }).repository;
+    const make = () => inferRepository(task, known);
     if (is === undefined) assert.throws(make, { code: 'usage' });
     else assert.equal(make(), is);
   });
@@ -54,14 +61,16 @@ test('operator / schedule / nobody works for an org that is not known', () => {
 
 test('operator / schedule / the answer says who does it, or only that the task is recorded', async () => {
   const { replica: journal, disk: tables, runtime, card } = await bootGeneral();
-  const { org, partners, gitUrl, unique } = CONTEXT;
+  const { org, partners, unique } = CONTEXT;
+  const platform = createPlatforms({});
+  const { signal } = new AbortController();
   const followers = new Set<(line: never) => void>();
   const onEvent = (listener: (line: never) => void) => {
     followers.add(listener);
     return () => followers.delete(listener);
   };
   const ask = (more: object) =>
-    schedule(TASK, { org, partners, gitUrl, unique, ...more }, { journal, tables, runtime, onEvent });
+    schedule(TASK, { org, partners, unique, ...more }, { journal, tables, platform, signal, runtime, onEvent });
   const late = ask({ unique: 'late' });
   await runtime.advance(3_000);
   assert.deepEqual(Object.keys(JSON.parse(JSON.stringify(await late))), ['eventId', 'status', 'org', 'repository']);
@@ -76,9 +85,16 @@ test('operator / schedule / the answer says who does it, or only that the task i
   assert.ok(agent !== undefined && cluster !== undefined);
   assert.equal(followers.size, 0);
 
-  const doomed = { org, partners, gitUrl, unique: 'doomed', obstacle: 'jobs.host is off' };
+  const doomed = { org, partners, unique: 'doomed', obstacle: 'jobs.host is off' };
   const before = (await recordsOn(tables)).length;
-  const refused = schedule({ ...TASK, ifRunnable: true }, doomed, { journal, tables, runtime, onEvent });
+  const refused = schedule({ ...TASK, ifRunnable: true }, doomed, {
+    journal,
+    tables,
+    platform,
+    signal,
+    runtime,
+    onEvent,
+  });
   await assert.rejects(refused, { code: 'job-refused', message: /jobs.host is off/ });
   assert.equal((await recordsOn(tables)).length, before);
   const warned = ask(doomed);

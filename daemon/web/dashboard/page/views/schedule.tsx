@@ -1,5 +1,5 @@
 import { runAction } from '../actions.ts';
-import { hasRole } from '../me.ts';
+import { ActionForm } from '../parts/action-form.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { buildHref, navigate } from '../router.ts';
 import { useQuery } from '../use-query.ts';
@@ -16,31 +16,16 @@ export function Schedule() {
   );
 }
 
+async function submit({ org = '', task = '', repository, labels }: Readonly<Record<string, string>>): Promise<void> {
+  const request = { org, task, repository, labels: labels ? labels.split(/[\s,]+/) : undefined, ifRunnable: true };
+  const { eventId } = await runAction('schedule', request, 'Task scheduled.');
+  navigate(buildHref('events', eventId));
+}
+
 function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
-  const submit = async (form: FormData) => {
-    const readField = (name: string) => String(form.get(name) ?? '').trim();
-    const [repository, labels] = [readField('repository'), readField('labels')];
-    const scheduled = await runAction(
-      'schedule',
-      {
-        org: readField('org'),
-        task: readField('task'),
-        ifRunnable: true,
-        ...(repository !== '' && { repository }),
-        ...(labels !== '' && { labels: labels.split(/[\s,]+/) }),
-      },
-      'Task scheduled.',
-    );
-    if (scheduled !== undefined) navigate(buildHref('events', scheduled.eventId));
-  };
+  const { repositories = [] } = useQuery('repositories', {}).answer ?? {};
   return (
-    <form
-      class="narrow"
-      onSubmit={(event) => {
-        event.preventDefault();
-        void submit(new FormData(event.currentTarget));
-      }}
-    >
+    <ActionForm label="Schedule" class="narrow" run={submit}>
       <label>
         Organisation to run it in
         <select name="org">
@@ -51,8 +36,13 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
       </label>
       <label>
         Repository
-        <input name="repository" placeholder="owner/name" pattern="[\w.\-]+/[\w.\-]+" required />
+        <input name="repository" list="repositories" placeholder="Name or URL" autocomplete="off" required />
       </label>
+      <datalist id="repositories">
+        {repositories.map(({ name }) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
       <label>
         Task (the first line is the title)
         <textarea name="task" rows={8} required />
@@ -63,10 +53,6 @@ function TaskForm({ orgs }: { readonly orgs: readonly string[] }) {
           <input name="labels" />
         </label>
       )}
-      <button type="submit" class="main" disabled={!hasRole('operator')}>
-        Schedule
-      </button>
-      {!hasRole('operator') && <p class="quiet">Requires the operator role.</p>}
-    </form>
+    </ActionForm>
   );
 }
