@@ -71,7 +71,7 @@ test('host / load balancer / a person signs in, applies a remedy and stays signe
   const view = await DashboardPage.open(browser, `${url}/ui/${hash}`);
 
   await view.show('Cost');
-  await view.page.getByText('Today: $0.00, 0% of the budget').waitFor();
+  await view.page.getByText('Today, in all repositories: $0.00, 0% of the budget').waitFor();
   await view.checkAccess();
   await view.show('Health');
   await view.press('Retry all dead letters', view.card('in the dead-letter queue'));

@@ -58,7 +58,6 @@ const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string 
   nodes: NodePage,
   generals: GeneralPage,
   partners: PartnerPage,
-  ask: Ask,
 };
 
 function Page() {

@@ -3,15 +3,16 @@ import { ActionForm } from '../parts/action-form.tsx';
 import { Conversation } from '../parts/conversation.tsx';
 import { Heading } from '../parts/heading.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
-import { buildHref, navigate } from '../router.ts';
+import { buildHref, navigate, route } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 
-/** The form for a question, or the answers to the question with this id. */
-export function Ask({ id }: { readonly id?: string }) {
+/** The form for a question, or the answers to the question in the URL. */
+export function Ask() {
+  const { id } = route.value;
   return (
     <>
       <Heading parent="Mesh" place="question" title="Ask a cluster" />
-      {id === undefined ? <QuestionForm /> : <Conversation id={id} />}
+      {id === '' ? <QuestionForm /> : <Conversation id={id} />}
     </>
   );
 }

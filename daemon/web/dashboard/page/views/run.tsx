@@ -1,5 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { RunLine } from '#protocols/api/run.ts';
+import { formatUsageCost } from '#protocols/display/usage-text.ts';
 import { runAction } from '../actions.ts';
 import { open } from '../api.ts';
 import { ActionButton } from '../parts/action-button.tsx';
@@ -55,7 +56,7 @@ function RunDetails({ run: line }: { readonly run: RunLine }) {
             </span>,
           ],
           ['Reason', message && <Text key="because">{message}</Text>],
-          ['Cost', usage && `${formatDollars(usage.costNanoUsd)}, ${count(usage.calls, 'call')}`],
+          ['Cost', usage && `${formatUsageCost(usage, formatDollars)}, ${count(usage.calls, 'call')}`],
           [
             'Event',
             <a key="event" href={buildHref('events', eventId)}>

@@ -1,6 +1,6 @@
 import { buildHref, route } from '../../router.ts';
 
-const TABS = { mesh: 'Nodes and generals', routes: 'Routes' } as const;
+const TABS = { mesh: 'Nodes', routes: 'Routes' } as const;
 
 /** The head of all tabs of Mesh. */
 export function MeshHead() {

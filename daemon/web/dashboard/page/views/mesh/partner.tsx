@@ -1,5 +1,6 @@
 import type { PartnerLine } from '#protocols/api/partners.ts';
 import { formatRemainder } from '#protocols/display/quota-text.ts';
+import { formatAmount, toCost } from '#protocols/work/cost.ts';
 import { Facts } from '../../parts/facts.tsx';
 import { Fix } from '../../parts/fix.tsx';
 import { count, formatDollars, sanitizeText } from '../../parts/format.ts';
@@ -51,7 +52,7 @@ function Direction({ title, work }: { readonly title: string; readonly work: Par
       <Facts
         rows={[
           ['Tasks', `${tasks}${open > 0 ? ` (${open} open)` : ''}`],
-          ['Cost', `${formatDollars(usd * 1e9)} for ${count(tokens, 'token')}`],
+          ['Cost', `${formatAmount(toCost(tokens, usd * 1e9), formatDollars)} for ${count(tokens, 'token')}`],
           ['Quota left today', quota && formatRemainder(quota)],
           ['Blocked', quotaProblem && sanitizeText(quotaProblem)],
         ]}
