@@ -6,6 +6,7 @@ import { runDiagnose } from './diagnose.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
 import { runFanOut } from './fan-out/fan-out.ts';
 import { runFilters } from './filters/filters.ts';
+import { runFirstPage } from './dashboard/first-page.ts';
 import { runSearch } from './filters/search.ts';
 import { runFootprint } from './footprint.ts';
 import { runFortnight } from './fortnight/fortnight.ts';
@@ -81,6 +82,10 @@ export const CASES = {
   dashboard: {
     about: 'the web page before a node with many events: its first view, its longest frame, the memory of the node',
     run: ({ events }) => runDashboard({ events: events || 10_000 }),
+  },
+  'first-page': {
+    about: 'the first page of the dashboard, `status` and `repositories`: their cost with 100 times the events',
+    run: ({ events, ...options }) => runFirstPage({ ...options, events: events || 20_000 }),
   },
   filters: {
     about: 'lists filtered by state and subject: how much longer they take with ten times the events',

@@ -1,4 +1,5 @@
 import type { MeshEvent } from '../../protocols/events/event.ts';
+import type { MeshRecord } from '../../protocols/records/record.ts';
 
 /** Messages between the bench and one of its nodes: each has one answer. */
 export interface Jobs {
@@ -6,6 +7,8 @@ export interface Jobs {
   readonly state: { readonly ask: object; readonly answer: NodeState };
   /** Appends event records to the node's own log as fast as possible. */
   readonly append: { readonly ask: AppendJob; readonly answer: Appended };
+  /** Appends these records to the node's own log, all at once. */
+  readonly records: { readonly ask: { readonly records: readonly MeshRecord[] }; readonly answer: object };
   /** Submits events and waits for their end; only for an orchestrator. */
   readonly drive: { readonly ask: DriveJob; readonly answer: Driven };
   /** Starts recording when records of these types are committed here, by event. */

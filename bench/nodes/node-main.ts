@@ -46,6 +46,10 @@ function workOf(daemon: Daemon): Work {
       live: core.roster.members().filter((member) => member.live && member.presence.ready).length,
     }),
     append: (ask) => appendEvents(ask, core.replica),
+    records: async ({ records }) => {
+      await Promise.all(records.map((record) => core.replica.append(record)));
+      return {};
+    },
     drive: (ask) => driver.drive(ask),
     trace: ({ types }) => {
       trace.begin(types);

@@ -2,6 +2,7 @@ import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
 import type { DiagnoseReport } from '../diagnose.ts';
 import type { FiltersReport } from '../filters/filters.ts';
+import type { FirstPageReport } from '../dashboard/first-page.ts';
 import type { SearchReport } from '../filters/search.ts';
 import type { FootprintReport } from '../footprint.ts';
 import type { Level } from '../ingest/ingest.ts';
@@ -180,6 +181,15 @@ export function diagnoseSection({ runs, nodeMs, levels }: DiagnoseReport): strin
   return `the whole process \`mindmesh diagnose\` of the released bundle, with a warm code cache. A stand-in API server on the same machine responds without TLS; a real one adds its latency. Medians of ${runs} runs. Node alone starts and exits in ${number(nodeMs)} ms.
 
 ${table(['Pods', 'failing', 'requests', 'ms', '÷ start of Node'], rows)}`;
+}
+
+export function firstPageSection({ events, costs, afterReview }: FirstPageReport): string {
+  const rows = Object.entries({ ...costs, 'the first page after a review': afterReview }).map(
+    ([name, { smallMs, largeMs, ratio }]) => [name, ...[smallMs, largeMs, ratio].map(number)],
+  );
+  return `processor time of an orchestrator, in all its threads, for requests on its socket. Each pull request has 50 events of CI and one high finding, and every fourth is open. The large node has 20 repositories. The first page is the ten requests of the dashboard's overview. Before each measurement, an open pull request gets another event of CI, or in the last row a review. Medians of 15, measured on both nodes in turns.
+
+${table(['request', `ms with ${number(events.small)} events`, `ms with ${number(events.large)} events`, 'ratio'], rows)}`;
 }
 
 export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs }: SearchReport): string {

@@ -2,7 +2,10 @@ import type { Figures, Overview, OverviewQuery, WorkCounts } from '#protocols/ap
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
 import { DAY_MS, HOUR_MS } from '#protocols/time.ts';
 import { sumCosts, toCost } from '#protocols/work/cost.ts';
+import type { Tables } from '#roles/ports/store/tables.ts';
+import { Remembered } from '#roles/replica/queries/remembered.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
+import { eachRow } from '#roles/replica/tables/rows.ts';
 import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { loadUsageView } from '../views/usage-view.ts';
 import { listReviews, type Review, rateWork } from './reviews.ts';
@@ -14,12 +17,47 @@ export interface OverviewRange extends OverviewQuery {
   readonly keepMs: number;
 }
 
+const OVERVIEWS = new Remembered<Overview, { readonly tables: Tables; readonly keptSince: number }>(32);
+
 export async function loadOverview(range: OverviewRange, { summaries, tables }: SearchParts): Promise<Overview> {
   const { days, hours, repository, now, keepMs } = range;
-  const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
-  const start = (Math.floor(now / periodMs) - length + 1) * periodMs;
+  const { start } = divideRange(range);
   const keptSince = now - keepMs;
-  const all = await summaries.counted(Math.max(start, keptSince), repository);
+  const since = Math.max(start, keptSince);
+  const key = JSON.stringify([start, days, hours, repository]);
+  const overview = (await summaries.catchUp())
+    ? await OVERVIEWS.get(key, { tables, keptSince }, async (watched, observe) => {
+        const all = await loadStoredCounted(since, watched);
+        const oldest = all.at(-1)?.line.at ?? Number.POSITIVE_INFINITY;
+        // A later query gives the same figures until the oldest event passes the retention.
+        observe(isKeptSinceWithin(keptSince, oldest));
+        return computeOverview(range, all, watched);
+      })
+    : await computeOverview(range, await summaries.counted(since, repository), tables);
+  return { ...overview, ...(keptSince > start && { keptSince }) };
+}
+
+function isKeptSinceWithin(from: number, to: number): (parts: { readonly keptSince: number }) => boolean {
+  return ({ keptSince }) => keptSince >= from && keptSince <= to;
+}
+
+function divideRange({ days, hours, now }: OverviewRange): { start: number; length: number; periodMs: number } {
+  const [length, periodMs] = hours === undefined ? [days, DAY_MS] : [hours, HOUR_MS];
+  return { start: (Math.floor(now / periodMs) - length + 1) * periodMs, length, periodMs };
+}
+
+async function loadStoredCounted(since: number, tables: Tables): Promise<EventSummary[]> {
+  const all: EventSummary[] = [];
+  for await (const [, row] of eachRow(tables, 'counted_summaries')) {
+    if ((row as EventSummary).line.at < since) break;
+    all.push(row as EventSummary);
+  }
+  return all;
+}
+
+async function computeOverview(range: OverviewRange, all: readonly EventSummary[], tables: Tables): Promise<Overview> {
+  const { hours, repository, now } = range;
+  const { start, length, periodMs } = divideRange(range);
   const events = repository === undefined ? all : all.filter(({ line }) => isInRepository(line, repository, tables));
   const reviews = listReviews(events);
   // Another node's clock may be ahead.
@@ -33,7 +71,6 @@ export async function loadOverview(range: OverviewRange, { summaries, tables }: 
   const overview = {
     total: computeFigures(events, reviews),
     isUnpriced: events.some(({ cost }) => cost?.isUnpriced),
-    ...(keptSince > start && { keptSince }),
   };
   if (hours !== undefined)
     return { ...overview, days: [], hours: periods.map(({ at, figures }) => ({ at, ...figures })) };

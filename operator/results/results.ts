@@ -5,9 +5,9 @@ import type { Runtime } from '#roles/ports/runtime.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import type { Queries } from '../queries.ts';
 import { CodeQuotes, type CodeQuotesParts } from './code-quotes.ts';
-import { searchOpenPulls } from './open-pulls.ts';
 import { loadOverview } from './overview.ts';
-import { isSearch, type SearchParts, searchEvents, searchSubjects } from './search.ts';
+import { isSearch, type SearchParts, searchEvents } from './search.ts';
+import { searchSubjects } from './subject-search.ts';
 import { loadSubjectView } from './subject-view.ts';
 
 type ResultsApi = Pick<Handlers<typeof OPERATOR_API>, 'events' | 'subjects' | 'subject' | 'overview'>;
@@ -28,7 +28,7 @@ export function createResultsApi(options: { readonly keepMs: number }, given: Re
   };
   return {
     events: (query) => (isSearch(query) ? searchEvents(query, parts) : queries.events(query)),
-    subjects: (query) => (query.review === undefined ? searchSubjects : searchOpenPulls)(query, parts),
+    subjects: (query) => searchSubjects(query, parts),
     subject: (query) => loadSubjectView(query, parts),
     overview: (query) => loadOverview({ ...query, now: timestamp(runtime), keepMs: options.keepMs }, parts),
   };

@@ -21,8 +21,9 @@ const WORST_FIRST = [
 
 /** @param events newest first */
 export function toSubjectLine(subject: string, events: readonly EventSummary[]): SubjectLine {
+  const latest = findLatest(events);
   // An event about a check has the title of that check.
-  const described = events.find(({ type, line }) => type !== 'other' && line.title !== undefined) ?? events[0];
+  const described = events.find(({ type, line }) => type !== 'other' && line.title !== undefined) ?? latest;
   const statuses = events.flatMap(({ status }) => status || []);
   const findings = mergeRepeats(events.flatMap((each) => each.findings));
   const dismissed = findings.flatMap(({ severity, dismissal }) => (dismissal ? { severity, ...dismissal } : []));
@@ -34,10 +35,22 @@ export function toSubjectLine(subject: string, events: readonly EventSummary[]):
     status: statuses.includes('merged') ? 'merged' : statuses[0],
     state: findWorstState(events),
     severity: described?.line.severity,
-    at: events[0]?.line.at ?? 0,
-    findings: countBySeverity(findings.filter(isUnfixed)),
+    author: events.find(({ author }) => author)?.author,
+    at: latest?.line.at ?? 0,
+    // The findings of an alert are the evidence of its diagnosis.
+    findings: countBySeverity(statuses[0] === 'resolved' ? [] : findings.filter(isUnfixed)),
     ...(dismissed.length > 0 && { dismissed }),
   };
+}
+
+/** Returns the newest event that lists show by default, or else the newest. */
+export function findLatest(events: readonly EventSummary[]): EventSummary | undefined {
+  return events.find(({ isRoutine }) => !isRoutine) ?? events[0];
+}
+
+/** Whether an event has no effect on the line of a subject that also has events that are not routine. */
+export function isInert({ isRoutine, type, tasks, line }: EventSummary): boolean {
+  return isRoutine && type === 'other' && tasks.length === 0 && line.state !== 'received';
 }
 
 /** Only later work of the same type replaces a task's state: a reply to a comment does not complete a review. */

@@ -7,6 +7,7 @@ import { eachPage, eachRow, getRow, type Row } from '#roles/replica/tables/rows.
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { type CandidateFilter, isSelective, iterateCandidates } from '../events/candidates.ts';
 import type { KeyedItem } from '../paging.ts';
+import { SubjectLines } from './subject-lines.ts';
 import { type EventSummary, isCounted, omitTexts } from './summary.ts';
 import { type SummaryFailure, type SummaryUpdate, SummaryWriter, type SummaryWriterParts } from './summary-writer.ts';
 
@@ -29,6 +30,7 @@ const PAGE_SIZE = 256;
  * every record that was committed before it. It fails only if a summary that it needs cannot be computed.
  */
 export class Summaries {
+  readonly lines: SubjectLines;
   readonly #tables: BulkTables;
   readonly #redact: Redact;
   readonly #writer: SummaryWriter;
@@ -37,12 +39,13 @@ export class Summaries {
     this.#tables = parts.tables;
     this.#redact = parts.redact;
     this.#writer = new SummaryWriter(parts);
+    this.lines = new SubjectLines(this, parts);
   }
 
   /** Yields summaries in batches, newest first: a superset of those that match the filter. */
   async *scan(range: SummaryRange = {}): AsyncGenerator<readonly EventSummary[]> {
     const { after = '', since = 0, isCountedOnly = false } = range;
-    const isStored = (isCountedOnly || !isSelective(range)) && (await this.#catchUp());
+    const isStored = (isCountedOnly || !isSelective(range)) && (await this.catchUp());
     const batches = isStored
       ? this.#readStored(isCountedOnly ? 'counted_summaries' : 'summaries', after)
       : this.#readEach(iterateCandidates(range, after, this.#tables), range);
@@ -85,13 +88,14 @@ export class Summaries {
    * Whether the text of an event has all these words, which are in lower case. The text is masked again, because the
    * node may know more secrets now, and a search would reveal them letter by letter.
    */
-  hasWords({ text }: EventSummary, words: readonly string[]): boolean {
+  hasWords({ text }: Pick<EventSummary, 'text'>, words: readonly string[]): boolean {
     const areIn = (lower: string) => words.every((word) => lower.includes(word));
     return words.length === 0 || (areIn(text.toLowerCase()) && areIn(this.#redact(text).toLowerCase()));
   }
 
   /**
-   * Updates stale summaries, the newest first if there are many. Yields after each batch; some may remain at the end.
+   * Updates stale summaries, the newest first if there are many, and then stale lines.
+   * Yields after each batch; some may remain at the end.
    * @throws after all batches, if a summary could not be computed
    */
   async *fill(): AsyncGenerator<void> {
@@ -108,10 +112,11 @@ export class Summaries {
       if (hasProgress) yield;
     }
     if (failure !== undefined) throw failure.error;
+    yield* this.lines.fill();
   }
 
   /** Updates all stale summaries, unless there are too many. Returns whether all are current. */
-  async #catchUp(): Promise<boolean> {
+  async catchUp(): Promise<boolean> {
     const [events, subjects] = await this.#loadStale();
     if (!events.isAll || !subjects.isAll) return false;
     const updates = await Array.fromAsync(this.#updateAll(events.keys, subjects.keys));

@@ -13,6 +13,7 @@ import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { FACETS, markStale, putSummary, type StaleTable, type SummaryRows } from '#roles/replica/tables/summaries.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { loadFindings, type RemarkLoader } from './findings.ts';
+import { isInert } from './subject-line.ts';
 import { type EventSummary, isCounted, omitTexts, summarizeEvent } from './summary.ts';
 
 export interface SummarySourceParts extends EventHistoryParts {
@@ -91,6 +92,7 @@ export class SummaryWriter {
         ...summarized.flatMap(([event, summary]) => (isHere(event) ? putSummary(event, summary, rows) : [])),
         // It may have been stale only by the mark of its subject.
         ...failures.flatMap(({ event }) => (isHere(event) ? [markStale('stale_events', event.eventId, rows)] : [])),
+        ...cleared.flatMap(({ table, key }) => (table === 'stale_subjects' ? markStale('stale_lines', key, rows) : [])),
         ...cleared.flatMap(({ table, key, count }) => (rows.get(table, key) === count ? [remove(table, key)] : [])),
       ];
     });
@@ -127,7 +129,7 @@ export class SummaryWriter {
       try {
         const summary = await computeSummary(event, { ...this.#parts, loadRemarks });
         const counted = isCounted(summary) ? omitTexts(summary) : undefined;
-        summarized.push([event, { summary, counted, hasRemarks: summary.hasRemarks }]);
+        summarized.push([event, { summary, counted, hasRemarks: summary.hasRemarks, isInert: isInert(summary) }]);
       } catch (error) {
         failures.push({ event, error });
       }

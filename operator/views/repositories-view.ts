@@ -17,7 +17,7 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { listConnections } from '#roles/replica/tables/connections.ts';
 import { resolveKeyName, resolveKnownName } from '#roles/replica/tables/repository-names.ts';
 import { loadMergedOverrides } from '../results/head-overrides.ts';
-import { type SearchParts, searchSubjects } from '../results/search.ts';
+import { type SubjectSearchParts, searchSubjects } from '../results/subject-search.ts';
 
 export interface RepositoryFacts {
   readonly self: NodeCard;
@@ -82,11 +82,11 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
   };
 }
 
-export function searchUnfixedPulls(parts: SearchParts): Promise<Page<SubjectLine>> {
+export function searchUnfixedPulls(parts: SubjectSearchParts): Promise<Page<SubjectLine>> {
   return searchSubjects({ type: 'pull-request', severity: 'high', unfixed: true, limit: MAX_PAGE_ITEMS }, parts);
 }
 
-export function searchDismissedPulls(parts: SearchParts): Promise<Page<SubjectLine>> {
+export function searchDismissedPulls(parts: SubjectSearchParts): Promise<Page<SubjectLine>> {
   const query = { type: 'pull-request', status: 'merged', severity: 'high', dismissed: true } as const;
   return searchSubjects({ ...query, limit: MAX_PAGE_ITEMS }, parts);
 }

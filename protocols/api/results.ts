@@ -19,9 +19,19 @@ import { DaySchema } from './usage.ts';
 const SubjectTypeSchema = z.enum(['pull-request', 'issue', 'alert', 'other']);
 export type SubjectType = z.infer<typeof SubjectTypeSchema>;
 
+const STATUS_CHOICES = `one or more of ${SUBJECT_STATUSES.join(', ')}, separated by commas`;
+
 const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
   type: SubjectTypeSchema.optional(),
-  status: z.enum(SUBJECT_STATUSES).optional().describe('Current status in the source system.'),
+  status: z
+    .string()
+    .max(200)
+    .refine(
+      (text) => text.split(',').every((each) => SUBJECT_STATUSES.some((status) => status === each)),
+      `Use ${STATUS_CHOICES}`,
+    )
+    .optional()
+    .describe(`Current status in the source system: ${STATUS_CHOICES}.`),
   review: ReviewStateSchema.shape.state.optional().describe('Only open pull requests whose review is in this state.'),
   unfixed: z
     .stringbool()
@@ -46,7 +56,8 @@ const SubjectLineSchema = z.object({
   state: z.string().optional(),
   /** Of an alert. */
   severity: SeveritySchema.optional(),
-  /** Time of its newest event. */
+  author: z.string().optional(),
+  /** Time of its newest event. Routine events count only if it has no others. */
   at: z.int(),
   /** Those that are neither fixed, resolved nor dismissed. */
   findings: SeverityCountsSchema,
@@ -158,7 +169,6 @@ export const HeadOverrideSchema = z.object({
 export type HeadOverrideLine = z.infer<typeof HeadOverrideSchema>;
 
 const SubjectViewSchema = SubjectLineSchema.extend({
-  author: z.string().optional(),
   /** The applied set pauses its repository. */
   isPaused: z.boolean().optional(),
   /** What its generals would post, but the current effects do not allow. */
@@ -236,7 +246,7 @@ export const RESULT_ENDPOINTS = {
   subjects: {
     method: 'GET',
     path: '/v1/subjects',
-    summary: 'Pull requests, issues and alerts, by their newest event that matches a search',
+    summary: 'Pull requests, issues and alerts, newest first. Each filter may match another of their events',
     access: 'viewer',
     request: SubjectsQuerySchema,
     response: z.array(SubjectLineSchema),

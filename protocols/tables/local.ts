@@ -26,6 +26,12 @@ export const SUMMARY_ROWS = {
   counted_summaries: z.unknown(),
   /** (facet such as a repository, inverted time, event id) → nothing. */
   event_index: z.literal(true),
+  /** Subject → number of changes to its summaries that its line does not reflect yet. */
+  stale_lines: count,
+  /** Subject → the key of its line, and whether all its events are routine. */
+  line_keys: z.object({ key: z.string(), isRoutine: z.boolean() }),
+  /** (list, inverted time, event id) → the line of a subject. operator/results/later-states.ts has its type. */
+  subject_lines: z.unknown(),
 } as const;
 
 /** Bookkeeping of a node, written in the same batches as the projections. */

@@ -54,8 +54,8 @@ export interface GeneralProgress extends GeneralReview {
 export interface ProgressContext {
   readonly pull: CurrentPull;
   readonly tables: Pick<Tables, 'get'>;
-  /** Wall clock. */
-  readonly now: number;
+  /** Whether the wall clock is past a time. */
+  readonly hasPassed: (time: number) => boolean;
   /** Whether a person has requested the review of this head. */
   readonly isRequested: boolean;
   readonly requests: readonly TimedRequest[];
@@ -106,7 +106,7 @@ export function deriveGeneralProgress(
     const isWaiting = asked.some(({ isWaiting }) => isWaiting);
     return { ...latest, state: isWaiting ? 'pending' : 'given-up', reason: 'no-node', isAbsent: true };
   }
-  const isOverdue = context.now > Math.max(since, context.pull.at) + LOST_GIVE_UP_MS;
+  const isOverdue = context.hasPassed(Math.max(since, context.pull.at) + LOST_GIVE_UP_MS);
   return { ...latest, state: isOverdue ? 'given-up' : 'pending', reason: 'lost' };
 }
 
@@ -160,10 +160,10 @@ function findUnrecordedResult(
 function describeWork(
   event: OwnEvent,
   facts: CommonFacts,
-  { now, tables, isLongOffline, isServiceDown }: ProgressContext,
+  { hasPassed, tables, isLongOffline, isServiceDown }: ProgressContext,
 ): GeneralProgress | undefined {
   const { eventId, at, history, tasks, ends, isAbsent, isWaiting } = event;
-  if (history === undefined || isAbsent || isOver(history, now)) return undefined;
+  if (history === undefined || isAbsent || isOver(history, hasPassed)) return undefined;
   const pending = { ...facts, state: 'pending', since: at, eventId } as const;
   if (history.event !== undefined && history.distribution === undefined) return { ...pending, reason: 'queued' };
   // When one cluster has reviewed the head, an unavailable one does not block the review.
@@ -173,7 +173,7 @@ function describeWork(
   const working = { ...pending, slot: task.slot, attempts: facts.attempts + task.attempts.length };
   const { state, by } = getSessionOrders({ eventId, slot: task.slot }, tables);
   if (state === 'paused') return { ...working, reason: 'queued', cause: REVIEW_CAUSES.paused, by };
-  const progress = describeTask(task, now);
+  const progress = describeTask(task, hasPassed);
   const awaited = progress.reason === 'queued' || progress.reason === 'running' ? listAwaitedNodes(task) : [];
   const isOffline = awaited.length > 0 && awaited.every((peer) => isLongOffline?.(peer));
   const isDown = awaited.length > 0 && awaited.every((peer) => isServiceDown?.(peer, task.general));
@@ -189,15 +189,18 @@ function listAwaitedNodes(task: Task): PeerId[] {
   return fit.map(({ peer }) => peer);
 }
 
-function isOver({ settled }: EventHistory, now: number): boolean {
-  return settled !== undefined && now > settled.at + REPLICATION_MS;
+function isOver({ settled }: EventHistory, hasPassed: ProgressContext['hasPassed']): boolean {
+  return settled !== undefined && hasPassed(settled.at + REPLICATION_MS);
 }
 
-function describeTask(task: Task, now: number): Pick<GeneralReview, 'reason' | 'cause' | 'service' | 'nextAttemptAt'> {
+function describeTask(
+  task: Task,
+  hasPassed: ProgressContext['hasPassed'],
+): Pick<GeneralReview, 'reason' | 'cause' | 'service' | 'nextAttemptAt'> {
   const failure = task.state === 'failed' ? findLastFailure(task) : undefined;
   if (failure === undefined) return { reason: task.state === 'running' ? 'running' : 'queued' };
   const { away, notBefore = 0 } = failure;
-  const next = notBefore > now && { nextAttemptAt: notBefore };
+  const next = !hasPassed(notBefore - 1) && { nextAttemptAt: notBefore };
   return { ...(away === undefined ? { reason: 'failed' } : describeOutage(away)), ...next };
 }
 
@@ -219,7 +222,7 @@ function describeRequest(
   skip: TaskEnd,
   events: readonly OwnEvent[],
   facts: CommonFacts,
-  { tables, pull, now }: ProgressContext,
+  { tables, pull, hasPassed }: ProgressContext,
 ): GeneralProgress {
   const last = findLastRetry(
     skip,
@@ -237,7 +240,7 @@ function describeRequest(
   // After a retry that found the pull request closed or at another head, only news of it justifies the next.
   const isDue = canRetry && (last === skip || pull.at > last.at);
   const due = { ...unstarted, ...(isDue && { nextAttemptAt: since }) };
-  const isOverdue = now > Math.max(since, pull.at) + LOST_GIVE_UP_MS;
+  const isOverdue = hasPassed(Math.max(since, pull.at) + LOST_GIVE_UP_MS);
   return isOverdue ? { ...due, state: 'given-up', reason: 'lost' } : { ...due, reason: 'queued' };
 }
 

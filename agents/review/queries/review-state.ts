@@ -11,6 +11,7 @@ import { hasSkippedFiles } from '#protocols/work/review-team.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { hasRecordedModel, listEquippedNodes } from '#roles/replica/queries/nodes/capable-nodes.ts';
+import { type Observe, Remembered } from '#roles/replica/queries/remembered.ts';
 import { getKeptCopies } from '#roles/replica/tables/kept.ts';
 import { listRecordPositions } from '#roles/replica/tables/record-positions.ts';
 import { getReviewablePull } from '../overrides/merged.ts';
@@ -58,11 +59,16 @@ const REASON_ORDER: readonly ReviewProgress['reason'][] = [
   'running',
 ];
 
+const STATES = new Remembered<ReviewState | undefined, ReviewStateParts>(4 * MAX_LISTED_PULLS);
+
 /** Returns the state of a pull request (W12); undefined if it gets no reviews, or this node does not know it. */
-export async function loadReviewState(subject: string, parts: ReviewStateParts): Promise<ReviewState | undefined> {
-  const row = getReviewablePull(subject, parts.tables);
-  const review = row && (await loadHeadReview(subject, row, parts));
-  return review && !isPartlyKnown(review, parts) ? review.state : undefined;
+export function loadReviewState(subject: string, parts: ReviewStateParts): Promise<ReviewState | undefined> {
+  const { knownSince = 0 } = parts;
+  return STATES.get(`${knownSince} ${subject}`, parts, async (tables, observe) => {
+    const row = getReviewablePull(subject, tables);
+    const review = row && (await loadHeadReview(subject, row, { ...parts, tables }, observe));
+    return review && !isPartlyKnown(review, { knownSince, tables }) ? review.state : undefined;
+  });
 }
 
 /** Returns the states of all open pull requests, by subject. `cut`: there are more. */
@@ -78,8 +84,13 @@ export async function listReviewStates(
   return { items, cut: rows.length > MAX_LISTED_PULLS };
 }
 
-export async function loadHeadReview(subject: string, pull: CurrentPull, parts: ReviewStateParts): Promise<HeadReview> {
-  const { tables, runtime, isLongOffline, isServiceDown } = parts;
+export async function loadHeadReview(
+  subject: string,
+  pull: CurrentPull,
+  parts: ReviewStateParts,
+  observe: Observe<ReviewStateParts> = (read) => read(parts),
+): Promise<HeadReview> {
+  const { tables } = parts;
   const known = await loadHeadEvents(subject, pull, parts);
   const { events, commit, requests } = known;
   const asked = events.flatMap((event) => event.generals).filter(mayReview);
@@ -89,11 +100,9 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
   const context = {
     pull,
     tables,
-    now: runtime.wall(),
     isRequested: commit?.isRequested === true,
     requests,
-    isLongOffline,
-    isServiceDown,
+    ...observeSurroundings(observe),
   };
   const derive = (model: Pick<ProgressContext, 'needsModel' | 'equipped'>) =>
     [...names].sort(compareText).map((name) => ({
@@ -115,6 +124,17 @@ export async function loadHeadReview(subject: string, pull: CurrentPull, parts: 
   };
   const unavailable = requested.filter((name) => !generals.some(({ general }) => general === name));
   return { ...known, state, generals, unavailable, queued: listQueuedRequests(events), withdrawn };
+}
+
+/** A function of its own, because a remembered result holds on to the scope of these closures. */
+function observeSurroundings(
+  observe: Observe<ReviewStateParts>,
+): Pick<ProgressContext, 'hasPassed' | 'isLongOffline' | 'isServiceDown'> {
+  return {
+    hasPassed: (time) => observe(({ runtime }) => runtime.wall() > time),
+    isLongOffline: (peer) => observe((parts) => parts.isLongOffline?.(peer) === true),
+    isServiceDown: (peer, general) => observe((parts) => parts.isServiceDown?.(peer, general) === true),
+  };
 }
 
 function combine(generals: readonly GeneralProgress[], known: HeadEvents, pull: CurrentPull): ReviewProgress {

@@ -51,6 +51,13 @@ export interface Tables {
   held?(table: TableName, key: string): unknown;
   /** Returns rows in key order. */
   range(table: TableName, range?: KeyRange): Promise<Rows>;
+  /** @param key of a row; or the first part of keys, with its separator; or empty for the whole table */
+  watch?(table: TableName, key: string): RowWatch;
+}
+
+export interface RowWatch {
+  /** Whether the rows may have changed since the watch was requested. */
+  readonly hasChanged: boolean;
 }
 
 /** For callers that read many rows at once. */

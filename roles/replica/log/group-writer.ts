@@ -65,6 +65,7 @@ export class GroupWriter {
       await disk.commit({ batches, floors, ops: isFlush ? rows.pendingWith(ops) : [] });
     rows.add(ops);
     if (isFlush) rows.markFlushed();
+    if (floors.length > 0) rows.clearCache();
     measureCommit(meter, content.entries, runtime.monotonic() - started);
     written(content);
   }

@@ -5,10 +5,23 @@ import { type EventHistoryParts, loadEventHistory } from './event-histories.ts';
 
 /** Returns the unsettled events of one subject that this node knows. */
 export async function loadOpenSubjectEventIds(subject: string, tables: Tables): Promise<EventId[]> {
+  const ids = await loadIndexedIds(subject, tables);
+  return ids.filter((id) => getRow(tables, 'open', id) !== undefined && isAbout(id, subject, tables));
+}
+
+/** Returns exactly the events whose rows name the subject, whatever was decided about them. */
+export async function loadAllSubjectEventIds(subject: string, tables: Tables): Promise<EventId[]> {
+  return (await loadIndexedIds(subject, tables)).filter((id) => isAbout(id, subject, tables));
+}
+
+async function loadIndexedIds(subject: string, tables: Tables): Promise<EventId[]> {
   const prefix = tableKey(subject, '');
-  const ids = (await tables.range('subject_ids', { prefix })).map(([key]) => key.slice(prefix.length) as EventId);
-  // Copies of an event may name different subjects, and only one copy counts (I2).
-  return ids.filter((id) => getRow(tables, 'open', id) !== undefined && getEventRow(id, tables)?.subject === subject);
+  return (await tables.range('subject_ids', { prefix })).map(([key]) => key.slice(prefix.length) as EventId);
+}
+
+/** Copies of an event may name different subjects, and only one copy counts (I2). */
+function isAbout(id: EventId, subject: string, tables: Tables): boolean {
+  return getEventRow(id, tables)?.subject === subject;
 }
 
 /** Maximum number of decisions read for a subject. Only a branch that is pushed to for years has more. */

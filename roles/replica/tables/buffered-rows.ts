@@ -1,7 +1,8 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
-import type { BulkTables, KeyRange, Rows, TableOp } from '../../ports/store/tables.ts';
+import type { BulkTables, KeyRange, Rows, RowWatch, TableOp } from '../../ports/store/tables.ts';
 import { compareKeys } from '../../ports/store/tables.ts';
+import { RowWatches } from './row-watches.ts';
 
 /** Every event reads one of a few rows that hardly ever change, so these are also cached on read. */
 const READ_CACHED_TABLES: ReadonlySet<TableName> = new Set(['repositories', 'repository_names']);
@@ -23,6 +24,7 @@ export class BufferedRows implements BulkTables {
   readonly #empty = new Set<TableName>();
   /** Grows with every change, so that a read can detect that it is stale. */
   #version = 0;
+  readonly #watches = new RowWatches();
   #size = 0;
   #rebuilds = 0;
 
@@ -57,6 +59,10 @@ export class BufferedRows implements BulkTables {
     return value !== undefined || pending?.has(key) ? value : this.#recent.get(table)?.get(key);
   }
 
+  watch(table: TableName, key: string): RowWatch {
+    return this.#watches.watch(table, key);
+  }
+
   async range(table: TableName, range: KeyRange = {}): Promise<Rows> {
     if (this.#empty.has(table)) return [];
     const { prefix = '', after = '', limit } = range;
@@ -81,6 +87,7 @@ export class BufferedRows implements BulkTables {
   add(ops: readonly TableOp[]): void {
     for (const { table, key, value } of ops) {
       this.#empty.delete(table);
+      this.#watches.change(table, key);
       this.#version += 1;
       const rows = ensureTable(this.#pending, table);
       this.#size -= rows.size;
@@ -119,10 +126,11 @@ export class BufferedRows implements BulkTables {
     }
   }
 
-  /** Call after something else has written to the tables on disk. */
+  /** Call after something else has written to the tables on disk, or has dropped records that they refer to. */
   clearCache(): void {
     this.#recent = new Map();
     this.#empty.clear();
+    this.#watches.changeAll();
     this.#version += 1;
   }
 

@@ -9,7 +9,7 @@ import type { ExpireParts, Projection } from './projection.ts';
 import { positionKey, remove } from './projection.ts';
 import { listRecordPositions } from './record-positions.ts';
 import { decodeRows, eachPage, eachRow, getRow, rangeRows } from './rows.ts';
-import { expireSummaries } from './summaries.ts';
+import { expireSummaries, putLine } from './summaries.ts';
 import { subjectEventKey } from './work.ts';
 
 export interface DeletionParts {
@@ -57,14 +57,26 @@ export async function expireDecisions(cutoff: number, { tables, replica }: Expir
   }
 }
 
-/** Deletes the marks of subjects that have no events left. Only a node that stores summaries removes them earlier. */
+/** Deletes the marks and lines of subjects that have no events left. Only an orchestrator removes them earlier. */
 export async function expireStaleSubjects({ tables, replica }: ExpireParts): Promise<void> {
   const ops: TableOp[] = [];
   for await (const [subject] of eachRow(tables, 'stale_subjects')) {
     const decisions = await tables.range('subject_events', { prefix: tableKey(subject, ''), limit: 1 });
     if (decisions.length === 0) ops.push(remove('stale_subjects', subject));
   }
-  if (ops.length > 0) await replica.note(ops);
+  const emptied: (readonly [subject: string, mark: number])[] = [];
+  for await (const [subject, mark] of eachRow(tables, 'stale_lines')) {
+    const ids = await tables.range('subject_ids', { prefix: tableKey(subject, ''), limit: 1 });
+    if (ids.length === 0) emptied.push([subject, mark]);
+  }
+  if (ops.length + emptied.length === 0) return;
+  await replica.note(ops, (rows) =>
+    emptied.flatMap(([subject, mark]) =>
+      rows.get('stale_lines', subject) === mark
+        ? [...putLine(subject, undefined, rows), remove('stale_lines', subject)]
+        : [],
+    ),
+  );
 }
 
 /** True if an event was received after the cutoff. */

@@ -19,7 +19,7 @@ import type { Row } from './rows.ts';
  */
 export const SUMMARIES: Projection = {
   name: 'summaries',
-  // Also the version of what `summarizeEvent` returns.
+  // Also the version of what `summarizeEvent` and `toListedLine` return.
   version: 8,
   tables: SUMMARY_TABLES,
   project: ({ decoded }, rows) => {
@@ -31,7 +31,7 @@ export const SUMMARIES: Projection = {
   },
 };
 
-export type StaleTable = 'stale_events' | 'stale_subjects';
+export type StaleTable = 'stale_events' | 'stale_subjects' | 'stale_lines';
 
 /** A mark counts its records, so that a record that arrives while a summary is computed is noticed. */
 export function markStale(table: StaleTable, key: string, rows: RowReader): TableOp {
@@ -49,7 +49,7 @@ export function countUnpricedCalls(records: readonly UsageRecord[], sign: 1 | -1
   });
 }
 
-/** Returns the event whose summary a record may change. */
+/** Returns the event whose summary, or whose subject's line, a record may change. */
 export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
   return record.type === 'usage' || record.type === 'session-order' ? record.eventId : getRecordEventId(record);
 }
@@ -92,17 +92,29 @@ export interface SummaryRows {
   /** Undefined if the event counts for no figure. */
   readonly counted: object | undefined;
   readonly hasRemarks: boolean;
+  /** It says nothing about its subject, like the report of a check. */
+  readonly isInert: boolean;
 }
 
 /** Returns the changes that replace the summary of an event. */
-export function putSummary(event: Row<'events'>, { summary, counted, hasRemarks }: SummaryRows, rows: RowReader) {
+export function putSummary(
+  event: Row<'events'>,
+  { summary, counted, hasRemarks, isInert }: SummaryRows,
+  rows: RowReader,
+) {
   const { eventId, at, kind, subject, repository } = event;
   const key = tableKey(newestFirst(at), eventId);
   // Another copy of the event, with another time, may have been summarised before.
   const before = rows.get('summarized', eventId);
   const place = { at, kind, subject, repository, hasRemarks };
+  const isLineSame =
+    isInert &&
+    before === undefined &&
+    rows.get('line_keys', subject)?.isRoutine === false &&
+    rows.get('stale_lines', subject) === undefined;
   return [
-    ...(before === undefined ? [] : removeSummary(eventId, before)),
+    ...(before === undefined ? [] : removeSummary(eventId, before, rows)),
+    ...(isLineSame ? [] : [markStale('stale_lines', subject, rows)]),
     put('summarized', eventId, place),
     put('summaries', key, summary),
     ...(counted === undefined ? [] : [put('counted_summaries', key, counted)]),
@@ -110,12 +122,14 @@ export function putSummary(event: Row<'events'>, { summary, counted, hasRemarks 
   ];
 }
 
-/** Returns the deletions of the rows that are keyed by the time of an event. */
-function removeSummary(eventId: EventId, place: Row<'summarized'>): TableOp[] {
+/** Returns the deletions of the rows that are keyed by the time of an event, and the mark of its subject's line. */
+function removeSummary(eventId: EventId, place: Row<'summarized'>, rows: RowReader): TableOp[] {
   const key = tableKey(newestFirst(place.at), eventId);
   return [
+    markStale('stale_lines', place.subject, rows),
     remove('summaries', key),
-    remove('counted_summaries', key),
+    // A needless deletion would outdate the remembered overview.
+    ...(rows.get('counted_summaries', key) === undefined ? [] : [remove('counted_summaries', key)]),
     ...listFacets(place).map((facet) => remove('event_index', tableKey(facet, key))),
   ];
 }
@@ -127,8 +141,32 @@ export function expireSummaries(ids: readonly EventId[]): RowChange {
       const place = rows.get('summarized', eventId);
       if (place === undefined) return [];
       const marks = place.hasRemarks ? [markStale('stale_subjects', place.subject, rows)] : [];
-      return [...removeSummary(eventId, place), ...marks];
+      return [...removeSummary(eventId, place, rows), ...marks];
     });
+}
+
+/** First parts of the keys of `subject_lines`. `severe` has only the subjects with a severity, such as that of a finding. */
+export type LineList = 'all' | 'severe';
+
+interface StoredLine {
+  readonly key: string;
+  readonly isRoutine: boolean;
+  readonly isSevere: boolean;
+}
+
+/** Returns the changes that replace the line of a subject, or delete it. */
+export function putLine(subject: string, line: StoredLine | undefined, rows: RowReader): TableOp[] {
+  const before = rows.get('line_keys', subject);
+  const oldKeys = before === undefined ? [] : ['all', 'severe'].map((list) => tableKey(list, before.key));
+  const removals = oldKeys.map((key) => remove('subject_lines', key));
+  if (line === undefined) return [...removals, remove('line_keys', subject)];
+  const { key, isRoutine, isSevere } = line;
+  const lists: LineList[] = isSevere ? ['all', 'severe'] : ['all'];
+  return [
+    ...removals,
+    put('line_keys', subject, { key, isRoutine }),
+    ...lists.map((list) => put('subject_lines', tableKey(list, key), line)),
+  ];
 }
 
 function listFacets({ kind, subject, repository, hasRemarks }: Row<'summarized'>): string[] {

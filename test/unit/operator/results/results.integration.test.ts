@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { searchEvents, searchSubjects } from '../../../../operator/results/search.ts';
+import { searchEvents } from '../../../../operator/results/search.ts';
+import { searchSubjects } from '../../../../operator/results/subject-search.ts';
 import type { SubjectsQuery } from '../../../../protocols/api/results.ts';
 import { buildEventId } from '../../../../protocols/ids.ts';
 import { PROOF_TYPE } from '../../../../roles/policy/proof.ts';

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listEvents } from '../../../../operator/events/list.ts';
-import { searchEvents, searchSubjects } from '../../../../operator/results/search.ts';
+import { toListedLine } from '../../../../operator/results/later-states.ts';
+import { searchEvents } from '../../../../operator/results/search.ts';
+import { searchSubjects } from '../../../../operator/results/subject-search.ts';
 import { isCounted, omitTexts } from '../../../../operator/results/summary.ts';
 import { SummaryFiller } from '../../../../operator/results/summary-filler.ts';
 import type { MeshRecord } from '../../../../protocols/records/record.ts';
@@ -189,6 +191,7 @@ test('summaries / one that was computed before a rebuild is computed again', asy
     await derive(change);
   });
   await summaries.getAll([eventId(1)]);
+  await Array.fromAsync(summaries.lines.fill());
   await assertStoredSummaries(replica);
 });
 
@@ -222,7 +225,9 @@ test('summaries / a copy of an event with another time replaces its rows', async
 test('summaries / their format changes only with the version of their projection', async () => {
   const { replica } = await startedNode('a');
   await append(replica, [...reviewRecords(1, { subject, peer }), ...plainRecords(2)]);
-  assertGolden(`summaries-v${SUMMARIES.version}`, await computeSummaries(replica));
+  const summaries = await computeSummaries(replica);
+  assertGolden(`summaries-v${SUMMARIES.version}`, summaries);
+  assertGolden(`subject-line-v${SUMMARIES.version}`, toListedLine(subject, summaries, replica.tables));
 });
 
 test('summaries / queries are correct while many are missing, and read no log afterwards', async (t) => {

@@ -3,6 +3,7 @@ import { formatReviewState, REVIEW_STATES } from '#protocols/display/repository-
 import { SUBJECT_STATUSES } from '#protocols/display/statuses.ts';
 import type { ApiRequest } from '../../api.ts';
 import { Choice, Switch } from '../../parts/filters.tsx';
+import { count } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SearchForm, useSearchRequest } from '../../parts/search-form.tsx';
 import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
@@ -30,16 +31,25 @@ export function Subjects() {
 }
 
 function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
+  const asked = useQuery('subjects', request, SCANNING);
   return (
     <QueryResult
-      asked={useQuery('subjects', request, SCANNING)}
+      asked={asked}
       empty={
         <Empty title="No matching results.">
           All retained events were searched. Change or clear the filters above.
         </Empty>
       }
     >
-      {(lines) => <SubjectRows lines={lines} />}
+      {(lines) => (
+        <>
+          <p class="quiet">
+            {asked.more && 'More than '}
+            {count(lines.length, 'result')}
+          </p>
+          <SubjectRows lines={lines} />
+        </>
+      )}
     </QueryResult>
   );
 }
@@ -54,13 +64,15 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
               <Text>{line.title || line.subject}</Text>
             </span>
             <span>
-              {line.severity ? <SeverityTag is={line.severity} /> : <WorstFindings counts={line.findings} />}{' '}
+              <Gravity line={line} />{' '}
               {line.state && (line.state !== 'done' || Object.keys(line.findings).length === 0) && (
                 <State is={line.state} />
               )}
             </span>
             <span class="about named">
-              {line.type !== 'other' && <Text>{`${describeSubject(line)} · `}</Text>}
+              {line.type !== 'other' && (
+                <Text>{`${describeSubject(line)}${line.author ? ` by ${line.author}` : ''} · `}</Text>
+              )}
               <span class="name">
                 <Text>{line.subject}</Text>
               </span>
@@ -71,6 +83,11 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
       ))}
     </ul>
   );
+}
+
+function Gravity({ line: { status, severity, findings } }: { readonly line: SubjectLine }) {
+  if (status === 'resolved') return <State is="resolved" />;
+  return severity ? <SeverityTag is={severity} /> : <WorstFindings counts={findings} />;
 }
 
 /** `merged pull request`; empty for other subjects. */

@@ -1,0 +1,117 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { median } from '../median.ts';
+import { BenchMesh } from '../nodes/bench-mesh.ts';
+import type { BenchOptions } from '../options.ts';
+import { totalOf } from '../thread-cpu.ts';
+import { CHECKS_PER_PULL, PullRecords } from './pull-records.ts';
+
+interface Cost {
+  /** Processor time of the node, in all its threads. */
+  readonly smallMs: number;
+  readonly largeMs: number;
+  readonly ratio: number;
+}
+
+export interface FirstPageReport {
+  readonly case: 'first-page';
+  readonly events: { readonly small: number; readonly large: number };
+  readonly costs: Readonly<Record<string, Cost>>;
+  /** The first page after a review, which outdates its figures and its lists. */
+  readonly afterReview: Cost;
+  readonly failures: readonly string[];
+}
+
+const SMALL_PULLS = 4;
+const MAX_RATIO = 3;
+const WARM_UP = 100;
+/** Few, because each adds an event to the small node. */
+const SAMPLES = 15;
+/** Lets a node finish the background work of a record. */
+const REST_MS = { check: 30, review: 500 } as const;
+const NAME = 'orchestrator';
+const limit = 200;
+
+/** Each of the requests with which the overview of the dashboard starts. */
+async function loadFirstPage(client: OperatorClient): Promise<void> {
+  await client.status();
+  await client.approvals({ limit });
+  await client.conversations({ limit, status: 'needs_clarification' });
+  await client.deadLetters({ limit });
+  await client.stalledReviews({ limit });
+  await listSerious(client);
+  await client.subjects({ type: 'alert', status: 'firing', limit });
+  await client.subjects({ limit: 16 });
+  await client.repositories({});
+  await client.overview({ days: 7 });
+}
+
+function listSerious(client: OperatorClient) {
+  return client.subjects({
+    type: 'pull-request',
+    severity: 'high',
+    unfixed: 'true',
+    status: 'open,merged,draft',
+    limit: 1_000,
+  });
+}
+
+const QUERIES: Readonly<Record<string, (client: OperatorClient) => Promise<unknown>>> = {
+  'the first page': loadFirstPage,
+  '`status`': (client) => client.status(),
+  '`repositories`': (client) => client.repositories({ findings: 'true' }),
+};
+
+/** Compares two real nodes in turns, so that other work on the machine affects both alike. */
+export async function runFirstPage({ events, tell }: BenchOptions): Promise<FirstPageReport> {
+  const largePulls = Math.ceil(events / CHECKS_PER_PULL);
+  tell(`storing ${events} events`);
+  await using small = await startFilled(SMALL_PULLS);
+  await using large = await startFilled(largePulls);
+  const compare = async (query: (client: OperatorClient) => Promise<unknown>, next: 'check' | 'review') => {
+    const samples: (readonly [number, number])[] = [];
+    for (let round = 0; round < WARM_UP; round++) for (const { client } of [small, large]) await query(client);
+    while (samples.length < SAMPLES) samples.push([await small.time(query, next), await large.time(query, next)]);
+    const [smallMs = 0, largeMs = 0] = [0, 1].map((side) => median(samples.map((pair) => pair[side] ?? 0)));
+    return { smallMs, largeMs, ratio: Number((largeMs / smallMs).toFixed(2)) };
+  };
+  const costs: Record<string, Cost> = {};
+  for (const [name, query] of Object.entries(QUERIES)) costs[name] = await compare(query, 'check');
+  const failures = Object.entries(costs).flatMap(([name, { ratio }]) =>
+    ratio <= MAX_RATIO ? [] : `${name} costs ${ratio} times as much on the large node; the limit is ${MAX_RATIO}`,
+  );
+  const sizes = { small: SMALL_PULLS * CHECKS_PER_PULL, large: largePulls * CHECKS_PER_PULL };
+  return { case: 'first-page', events: sizes, costs, afterReview: await compare(loadFirstPage, 'review'), failures };
+}
+
+async function startFilled(pulls: number) {
+  const mesh = await BenchMesh.start({ nodes: [{ name: NAME, role: 'orchestrator', generals: [] }] });
+  try {
+    const [node, client] = [mesh.node(NAME), mesh.client(NAME)];
+    const records = new PullRecords((await client.status()).peer);
+    for (let pull = 0; pull < pulls; pull++) await node.ask('records', { records: records.pull(pull) });
+    const items = await listSerious(client);
+    const open = await client.subjects({ review: 'reviewed', limit: 1_000 });
+    if (items.length !== pulls || open.length !== Math.ceil(pulls / 4))
+      throw new Error(
+        `of ${pulls} pull requests, ${items.length} have a serious finding and ${open.length} are open and reviewed`,
+      );
+    // The node still stores summaries in the background.
+    for (let busyMs = 1_000; busyMs > 50; ) busyMs = await measure(mesh, () => delay(2_000));
+    const time = async (query: (client: OperatorClient) => Promise<unknown>, next: 'check' | 'review') => {
+      await node.ask('records', { records: records[next](0) });
+      await delay(REST_MS[next]);
+      return measure(mesh, () => query(client));
+    };
+    return { client, time, [Symbol.asyncDispose]: () => mesh.stop() };
+  } catch (error) {
+    await mesh.stop();
+    throw error;
+  }
+}
+
+async function measure(mesh: BenchMesh, work: () => Promise<unknown>): Promise<number> {
+  const cpu = mesh.threadCpu();
+  await cpu.during(work);
+  return totalOf(cpu.microsPer(1)) / 1_000;
+}

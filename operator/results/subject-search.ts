@@ -1,0 +1,97 @@
+import { loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import type { Page } from '#protocols/api/page.ts';
+import type { SubjectLine, SubjectsQuery } from '#protocols/api/results.ts';
+import type { Severity } from '#protocols/events/event.ts';
+import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
+import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
+import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
+import { paginate } from '../paging.ts';
+import { type ListedLine, withCampaignState } from './later-states.ts';
+import { iterateMatches, parseTerms, type SearchParts } from './search.ts';
+
+export type SubjectSearchParts = SearchParts & ReviewStateParts;
+
+/** Lists subjects by the time of their line, newest first. Each filter applies to the subject as a whole. */
+export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts): Promise<Page<SubjectLine>> {
+  const { severity, unfixed, dismissed, status, review } = query;
+  const list = severity !== undefined || unfixed || dismissed || status === 'firing' ? 'severe' : 'all';
+  return paginate('subjects', query, async function* (after) {
+    const filters = [matchLine(query, parts), await matchTerms(query, parts), await matchEvent(query, parts)];
+    for await (const batch of parts.summaries.lines.scan(list, after)) {
+      for (const listed of batch) {
+        const { key, line, campaignTask } = listed;
+        if (!filters.every((matches) => matches(listed))) continue;
+        if (review !== undefined && !(await isInReviewState(line.subject, review, parts))) continue;
+        yield [key, campaignTask === undefined ? line : await withCampaignState(listed, parts)] as const;
+      }
+    }
+  });
+}
+
+type Filter = (listed: ListedLine) => boolean;
+
+async function isInReviewState(subject: string, state: string, parts: ReviewStateParts): Promise<boolean> {
+  return (
+    getRow(parts.tables, 'open_pulls', subject) === true && (await loadReviewState(subject, parts))?.state === state
+  );
+}
+
+function matchLine(query: SubjectsQuery, { tables }: SearchParts): Filter {
+  const { type, repository, severity, unfixed, dismissed } = query;
+  const statuses = query.status?.split(',');
+  const subject = query.subject === undefined ? undefined : resolveKnownSubject(query.subject, tables);
+  const knownName = repository === undefined ? '' : resolveKnownName(repository, tables);
+  const showsRoutine = hasRoutine(query);
+  const reaches = (found: Severity | undefined) => found !== undefined && isAtLeast(found, severity ?? found);
+  const wanted = SEVERITIES.filter(reaches);
+  return ({ line, isRoutine, standing, repositories }) =>
+    (showsRoutine || !isRoutine || line.status === 'firing') &&
+    (type === undefined || line.type === type) &&
+    (statuses === undefined || statuses.includes(line.status ?? '')) &&
+    (subject === undefined || line.subject === subject) &&
+    (!unfixed || wanted.some((each) => line.findings[each])) &&
+    (!dismissed || line.dismissed?.some((each) => reaches(each.severity)) === true) &&
+    (severity === undefined || unfixed || dismissed || reaches(standing)) &&
+    (repository === undefined ||
+      repositories.includes(repository.toLowerCase()) ||
+      parseSubjectSuffix(line.subject, knownName) !== undefined);
+}
+
+function hasRoutine({ all, kind, review }: SubjectsQuery): boolean {
+  return all === true || kind !== undefined || review !== undefined;
+}
+
+/** The person and each of the words may be in another event, or in the line itself. */
+async function matchTerms(query: SubjectsQuery, parts: SearchParts): Promise<Filter> {
+  const { words, person } = parseTerms(query);
+  if (words.length === 0 && person === undefined) return () => true;
+  const { summaries } = parts;
+  const [withPerson, foundWords] = [new Set<string>(), new Map<string, Set<string>>()];
+  const scope = { subject: query.subject, repository: query.repository, all: hasRoutine(query) };
+  for await (const summary of iterateMatches(scope, '', parts)) {
+    const { subject, actor } = summary.line;
+    if (actor.toLowerCase() === person) withPerson.add(subject);
+    for (const word of words) {
+      if (foundWords.get(subject)?.has(word) || !summaries.hasWords(summary, [word])) continue;
+      getOrCreate(foundWords, subject, () => new Set()).add(word);
+    }
+  }
+  return ({ line: { subject, title, author } }) =>
+    (person === undefined || withPerson.has(subject) || author?.toLowerCase() === person) &&
+    summaries.hasWords(
+      { text: `${subject}\n${title}` },
+      words.filter((word) => !foundWords.get(subject)?.has(word)),
+    );
+}
+
+/** Kind, state and time describe one event, which the subject must have. */
+async function matchEvent(query: SubjectsQuery, parts: SearchParts): Promise<Filter> {
+  const { kind, state, since, until, subject, repository } = query;
+  if ((kind ?? state ?? since ?? until) === undefined) return () => true;
+  const subjects = new Set<string>();
+  const filter = { kind, state, since, until, subject, repository, all: hasRoutine(query) };
+  for await (const { line } of iterateMatches(filter, '', parts)) subjects.add(line.subject);
+  return ({ line }) => subjects.has(line.subject);
+}
