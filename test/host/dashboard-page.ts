@@ -106,7 +106,7 @@ export class DashboardPage {
     await page.getByText('Loading …').first().waitFor({ state: 'detached' });
     for (const colorScheme of ['light', 'dark'] as const) {
       await page.emulateMedia({ colorScheme });
-      for (const width of [1_600, 400]) {
+      for (const width of [1_280, 390]) {
         await page.setViewportSize({ width, height: 900 });
         if (folder)
           await page.screenshot({ path: join(folder, `${name}-${width}-${colorScheme}.png`), fullPage: true });

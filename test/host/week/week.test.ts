@@ -6,7 +6,9 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
 import type { Browser } from 'playwright-core';
 import { runCli } from '../../../daemon/commands/cli/cli.ts';
+import { toEventDisplayState } from '../../../protocols/display/alert-text.ts';
 import type { StoryMesh } from '../../e2e/story-mesh.ts';
+import { type ApiServer, startApiServer } from '../../support/alerting/api-server.ts';
 import { openBrowser } from '../../support/browser.ts';
 import { postWebhook } from '../../support/github.ts';
 import { showLargeMesh } from '../../support/large-mesh.ts';
@@ -15,7 +17,9 @@ import { fakeTerminal } from '../../unit/daemon/commands/cli/fake-terminal.ts';
 import { DashboardPage } from '../dashboard-page.ts';
 import { clickTwice } from '../double-click.ts';
 import { needTool } from '../need.ts';
+import { ENDED, FIRING, Production } from './incidents.ts';
 import { ASKED, LESSON } from './model.ts';
+import { checkEveryPage } from './pages.ts';
 import { DEFECTS, INJECTED, MARKUP, UNREVIEWED } from './pulls.ts';
 import { playWeek, startWeek } from './week.ts';
 
@@ -23,6 +27,7 @@ const LONG = { timeout: 560_000 };
 
 describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   let dir: string;
+  let cluster: ApiServer;
   let story: StoryMesh;
   let subjects: ReadonlyMap<string, string>;
   let browser: Browser;
@@ -46,22 +51,25 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   before(async () => {
     for (const tool of ['git', 'bwrap', 'chromium'] as const) needTool(tool);
     dir = await mkdtemp(join(tmpdir(), 'mindmesh-week-'));
-    story = await startWeek(dir);
+    const production = new Production();
+    cluster = await startApiServer(production.respond);
+    story = await startWeek(dir, cluster.kubeconfig);
     browser = await openBrowser();
-    subjects = await playWeek(story, dir);
+    subjects = await playWeek(story, { dir, production });
     view = await DashboardPage.open(browser, (await client().signInLink()).url);
   }, LONG);
   afterEach(() => view.checkProblems());
   after(async () => {
     await browser?.close();
     await story?.stop();
+    await cluster?.stop();
     await rm(dir, { recursive: true, force: true });
   });
 
   it('the overview counts what was found, fixed, built and left undone, over the chosen range', async () => {
     await view.card('Pull requests opened').getByRole('img', { name: '1 opened' }).waitFor();
     await view.checkLooks('overview');
-    await view.picture('overview', 885);
+    await view.picture('overview', 1_060);
     // Past midnight, seven days would lack the first one.
     await follow('30 days');
     await see('Only the cost covers the whole range');
@@ -78,6 +86,8 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await view.card('Needs attention').getByText('1 serious finding').waitFor();
     assert.equal(await view.card('Findings').locator('.bars > div').count(), 30);
   });
+
+  it('every page is readable', LONG, () => checkEveryPage(view, 'full'));
 
   it('a pull request shows its findings with their code; command line and MCP tell the same', async (t) => {
     await view.show('Results');
@@ -113,12 +123,40 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await view.checkLooks('not-done');
   });
 
-  it('an alert shows who asked whom, and an issue the pull request that was built', async () => {
+  it('an incident that fires shows its cause, its suspect, its alerts, and who asked whom', async () => {
+    await view.show('Overview');
+    await follow('HighErrorRate');
+    await see(FIRING.diagnosis);
+    await view.checkLooks('incident');
+    await view.picture('incident', 1_100);
+    await see('Retry failed payments');
+    for (const name of Object.keys(FIRING.alerts)) await see(name);
+    await view.page.getByRole('heading', { name: 'Timeline' }).click();
+    await see(ASKED);
+    await view.checkLooks('incident-timeline');
+    const alerts = await client().events({ kind: 'needs_attention' });
+    assert.ok(
+      alerts.some((line) => toEventDisplayState(line) === 'grouped'),
+      JSON.stringify(alerts),
+    );
     await view.show('Overview');
     await follow('Alerts investigated');
-    await follow('firing alert');
-    await see(ASKED);
-    await view.checkLooks('alert');
+    await view.checkLooks('alerts');
+    await follow('KubeDeploymentReplicasMismatch');
+    await see(FIRING.diagnosis);
+    await view.checkLooks('incident-grouped');
+  });
+
+  it('an incident that has ended says how long it fired', async () => {
+    await view.show('Overview');
+    await follow('Alerts investigated');
+    await follow('InvoicesDown');
+    await see(ENDED.diagnosis);
+    await view.checkLooks('incident-ended');
+    await see(/2[34] min/);
+  });
+
+  it('an issue shows the pull request that was built', async () => {
     await view.show('Overview');
     await follow('Pull requests opened');
     await follow('A rebate for totals');
@@ -183,13 +221,6 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     assert.deepEqual(await clickTwice(forget, 400), ['/v1/lessons/forget']);
     await see('No lessons yet.');
     assert.deepEqual(await client().lessons(), []);
-  });
-
-  it('cost and health are readable', async () => {
-    for (const name of ['Cost', 'Health']) {
-      await view.show(name);
-      await view.checkLooks(name.toLowerCase());
-    }
   });
 
   it('the mesh leads to nodes and generals, and follows a node that leaves', async () => {

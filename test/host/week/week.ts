@@ -3,11 +3,11 @@ import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DevNode } from '../../../daemon/commands/dev/plan.ts';
 import { GENERALS } from '../../../protocols/generals.ts';
-import { DAY_MS } from '../../../protocols/time.ts';
+import { DAY_MS, MINUTE_MS } from '../../../protocols/time.ts';
 import { IssueStory } from '../../e2e/issue-story.ts';
 import { StoryMesh } from '../../e2e/story-mesh.ts';
-import { notification } from '../../support/alerts.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { ENDED, FIRING, type Production } from './incidents.ts';
 import { LESSON, scriptWeek } from './model.ts';
 import { PULLS, type Pull, pathOf, sourceOf } from './pulls.ts';
 
@@ -20,16 +20,22 @@ function node(name: string, role: DevNode['role'], cluster: string, generals: re
 }
 
 const others = GENERALS.map(({ name }) => name).filter((name) => !BUILDERS.includes(name));
+const INVESTIGATING = { tools: { kubernetes: { enabled: true } }, alerts: { repositories: ['acme/shop'] } };
 const NODES = [
   node('aggregator', 'aggregator', 'production'),
   node('orchestrator', 'orchestrator', 'production'),
-  node('reviewers', 'general', 'production', others),
+  { ...node('reviewers', 'general', 'production', others), overrides: INVESTIGATING },
   node('builders', 'general', 'staging', BUILDERS),
 ];
 
+interface Setting {
+  readonly dir: string;
+  readonly production: Production;
+}
+
 /** Starts a mesh whose clocks are six days behind. */
-export async function startWeek(dir: string): Promise<StoryMesh> {
-  await setClock(dir, 6);
+export async function startWeek(dir: string, kubeconfig: string): Promise<StoryMesh> {
+  await setClock(dir, 6 * DAY_MS);
   const variants = [{ name: 'usual' }, { name: 'thorough', generals: ['code-review', 'architecture'] }];
   const story = await StoryMesh.start({
     // GitHub refuses an App whose clock is wrong.
@@ -39,30 +45,44 @@ export async function startWeek(dir: string): Promise<StoryMesh> {
     // Those of a test mesh are valid only today, and are not renewed.
     withoutCredentials: true,
     routes: [{ name: 'second-reviewer', match: { kind: 'pr_created' }, generals: ['code-review'], variants }],
-    env: { CLOCK_FILE: join(dir, 'clock'), NODE_OPTIONS: `--import ${import.meta.resolve('./shifted-clock.ts')}` },
-    overrides: { node: { org: 'acme' }, model: { budgets: { month: { usd: 5 } } } },
+    env: {
+      KUBECONFIG: kubeconfig,
+      CLOCK_FILE: join(dir, 'clock'),
+      NODE_OPTIONS: `--import ${import.meta.resolve('./shifted-clock.ts')}`,
+    },
+    overrides: {
+      node: { org: 'acme' },
+      ingest: { github: { sweep: { hooks: [] } } },
+      model: { budgets: { month: { usd: 5 } } },
+    },
   });
   scriptWeek(story.model);
   return story;
 }
 
 /** Lives through the week up to today. Returns the subject of each pull request, by title. */
-export async function playWeek(story: StoryMesh, dir: string): Promise<ReadonlyMap<string, string>> {
+export async function playWeek(story: StoryMesh, setting: Setting): Promise<ReadonlyMap<string, string>> {
+  const { dir, production } = setting;
+  const merges: string[] = [];
   const subjects = new Map<string, string>();
   for (let daysAgo = 6; daysAgo >= 0; daysAgo--) {
-    await setClock(dir, daysAgo);
+    await setClock(dir, daysAgo * DAY_MS);
     if (daysAgo === 4) await teach(story);
     if (daysAgo === 2) await buildIssue(story);
-    if (daysAgo === 0) await fireAlert(story);
+    if (daysAgo === 1) await playEndedIncident(story, setting, daysAgo, merges);
+    if (daysAgo === 0) {
+      production.break(FIRING, Date.now(), merges.slice(-2));
+      await production.notify(story.mesh, FIRING);
+    }
     for (const pull of PULLS.filter((each) => each.daysAgo === daysAgo))
-      subjects.set(pull.title, `acme/shop#${await playPull(story, pull)}`);
+      subjects.set(pull.title, `acme/shop#${await playPull(story, pull, merges)}`);
     await awaitRest(story);
   }
   return subjects;
 }
 
-async function setClock(dir: string, daysAgo: number): Promise<void> {
-  await writeFile(join(dir, 'next'), String(daysAgo * DAY_MS));
+async function setClock(dir: string, behindMs: number): Promise<void> {
+  await writeFile(join(dir, 'next'), String(behindMs));
   await rename(join(dir, 'next'), join(dir, 'clock'));
 }
 
@@ -74,7 +94,8 @@ async function awaitRest({ lab, mesh }: StoryMesh): Promise<void> {
   await waitFor('all events to settle', isAtRest, WAIT_MS);
 }
 
-async function playPull(story: StoryMesh, pull: Pull): Promise<number> {
+/** Adds the commit to `merges`, if the pull request is merged. */
+async function playPull(story: StoryMesh, pull: Pull, merges: string[]): Promise<number> {
   const { lab } = story;
   const [author, path, branch] = [lab.as(pull.by), pathOf(pull), `work-${PULLS.indexOf(pull)}`];
   await author.push({ branch, files: { [path]: sourceOf(pull.defects) }, message: pull.title });
@@ -84,7 +105,7 @@ async function playPull(story: StoryMesh, pull: Pull): Promise<number> {
   if (!pull.isFixed) return number;
   await author.push({ branch, files: { [path]: sourceOf([]) }, message: 'Address the review' });
   await waitFor(`the fixes of ${pull.title}`, () => threads().every(({ isResolved }) => isResolved), WAIT_MS);
-  await author.merge(number);
+  merges.push(await author.merge(number));
   return number;
 }
 
@@ -103,16 +124,17 @@ async function buildIssue(story: StoryMesh): Promise<void> {
   }
 }
 
-async function fireAlert({ mesh }: StoryMesh): Promise<void> {
-  const alert = {
-    summary: '7 % of checkouts fail',
-    labels: { severity: 'critical' },
-    startsAt: new Date().toISOString(),
-  };
-  const response = await fetch(`${mesh.url('aggregator')}/webhook/alertmanager`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
-    body: JSON.stringify(notification([alert])),
-  });
-  assert.equal(response.status, 202);
+/** Its alerts end after 23 minutes. */
+async function playEndedIncident(
+  story: StoryMesh,
+  { dir, production }: Setting,
+  daysAgo: number,
+  merges: readonly string[],
+): Promise<void> {
+  production.break(ENDED, Date.now() - daysAgo * DAY_MS, merges.slice(-2));
+  await production.notify(story.mesh, ENDED);
+  await awaitRest(story);
+  const behindMs = daysAgo * DAY_MS - 21 * MINUTE_MS;
+  await setClock(dir, behindMs);
+  await production.notify(story.mesh, ENDED, Date.now() - behindMs);
 }
