@@ -14,6 +14,8 @@ import { findLatest, isInert, toSubjectLine } from './subject-line.ts';
 import type { EventSummary } from './summary.ts';
 import { findUnknownSeverity } from './unknown-findings.ts';
 
+const UNKNOWN_ALERT = 'Unknown alert, whose notifications have expired';
+
 // What a stored summary cannot know, because it is in the history of no event, or of another one.
 
 /** Tells the tasks that a person cancelled from dead letters. */
@@ -53,10 +55,11 @@ export interface ListedLine {
   readonly campaignTask?: EventId;
 }
 
-/** @param events newest first; none if those of an open pull request have expired */
+/** @param events newest first; none if those of an open pull request or a firing alert have expired */
 export function toListedLine(subject: string, events: readonly EventSummary[], tables: Tables): ListedLine {
   const latest = findLatest(events);
   const pull = latest === undefined ? getRow(tables, 'pulls', subject) : undefined;
+  const group = latest === undefined ? getRow(tables, 'alert_groups', subject) : undefined;
   const unknownUpTo = findUnknownSeverity(subject, events, tables);
   const line: SubjectLine = {
     ...toSubjectLine(
@@ -64,6 +67,7 @@ export function toListedLine(subject: string, events: readonly EventSummary[], t
       events.map((each) => withCancellations(each, tables)),
     ),
     ...(pull?.isOpen && { type: 'pull-request', status: pull.isDraft ? 'draft' : 'open', at: pull.at }),
+    ...(group?.alerts?.on[0] !== undefined && { type: 'alert', status: 'firing', title: UNKNOWN_ALERT, at: group.at }),
     ...(unknownUpTo && { unknownUpTo }),
   };
   const findings = events.flatMap((each) => each.findings);

@@ -3,7 +3,7 @@ import { compareKeys, type Tables, tableKey } from '#roles/ports/store/tables.ts
 import { Remembered } from '#roles/replica/queries/remembered.ts';
 import { loadAllSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import { remove } from '#roles/replica/tables/projection.ts';
-import { eachPage, getRow } from '#roles/replica/tables/rows.ts';
+import { eachPage, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { type LineList, putLine } from '#roles/replica/tables/summaries.ts';
 import { type ListedLine, toListedLine } from './later-states.ts';
 import type { Summaries } from './summaries.ts';
@@ -33,7 +33,7 @@ export class SubjectLines {
   async *scan(list: LineList, after: string): AsyncGenerator<readonly ListedLine[]> {
     const isStored = await this.#summaries.catchUp();
     if (isStored) await Array.fromAsync(this.fill());
-    const expired = await POLLED.get('expired', this.#parts, listPullsWithoutEvents);
+    const expired = await POLLED.get('expired', this.#parts, listOpenWithoutEvents);
     const rest = expired.filter(({ key }) => compareKeys(key, after) > 0);
     for await (const batch of isStored ? this.#readStored(list, after) : this.#derive(after)) {
       const due = rest.splice(0, rest.findLastIndex(({ key }) => compareKeys(key, batch.at(-1)?.key ?? '') < 0) + 1);
@@ -103,10 +103,11 @@ export class SubjectLines {
   }
 }
 
-/** Releases up to 0.5.0 let all events of an open pull request expire. */
-async function listPullsWithoutEvents(tables: Tables): Promise<ListedLine[]> {
+/** Releases up to 0.5.0 let all events of an open pull request or a firing alert expire. */
+async function listOpenWithoutEvents(tables: Tables): Promise<ListedLine[]> {
   const lines: ListedLine[] = [];
-  for (const [subject] of await tables.range('open_pulls')) {
+  const firing = (await rangeRows(tables, 'alert_groups')).filter(([, { alerts }]) => alerts?.on.length);
+  for (const [subject] of [...(await tables.range('open_pulls')), ...firing]) {
     if (tables.get('line_keys', subject) !== undefined && tables.get('stale_lines', subject) === undefined) continue;
     if ((await loadAllSubjectEventIds(subject, tables)).length === 0) lines.push(toListedLine(subject, [], tables));
   }

@@ -51,9 +51,9 @@ function matchLine(query: SubjectsQuery, { tables }: SearchParts): Filter {
     (type === undefined || line.type === type) &&
     (statuses === undefined || statuses.includes(line.status ?? '')) &&
     (subject === undefined || line.subject === subject) &&
-    (!unfixed || wanted.some((each) => line.findings[each])) &&
+    (!unfixed || wanted.some((each) => line.findings[each]) || reaches(line.unknownUpTo)) &&
     (!dismissed || line.dismissed?.some((each) => reaches(each.severity)) === true) &&
-    (severity === undefined || unfixed || dismissed || reaches(standing)) &&
+    (severity === undefined || unfixed || dismissed || reaches(standing) || reaches(line.unknownUpTo)) &&
     (repository === undefined ||
       repositories.includes(repository.toLowerCase()) ||
       parseSubjectSuffix(line.subject, knownName) !== undefined);

@@ -60,7 +60,8 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
   // The state and the overrides of a pull request outlive its events.
   const review = await loadReviewView(subject, parts);
   const lastKnownAt = review?.since ?? listOverrides(subject, tables).at(-1)?.at;
-  if (events.length === 0 && lastKnownAt === undefined)
+  const line = await loadSubjectLine(subject, events, parts);
+  if (events.length === 0 && lastKnownAt === undefined && line.status === undefined)
     throw new MeshError('not-found', { what: 'event about', id: query.subject }, { fix: FIX });
 
   const isShown = ({ isRoutine }: Pick<EventSummary, 'isRoutine'>) => query.all === true || !isRoutine;
@@ -80,7 +81,7 @@ export async function loadSubjectView(query: SubjectQuery, parts: SubjectViewPar
     .filter((override) => !findings.some((finding) => showsOverride(finding, override)))
     .map(({ eventId: _, ...override }) => override);
   return {
-    ...(await loadSubjectLine(subject, events, parts)),
+    ...line,
     ...(lastKnownAt !== undefined && events.length === 0 && { type: 'pull-request', at: lastKnownAt }),
     ...(review && { review }),
     ...(overrides.length > 0 && { overrides }),

@@ -5,7 +5,7 @@ import { sumBy } from '#lib/sum.ts';
 import { MAX_PAGE_ITEMS, type Page } from '#protocols/api/page.ts';
 import type { RepositoriesView, RepositoryLine, RepositoryPoll } from '#protocols/api/repositories.ts';
 import type { SubjectLine } from '#protocols/api/results.ts';
-import { countSerious } from '#protocols/display/results-text.ts';
+import { countSerious, hasUnknownSerious } from '#protocols/display/results-text.ts';
 import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { compareText } from '#protocols/ids.ts';
@@ -69,11 +69,16 @@ export async function loadRepositoriesView(facts: RepositoryFacts, parts: Review
     const pulls: RepositoryLine['pulls'] = {};
     for (const { state } of reviewsOf.get(knownAs) ?? []) pulls[state] = (pulls[state] ?? 0) + 1;
     const serious = countSeriousFindings(unfixedOf.get(knownAs) ?? []);
-    const decisions = omitUndefined({ dismissed: dismissedOf.get(knownAs), overridden: overriddenOf.get(knownAs) });
+    const unknown = unfixedOf.get(knownAs)?.filter(hasUnknownSerious).length || undefined;
+    const details = omitUndefined({
+      unknown,
+      dismissed: dismissedOf.get(knownAs),
+      overridden: overriddenOf.get(knownAs),
+    });
     const offline = reviewsOf.get(knownAs)?.filter(({ cause }) => cause === REVIEW_CAUSES.offline) ?? [];
     const waiting = offline.length > 0 && { waitingForOfflineNode: offline.length };
     const poll = pollsOf.get(repository)?.[0]?.poll;
-    return { name, poll, webhookAt, eventAt, pulls, ...waiting, serious, ...decisions };
+    return { name, poll, webhookAt, eventAt, pulls, ...waiting, serious, ...details };
   });
   return {
     repositories: repositories.sort((a, b) => compareText(a.name.toLowerCase(), b.name.toLowerCase())),

@@ -33,6 +33,8 @@ const RepositoryLineSchema = z.object({
   waitingForOfflineNode: z.int().optional(),
   /** Open high and critical findings, by the status of their pull requests. Absent: none, or not requested. */
   serious: z.partialRecord(z.enum(SERIOUS_PLACES.map(([status]) => status)), z.int()).optional(),
+  /** Open pull requests whose expired reviews had serious findings, which `serious` may omit. Absent: none, or not requested. */
+  unknown: z.int().optional(),
   /** High and critical findings that were dismissed and merged. Absent: none, or not requested. */
   dismissed: z.array(DismissedFindingSchema.extend({ subject: z.string() })).optional(),
   /** Pull requests that were merged at an overridden commit, newest first. `isUnread`: it has no complete review. */

@@ -1,5 +1,5 @@
 import type { SeverityCounts } from '../api/operator.ts';
-import type { FindingProof, SubjectFinding } from '../api/results.ts';
+import type { FindingProof, SubjectFinding, SubjectLine } from '../api/results.ts';
 import type { Severity } from '../events/event.ts';
 import { SEVERITIES } from '../events/event-constants.ts';
 import { labelProof } from './proof-text.ts';
@@ -41,6 +41,10 @@ export function countBySeverity(findings: readonly Pick<SubjectFinding, 'severit
 
 export function countSerious({ critical = 0, high = 0 }: SeverityCounts): number {
   return critical + high;
+}
+
+export function hasUnknownSerious({ unknownUpTo }: Pick<SubjectLine, 'unknownUpTo'>): boolean {
+  return unknownUpTo === 'critical';
 }
 
 /** Returns the counts above zero, the most severe first. */

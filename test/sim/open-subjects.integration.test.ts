@@ -183,13 +183,22 @@ test('open subjects / reviews that expired before the last node was upgraded are
   assert.ok(mesh.records.every(({ type }) => type !== 'kept'));
   mesh.reconfigure('gate', { level: NODE_LEVEL });
   await mesh.pass(STEP_MS);
-  const { explain } = openViews(mesh.nodeOf('desk'));
+  const { api, explain, repository } = openViews(mesh.nodeOf('desk'));
   for (const _ of ['without events', 'after a clean push']) {
     for (const number of [flawed, clean])
       assert.match(
         await mesh.during(explain(subjectOf(number))),
         /findings +(1 high; others are )?unknown, because a review has expired/,
       );
+    const list = async (query: Parameters<typeof api.subjects>[0]) =>
+      (await mesh.during(api.subjects(query))).items.map(({ subject, unknownUpTo }) => [subject, unknownUpTo]).sort();
+    const both = [
+      [subjectOf(flawed), 'critical'],
+      [subjectOf(clean), 'medium'],
+    ];
+    assert.deepEqual(await list({ status: 'open', limit: 10 }), both);
+    assert.deepEqual(await list(SERIOUS), both.slice(0, 1));
+    assert.equal((await mesh.during(repository())).unknown, 1);
     assert.deepEqual([flawed, clean].map(check), ['failure', 'success']);
     for (const number of [flawed, clean]) github.push(number, { 'src/more.ts': filler('more', 2) });
     await mesh.pass(STEP_MS);
@@ -243,4 +252,25 @@ test('open subjects / an alert keeps its incident while it fires, also on a node
   }
   for (const name of ['one', 'newcomer']) assert.deepEqual(await read(name), [], name);
   assert.deepEqual(mesh.troubles, []);
+});
+
+test('open subjects / an alert whose notifications have expired still shows as firing', async () => {
+  const mesh = new AlertMesh(1, { hasChat: false, keepMs: 3 * DAY_MS });
+  const pass = (ms: number) => passUntil(mesh, mesh.transcript.now() + ms);
+  await pass(MINUTE_MS);
+  mesh.node('agents').card.level = NODE_LEVEL - 1;
+  mesh.kill('agents', 1_000);
+  await pass(MINUTE_MS);
+  const labels = { alertname: 'CrashLoop', severity: 'critical', cluster: 'eu', namespace: 'shop', service: 'app1x' };
+  const startsAt = new Date(mesh.transcript.now()).toISOString();
+  const alerts = [{ labels, startsAt, fingerprint: 'a', status: 'firing' as const }];
+  mesh.send({ groupKey: 'a', status: 'firing', commonLabels: labels, alerts });
+  for (let day = 0; day < 9; day++) await pass(DAY_MS);
+  assert.ok(mesh.hasForgotten);
+  const { api, explain } = openViews(mesh.node('one'));
+  const reading = api
+    .subjects({ status: 'firing', limit: 10 })
+    .then(({ items }) => Promise.all(items.map(({ subject }) => explain(subject))));
+  await pass(MINUTE_MS);
+  assert.match((await reading).join(), /Unknown alert, whose notifications have expired\n +what +alert, firing/);
 });

@@ -42,10 +42,14 @@ export const repositoriesRendering: Rendering<RepositoriesView> = {
     [renderTable(view.repositories, COLUMNS, display), ...listDecisions(view), ...listNotes(view)].join('\n'),
 };
 
-function formatSerious({ serious = {}, dismissed = [] }: RepositoryLine): string {
+function formatSerious({ serious = {}, dismissed = [], unknown }: RepositoryLine): string {
   const open = SERIOUS_PLACES.flatMap(([status, place]) => (serious[status] ? `${serious[status]} ${place}` : []));
   const merged = `${dismissed.length} dismissed by ${formatLogins(dismissed.map(({ by }) => by))} and merged`;
-  return [...open, ...(dismissed.length > 0 ? [merged] : [])].join(', ');
+  return [
+    ...open,
+    ...(unknown ? [`unknown on ${plural(unknown, 'pull request')}`] : []),
+    ...(dismissed.length > 0 ? [merged] : []),
+  ].join(', ');
 }
 
 function listDecisions({ repositories }: RepositoriesView): string[] {

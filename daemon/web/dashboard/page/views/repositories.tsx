@@ -167,8 +167,8 @@ function MergedDecisions({ line }: { readonly line: RepositoryLine }) {
   );
 }
 
-function SeriousFindings({ line: { name, serious } }: { readonly line: RepositoryLine }) {
-  if (serious === undefined) return null;
+function SeriousFindings({ line: { name, serious = {}, unknown } }: { readonly line: RepositoryLine }) {
+  if (Object.keys(serious).length === 0 && unknown === undefined) return null;
   return (
     <p class="pulls">
       {SERIOUS_PLACES.filter(([status]) => serious[status]).map(([status, place]) => (
@@ -176,6 +176,11 @@ function SeriousFindings({ line: { name, serious } }: { readonly line: Repositor
           {count(serious[status] ?? 0, 'serious finding')} {place}
         </a>
       ))}
+      {unknown && (
+        <a class="bad" href={buildHref('results', '', { ...SERIOUS, repository: name })}>
+          {count(unknown, 'pull request')} with unknown findings
+        </a>
+      )}
     </p>
   );
 }

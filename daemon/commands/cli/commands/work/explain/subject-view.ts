@@ -69,7 +69,7 @@ function renderSubject(view: SubjectView, display: Display): string {
     ...(view.dismissed ? [['dismissed', formatDismissed(view.dismissed)] satisfies [string, string]] : []),
     ...(view.overrides ?? []).map((each): [string, string] => ['override', describeHeadOverride(each)]),
     ...(view.expiredOverrides ?? []).map((each): [string, string] => ['override', describeFindingOverride(each)]),
-    ['cost', formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
+    ['cost', view.unknownUpTo ? 'unknown' : formatCost({ tokens, nanoUsd: costUsd * 1e9, isUnpriced })],
     ...(view.reviews ?? []).map((line): [string, string] => [
       'review of',
       `${line.head.slice(0, 7)}: ${formatReviewState(line, view.review)}, ${formatCost(line.cost)}`,

@@ -1,5 +1,6 @@
 import { sumBy } from '#lib/sum.ts';
-import { countSerious } from '#protocols/display/results-text.ts';
+import type { SubjectLine } from '#protocols/api/results.ts';
+import { countSerious, hasUnknownSerious } from '#protocols/display/results-text.ts';
 import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
 import { count } from '../../parts/format.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -11,6 +12,7 @@ import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
 const MAX_SHOWN_REVIEWS = 3;
+const SERIOUS_STATUSES = SERIOUS_PLACES.map(([status]) => status).join();
 const FIRING = { type: 'alert', status: 'firing' } as const;
 
 interface Item {
@@ -26,12 +28,12 @@ interface Item {
 export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
-  const findings = SERIOUS_PLACES.map(useSeriousFindings);
+  const pulls = useQuery('subjects', { ...SERIOUS, status: SERIOUS_STATUSES, limit: 1_000 }, SCANNING);
   const alerts = useQuery('subjects', { ...FIRING, limit: 200 }, SCANNING);
   const firing = alerts.answer ?? [];
   // Prometheus keeps one such alert firing all the time, so that its absence is noticed.
   const quiet = firing.filter(({ severity }) => severity === 'info' || severity === 'low').length;
-  const queries = [status, alerts, ...findings.map(({ query }) => query), ...Object.values(lists)];
+  const queries = [status, alerts, pulls, ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
   const errors = concerns.filter(({ level }) => level === 'error').length;
@@ -49,7 +51,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
       number: answer.length,
       isCut: more !== undefined,
     })),
-    ...findings.map(({ item }) => item),
+    ...listSeriousFindings(pulls.answer ?? [], pulls.more !== undefined),
     { href: health, name: 'warning', number: warnings },
     { href: health, name: 'unchecked node', number: unreported.length },
   ];
@@ -87,16 +89,15 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   );
 }
 
-/** Counts the open findings of high or critical severity on the pull requests with this status. */
-function useSeriousFindings([status, place]: (typeof SERIOUS_PLACES)[number]) {
-  const filters = { ...SERIOUS, status };
-  const query = useQuery('subjects', { ...filters, limit: 200 }, SCANNING);
-  const item: Item = {
-    href: buildHref('results', '', filters),
+/** Counts the open findings of high or critical severity by the status of their pull requests. */
+function listSeriousFindings(pulls: readonly SubjectLine[], isCut: boolean): Item[] {
+  const known = SERIOUS_PLACES.map(([status, place]) => ({
+    href: buildHref('results', '', { ...SERIOUS, status }),
     name: 'serious finding',
     place: ` ${place}`,
-    number: sumBy(query.answer ?? [], ({ findings }) => countSerious(findings)),
-    isCut: query.more !== undefined,
-  };
-  return { query, item };
+    number: sumBy(pulls, (line) => (line.status === status ? countSerious(line.findings) : 0)),
+    isCut,
+  }));
+  const [href, number] = [buildHref('results', '', SERIOUS), pulls.filter(hasUnknownSerious).length];
+  return [...known, { href, name: 'pull request', place: ' with unknown findings', number, isCut }];
 }

@@ -1,6 +1,12 @@
 import type { SubjectView } from '#protocols/api/results.ts';
 import { describeFindingOverride, describeHeadOverride, formatDismissed } from '#protocols/display/dismissal-text.ts';
-import { countBySeverity, countSerious, isUnfixed, UNKNOWN_FINDINGS } from '#protocols/display/results-text.ts';
+import {
+  countBySeverity,
+  countSerious,
+  hasUnknownSerious,
+  isUnfixed,
+  UNKNOWN_FINDINGS,
+} from '#protocols/display/results-text.ts';
 import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
@@ -65,7 +71,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
             <Text>{`not reviewed: ${review.why}`}</Text>
           </li>
         )}
-        <li>{formatCost(cost)}</li>
+        <li>{view.unknownUpTo ? 'total cost unknown' : formatCost(cost)}</li>
         {links.map(({ name, url }) => (
           <li key={name}>
             <Link to={url}>{`${name === 'forge' ? 'view' : name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
@@ -78,7 +84,7 @@ function SubjectDetails({ view }: { readonly view: SubjectView }) {
         </p>
       )}
       {view.unknownUpTo && (
-        <p class={`card attention ${view.unknownUpTo === 'critical' ? 'high' : 'medium'}`}>
+        <p class={`card attention ${hasUnknownSerious(view) ? 'high' : 'medium'}`}>
           {`${findings.length > 0 ? 'Further findings' : 'The findings'} are ${UNKNOWN_FINDINGS}.`}
         </p>
       )}

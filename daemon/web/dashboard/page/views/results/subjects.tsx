@@ -65,9 +65,10 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
             </span>
             <span>
               <Gravity line={line} />{' '}
-              {line.state && (line.state !== 'done' || Object.keys(line.findings).length === 0) && (
-                <State is={line.state} />
-              )}
+              {line.state &&
+                (line.state !== 'done' || (Object.keys(line.findings).length === 0 && !line.unknownUpTo)) && (
+                  <State is={line.state} />
+                )}
             </span>
             <span class="about named">
               {line.type !== 'other' && (
@@ -85,9 +86,15 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
   );
 }
 
-function Gravity({ line: { status, severity, findings } }: { readonly line: SubjectLine }) {
+function Gravity({ line: { status, severity, findings, unknownUpTo } }: { readonly line: SubjectLine }) {
   if (status === 'resolved') return <State is="resolved" />;
-  return severity ? <SeverityTag is={severity} /> : <WorstFindings counts={findings} />;
+  if (severity) return <SeverityTag is={severity} />;
+  return (
+    <>
+      <WorstFindings counts={findings} />
+      {unknownUpTo && <span class="severity medium">findings unknown</span>}
+    </>
+  );
 }
 
 /** `merged pull request`; empty for other subjects. */
