@@ -27,7 +27,7 @@ import { Timeline } from './timeline.tsx';
 /** One pull request, issue or alert. */
 export function SubjectPage({ id }: { readonly id: string }) {
   const { all, event } = route.value.query;
-  const query = useQuery('subject', { subject: id, all, event }, { changes: isAboutEvents });
+  const query = useQuery('subject', { subject: id, all, event }, { changes: isAboutEvents, isSearch: true });
   return (
     <QueryResult asked={query}>
       {(view) =>
