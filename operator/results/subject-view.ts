@@ -1,7 +1,6 @@
 import { type FindingOverride, listFindingOverrides, listOverrides } from '#agents/review/overrides/overrides.ts';
 import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import { truncate } from '#lib/truncate.ts';
-import type { OfflineHolder } from '#protocols/api/offline-holder.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '#protocols/api/results.ts';
 import { describeLargestFiles } from '#protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
@@ -14,6 +13,7 @@ import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { sumCosts } from '#protocols/work/cost.ts';
 import { formatCause, NOT_NEEDED } from '#protocols/work/incomplete.ts';
+import type { OfflineHolder } from '#protocols/work/offline-holder.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { parseProofEvent } from '#roles/policy/proof.ts';
 import { isReply, parseReviewRetry } from '#roles/policy/review.ts';

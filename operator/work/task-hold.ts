@@ -1,4 +1,4 @@
-import type { Hold } from '#protocols/api/hold.ts';
+import type { Hold } from '#protocols/work/hold.ts';
 import { usesAttempt } from '#roles/policy/failure.ts';
 import { findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
 

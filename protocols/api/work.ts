@@ -1,10 +1,10 @@
 import * as z from 'zod';
 import { KindSchema } from '../events/event.ts';
 import { EventIdSchema, PeerIdSchema, SlotIdSchema } from '../ids.ts';
+import { HoldSchema } from '../work/hold.ts';
+import { OfflineHolderSchema } from '../work/offline-holder.ts';
 import { RUN_KINDS, RunIdSchema } from '../work/run.ts';
 import type { Endpoints } from './endpoint.ts';
-import { HoldSchema } from './hold.ts';
-import { OfflineHolderSchema } from './offline-holder.ts';
 import { RouteTestViewSchema } from './operator.ts';
 import { pageFields } from './page.ts';
 import { ReviewViewSchema } from './review-view.ts';

@@ -1,4 +1,4 @@
-import type { OfflineHolder } from '../api/offline-holder.ts';
+import type { OfflineHolder } from '../work/offline-holder.ts';
 
 export function formatOfflineNote({ nodeName }: Pick<OfflineHolder, 'nodeName'>): string {
   return `${nodeName} is offline`;

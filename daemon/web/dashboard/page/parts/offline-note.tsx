@@ -1,5 +1,5 @@
-import type { OfflineHolder } from '#protocols/api/offline-holder.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
+import type { OfflineHolder } from '#protocols/work/offline-holder.ts';
 import { Text } from './text.tsx';
 import { now } from './time.tsx';
 
