@@ -1,7 +1,7 @@
 import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import type { AskRequest, AskResult } from '#protocols/api/ask.ts';
-import { INCIDENT_VIEW_LIMITS } from '#protocols/api/incident-view.ts';
+import { INCIDENT_VIEW_LIMITS } from '#protocols/api/incidents.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';

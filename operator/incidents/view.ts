@@ -8,7 +8,7 @@ import { type EndingParts, type Firing, loadAllFirings, loadIncidentEnding } fro
 import { toLabels } from '#agents/investigate/incidents/keys.ts';
 import { findPlace } from '#agents/investigate/incidents/place.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
-import { INCIDENT_VIEW_LIMITS, type IncidentView } from '#protocols/api/incident-view.ts';
+import { INCIDENT_VIEW_LIMITS, type IncidentView } from '#protocols/api/incidents.ts';
 import { describeLimit, formatPlace, REPETITION } from '#protocols/display/alert-text.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { NodeCard } from '#protocols/presence.ts';

@@ -1,4 +1,3 @@
-import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import type { EventLine } from '#protocols/api/operator.ts';
 import type { Cost, SubjectFinding, SubjectType } from '#protocols/api/results.ts';
 import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
@@ -224,11 +223,9 @@ export function listWaiting({ distribution, settled }: EventHistory): Distributi
 
 /** skipped: a setting of the repository excludes the change, so nothing was reviewed. */
 export function describeTaskState(task: Task): string {
-  const { general, state, done } = task;
+  const { state, done } = task;
   const hold = findHold(task);
   if (hold !== undefined) return hold;
-  // It continues when the model is back (W15).
-  if (state === 'failed' && isInvestigation({ general })) return 'waiting';
   return done?.result.leftOut === undefined ? toDisplayState(state, done?.result.incomplete?.state) : 'skipped';
 }
 

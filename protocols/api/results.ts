@@ -9,7 +9,7 @@ import { AskedTreeSchema } from './ask.ts';
 import { CostSchema } from './cost.ts';
 import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
-import { IncidentViewSchema } from './incident-view.ts';
+import { IncidentViewSchema } from './incidents.ts';
 import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
 import { ReviewViewSchema } from './review-view.ts';
 import { DaySchema } from './usage.ts';

@@ -1,5 +1,5 @@
 import { plural } from '#lib/plural.ts';
-import type { AlertPlace } from '../api/incident-view.ts';
+import type { AlertPlace } from '../api/incidents.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';

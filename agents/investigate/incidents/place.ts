@@ -1,4 +1,4 @@
-import type { AlertPlace } from '#protocols/api/incident-view.ts';
+import type { AlertPlace } from '#protocols/api/incidents.ts';
 import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
 import { type Labels, listNamespaces, listNodes, listWorkloads, readOwn } from './keys.ts';
 import { isExporter, OBJECT_LABELS } from './labels.ts';

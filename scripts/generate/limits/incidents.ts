@@ -4,7 +4,7 @@ import { INVESTIGATION_DELAYS_MS, MAX_INCIDENT_INVESTIGATIONS } from '../../../a
 import { INCIDENT_AGE_MS, INCIDENT_GAP_MS } from '../../../agents/investigate/incidents/membership.ts';
 import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/runtime/tools/node/kube/leads/find.ts';
 import { MAX_CHARS, MAX_LEADS } from '../../../agents/runtime/tools/node/kube/leads/fit.ts';
-import { INCIDENT_VIEW_LIMITS } from '../../../protocols/api/incident-view.ts';
+import { INCIDENT_VIEW_LIMITS } from '../../../protocols/api/incidents.ts';
 import { ENDING_LIMITS } from '../../../protocols/records/alert-ending.ts';
 import { MAX_TRACKED_ALERTS } from '../../../roles/policy/alerts.ts';
 import { STANDING_ALERT_MS } from '../../../roles/replica/tables/events.ts';

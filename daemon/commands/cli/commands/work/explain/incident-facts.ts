@@ -1,4 +1,4 @@
-import type { IncidentView } from '#protocols/api/incident-view.ts';
+import type { IncidentView } from '#protocols/api/incidents.ts';
 import { formatChangeHeadline } from '#protocols/display/change-text.ts';
 import { formatEnding } from '#protocols/display/ending-text.ts';
 

@@ -1,4 +1,4 @@
-import type { IncidentView } from '#protocols/api/incident-view.ts';
+import type { IncidentView } from '#protocols/api/incidents.ts';
 import type { SubjectView } from '#protocols/api/results.ts';
 import { listPlaceFacts } from '#protocols/display/alert-text.ts';
 import { formatChangeVerdict } from '#protocols/display/change-text.ts';

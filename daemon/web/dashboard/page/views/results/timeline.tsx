@@ -20,7 +20,9 @@ export function Timeline({ entries }: { readonly entries: readonly TimelineEntry
 }
 
 function Entry({ entry }: { readonly entry: TimelineEntry }) {
-  const { eventId, at, kind, label, actor, text, tasks, effects } = entry;
+  const { eventId, at, kind, actor, tasks, effects } = entry;
+  // The label of an alert group has a line for each alert, which is too much for a link.
+  const [, label = entry.label, text = entry.text] = /^(\w+): (.*\n[\s\S]*)$/.exec(entry.label ?? '') ?? [];
   const end = Math.max(at + 1, ...tasks.map(({ startedAt, endedAt }) => endedAt ?? (startedAt ? Date.now() : at)));
   return (
     <li>
