@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { eventOrSubjectRendering } from '../../daemon/commands/cli/commands/work/explain/subject-view.ts';
 import { PLAIN } from '../../daemon/commands/cli/output/paint.ts';
+import { sumBy } from '../../lib/sum.ts';
 import { Queries } from '../../operator/queries.ts';
 import { createResultsApi } from '../../operator/results/results.ts';
 import { loadRepositoriesView, searchUnfixedPulls } from '../../operator/views/repositories-view.ts';
-import { sumBy } from '../../lib/sum.ts';
 import { countBySeverity, countSerious, isUnfixed } from '../../protocols/display/results-text.ts';
 import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { DAY_MS, MINUTE_MS } from '../../protocols/time.ts';
@@ -212,7 +212,8 @@ test('open subjects / an alert keeps its incident while it fires, also on a node
   const send = async (alertname: string, status: 'firing' | 'resolved') => {
     const labels = { alertname, severity: 'critical', cluster: 'eu', namespace: 'shop', service: 'app1x' };
     const alerts = [{ labels, startsAt, fingerprint: alertname, status }];
-    mesh.send({ groupKey: alertname, status, commonLabels: labels, alerts });
+    const body = { groupKey: alertname, status, commonLabels: labels, alerts };
+    mesh.send(body);
     await pass(2 * MINUTE_MS);
   };
   const read = async (name: string) => {
@@ -264,7 +265,8 @@ test('open subjects / an alert whose notifications have expired still shows as f
   const labels = { alertname: 'CrashLoop', severity: 'critical', cluster: 'eu', namespace: 'shop', service: 'app1x' };
   const startsAt = new Date(mesh.transcript.now()).toISOString();
   const alerts = [{ labels, startsAt, fingerprint: 'a', status: 'firing' as const }];
-  mesh.send({ groupKey: 'a', status: 'firing', commonLabels: labels, alerts });
+  const body = { groupKey: 'a', status: 'firing', commonLabels: labels, alerts };
+  mesh.send(body);
   for (let day = 0; day < 9; day++) await pass(DAY_MS);
   assert.ok(mesh.hasForgotten);
   const { api, explain } = openViews(mesh.node('one'));
