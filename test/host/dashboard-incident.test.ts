@@ -12,6 +12,7 @@ import { Refusal, startModelServer } from '../support/model-servers/model-server
 import { waitFor } from '../support/wait-for.ts';
 import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
 import { DashboardPage } from './dashboard-page.ts';
+import { clickTwice } from './double-click.ts';
 import { needTool } from './need.ts';
 
 const RECOVERY_MS = 120_000;
@@ -124,7 +125,7 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
 
   await t.test('a follow-up gets the incident so far, and every alert of the incident shows its answer', async () => {
     await page.getByLabel('Follow-up question').fill('Since when?');
-    await view.press('Ask');
+    assert.deepEqual(await clickTwice(page.getByRole('button', { name: 'Ask', exact: true }), 800), ['/v1/ask']);
     await view.card('Since when?').getByText('For five minutes.').waitFor();
     const prompt = model.requests
       .map(({ body }) => JSON.stringify(body))
@@ -165,7 +166,8 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
 
   await t.test('another investigation does not make a resolved alert fire again', async () => {
     await view.press('Investigate again');
-    await view.confirm('Investigate again');
+    const confirm = page.getByRole('dialog').getByRole('button', { name: 'Investigate again' });
+    assert.deepEqual(await clickTwice(confirm, 400), ['/v1/incidents/investigate']);
     await page.locator('.timeline').getByText('replayed').waitFor();
     const firing = await client.subjects({ type: 'alert', status: 'firing' });
     assert.deepEqual(

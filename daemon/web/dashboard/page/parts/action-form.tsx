@@ -16,7 +16,7 @@ interface ActionFormProps {
   /** Default: operator. */
   readonly role?: AccessRole;
   readonly class?: string;
-  /** Where the input is stored. Default: by page and label. */
+  /** Where the input is stored. Default: by page, class and label. */
   readonly draftKey?: string;
   /** Shown before the submit button. */
   readonly buttons?: ComponentChildren;
@@ -26,7 +26,7 @@ interface ActionFormProps {
 
 /** A form that changes something. The tab stores its input until the action succeeds, so it outlasts a sign-in. */
 export function ActionForm({ label, run, role = 'operator', buttons, children, ...props }: ActionFormProps) {
-  const { draftKey = `${location.pathname} ${label}` } = props;
+  const { draftKey = `${location.pathname} ${props.class} ${label}` } = props;
   const form = useRef<HTMLFormElement>(null);
   const [problem, setProblem] = useState('');
   const [isBusy, start] = useAction((text) => (form.current ? setProblem(text) : showProblem(text)));
