@@ -128,7 +128,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await follow('HighErrorRate');
     await see(FIRING.diagnosis);
     await view.checkLooks('incident');
-    await view.picture('incident', 1_100);
+    await view.picture('incident', 1_015);
     await see('Retry failed payments');
     for (const name of Object.keys(FIRING.alerts)) await see(name);
     await view.page.getByRole('heading', { name: 'Timeline' }).click();
@@ -154,6 +154,14 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
     await see(ENDED.diagnosis);
     await view.checkLooks('incident-ended');
     await see(/2[34] min/);
+  });
+
+  it('a cluster answers the question of an operator', async () => {
+    await view.page.goto(new URL('/ui/ask', view.page.url()).href);
+    await view.page.getByRole('textbox').fill(ASKED);
+    await view.press('Ask');
+    await see('payments are retried since this morning');
+    await view.checkLooks('answer');
   });
 
   it('an issue shows the pull request that was built', async () => {
