@@ -76,6 +76,7 @@ const DEV = [
   'daemon/commands/cli/client/dev-pointer.ts',
   'daemon/adapters/mesh/identity.ts',
   'daemon/adapters/forges/sample/sample-change.ts',
+  'daemon/adapters/kube/sample-incident.ts',
   // Keys and credentials of two organisations.
   'daemon/adapters/credentials/',
 ];
