@@ -42,6 +42,7 @@ async function loadFirstPage(client: OperatorClient): Promise<void> {
   await listSerious(client);
   await client.subjects({ type: 'alert', status: 'firing', limit });
   await client.subjects({ limit: 16 });
+  await client.config();
   await client.repositories({});
   await client.overview({ days: 7 });
 }

@@ -57,7 +57,8 @@ function locate(pull: number): { repositoryId: number; repository: string; subje
 }
 
 function place(pull: number, records: readonly MeshRecord[]): MeshRecord[] {
-  const at = Date.now();
+  // The merge must be later than the review, also within one millisecond.
+  const at = Date.now() + (records.some((each) => each.type === 'event' && each.event.kind === 'pr_merged') ? 1 : 0);
   const { repositoryId, ...where } = locate(pull);
   return records.map((record) => {
     if (record.type !== 'event') return { ...record, at };

@@ -187,7 +187,7 @@ export function firstPageSection({ events, costs, afterReview }: FirstPageReport
   const rows = Object.entries({ ...costs, 'the first page after a review': afterReview }).map(
     ([name, { smallMs, largeMs, ratio }]) => [name, ...[smallMs, largeMs, ratio].map(number)],
   );
-  return `processor time of an orchestrator, in all its threads, for requests on its socket. Each pull request has 50 events of CI and one high finding, and every fourth is open. The large node has 20 repositories. The first page is the ten requests of the dashboard's overview. Before each measurement, an open pull request gets another event of CI, or in the last row a review. Medians of 15, measured on both nodes in turns.
+  return `processor time of an orchestrator, in all its threads, for requests on its socket. Each pull request has 50 events of CI and one high finding, and every fourth is open. The large node has 20 repositories. The first page is the eleven requests of the dashboard's overview. Before each measurement, an open pull request gets another event of CI, or in the last row a review. Medians of 15, measured on both nodes in turns.
 
 ${table(['request', `ms with ${number(events.small)} events`, `ms with ${number(events.large)} events`, 'ratio'], rows)}`;
 }

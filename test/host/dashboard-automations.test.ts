@@ -174,7 +174,7 @@ test('host / dashboard / results / released URLs keep their filters, below one m
   const { page } = view;
   const shown = page.locator('.row .about');
   for (const [path, about] of Object.entries({
-    'results?type=issue&status=open&q=feed&hours=24': /^open issue ·\s+\S+blog#1$/,
+    'results?type=issue&status=open&q=feed&hours=24': /^open issue by alice ·\s+\S+blog#1$/,
     'events?kind=issue_opened&person=alice&q=feed&all=true': /^issue opened · \S+blog#1 · alice$/,
   })) {
     await visit(path);
@@ -185,5 +185,7 @@ test('host / dashboard / results / released URLs keep their filters, below one m
   }
   await page.getByRole('link', { name: 'By subject' }).click();
   await page.waitForURL(/results\?q=feed&person=alice&all=true$/);
+  await page.getByText('1 result', { exact: true }).waitFor();
+  await view.checkLooks('results-filtered');
   view.checkProblems();
 });

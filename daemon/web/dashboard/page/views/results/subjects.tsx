@@ -25,13 +25,13 @@ export function Subjects() {
         <Choice label="Any status" name="status" choices={SUBJECT_STATUSES} format={String} />
         <Choice label="Any review state" name="review" choices={REVIEW_STATES} format={formatReviewState} />
       </SearchForm>
-      <SubjectList key={JSON.stringify(request)} request={request} />
+      <SubjectList request={request} />
     </>
   );
 }
 
 function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
-  const asked = useQuery('subjects', request, SCANNING);
+  const asked = useQuery('subjects', request, { ...SCANNING, isSearch: true });
   return (
     <QueryResult
       asked={asked}
