@@ -1,8 +1,8 @@
 import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
+import type { FirstPageReport } from '../dashboard/first-page.ts';
 import type { DiagnoseReport } from '../diagnose.ts';
 import type { FiltersReport } from '../filters/filters.ts';
-import type { FirstPageReport } from '../dashboard/first-page.ts';
 import type { SearchReport } from '../filters/search.ts';
 import type { FootprintReport } from '../footprint.ts';
 import type { Level } from '../ingest/ingest.ts';
