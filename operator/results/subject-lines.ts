@@ -1,4 +1,5 @@
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { compareKeys, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { Remembered } from '#roles/replica/queries/remembered.ts';
 import { loadAllSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
@@ -6,8 +7,7 @@ import { remove } from '#roles/replica/tables/projection.ts';
 import { eachPage, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { type LineList, putLine } from '#roles/replica/tables/summaries.ts';
 import { type ListedLine, toListedLine } from './later-states.ts';
-import type { Summaries } from './summaries.ts';
-import { toSortKey } from './summary.ts';
+import { type EventSummary, toSortKey } from './summary.ts';
 import type { SummaryWriterParts } from './summary-writer.ts';
 
 /** Lines that are written at a time. */
@@ -18,13 +18,19 @@ const PAGE_SIZE = 512;
 /** The first page of each list, which every open dashboard polls. */
 const POLLED = new Remembered<readonly ListedLine[], { readonly tables: Tables }>(8);
 
+interface SummarySource {
+  catchUp(): Promise<boolean>;
+  getAll(ids: Iterable<EventId>): Promise<EventSummary[]>;
+  scan(range: { readonly after: string }): AsyncIterable<readonly EventSummary[]>;
+}
+
 /** The stored line of each subject. Like a summary, a line is current or marked as stale (L9). */
 export class SubjectLines {
-  readonly #summaries: Summaries;
+  readonly #summaries: SummarySource;
   readonly #parts: SummaryWriterParts;
   readonly #mutex = new KeyedMutex();
 
-  constructor(summaries: Summaries, parts: SummaryWriterParts) {
+  constructor(summaries: SummarySource, parts: SummaryWriterParts) {
     this.#summaries = summaries;
     this.#parts = parts;
   }
