@@ -16,6 +16,7 @@ import type { Result } from '#protocols/work/result.ts';
 import { isFiringAlert, isQuiet, UNKNOWN_SEVERITY } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { isUnreported } from '#roles/replica/tables/alert-reminders.ts';
 import { type EventHistory, findLastFailure, isEnded } from '#roles/replica/tables/event-history.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import type { AskParts } from '../asking/ask.ts';
@@ -64,6 +65,10 @@ export async function loadIncidentView(
   const result = findDiagnosis(own, histories, parts);
   const summary = result && summarizeDiagnosis(result);
   const { offered, sent } = await loadCommands(event, histories, self, parts);
+  const findState = (firing: Firing) => {
+    if (!isFiring(firing)) return 'resolved';
+    return isUnreported(firing.event.subject, parts.runtime.wall(), tables) ? 'unreported' : 'firing';
+  };
   const getTime = (id: EventId) => getEventRow(id, tables)?.at ?? 0;
   return {
     eventId: event.id,
@@ -75,6 +80,7 @@ export async function loadIncidentView(
       place: formatPlace(locate([each])),
       startedAt: each.startedAt,
       endedAt: isFiring(each) ? undefined : each.endedAt,
+      state: findState(each),
     })),
     omitted: Math.max(0, alerts.length - INCIDENT_VIEW_LIMITS.alerts),
     diagnosis: result && summary && { label: summary.label, cause: summary.sentence, result },

@@ -1,4 +1,5 @@
 import { loadCampaignRow } from '#agents/automate/campaigns/row.ts';
+import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import type { SubjectLine } from '#protocols/api/results.ts';
 import { formatCampaignState } from '#protocols/display/campaign-text.ts';
 import { isRefuted } from '#protocols/display/results-text.ts';
@@ -9,6 +10,7 @@ import { REPOSITORY_TASK_TYPE } from '#protocols/work/campaign.ts';
 import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
+import { isUnreported } from '#roles/replica/tables/alert-reminders.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { findLatest, isInert, toSubjectLine } from './subject-line.ts';
 import type { EventSummary } from './summary.ts';
@@ -34,9 +36,17 @@ export function withCancellations(summary: EventSummary, tables: Pick<Tables, 'g
 export function loadSubjectLine(
   subject: string,
   events: readonly EventSummary[],
-  parts: EventHistoryParts,
+  parts: ReviewStateParts,
 ): Promise<SubjectLine> {
-  return withCampaignState(toListedLine(subject, events, parts.tables), parts);
+  return withCampaignState(withReportState(toListedLine(subject, events, parts.tables), parts), parts);
+}
+
+/** Depends on the time, so no stored line has it. */
+export function withReportState(listed: ListedLine, { runtime, tables }: ReviewStateParts): ListedLine {
+  const { line } = listed;
+  return line.status === 'firing' && isUnreported(line.subject, runtime.wall(), tables)
+    ? { ...listed, line: { ...line, status: 'unreported' } }
+    : listed;
 }
 
 /** A line with what the filters of a list need. Stored: raise `SUMMARIES.version` when it changes. */

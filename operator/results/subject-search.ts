@@ -8,7 +8,7 @@ import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
 import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { paginate } from '../paging.ts';
-import { type ListedLine, withCampaignState } from './later-states.ts';
+import { type ListedLine, withCampaignState, withReportState } from './later-states.ts';
 import { iterateMatches, parseTerms, type SearchParts } from './search.ts';
 
 export type SubjectSearchParts = SearchParts & ReviewStateParts;
@@ -20,7 +20,8 @@ export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts):
   return paginate('subjects', query, async function* (after) {
     const filters = [matchLine(query, parts), await matchTerms(query, parts), await matchEvent(query, parts)];
     for await (const batch of parts.summaries.lines.scan(list, after)) {
-      for (const listed of batch) {
+      for (const stored of batch) {
+        const listed = withReportState(stored, parts);
         const { key, line, campaignTask } = listed;
         if (!filters.every((matches) => matches(listed))) continue;
         if (review !== undefined && !(await isInReviewState(line.subject, review, parts))) continue;

@@ -26,8 +26,10 @@ export const IncidentViewSchema = z.object({
       severity: SeveritySchema,
       place: z.string(),
       startedAt: z.int(),
-      /** Absent while it fires. */
+      /** Absent until its end is reported. */
       endedAt: z.int().optional(),
+      /** `unreported`: its reminders have stopped, as after a silence. */
+      state: z.enum(['firing', 'unreported', 'resolved']),
     }),
   ),
   /** Number of further alerts. */

@@ -50,7 +50,7 @@ const SubjectLineSchema = z.object({
   subject: z.string(),
   type: SubjectTypeSchema,
   title: z.string(),
-  /** At its source: open, draft, merged, closed, firing or resolved. */
+  /** At its source: open, draft, merged, closed, firing or resolved. `unreported`: an alert's reminders have stopped. */
   status: z.string().optional(),
   /** The worst display state among each general's latest tasks. Absent: no general had work. */
   state: z.string().optional(),

@@ -1,4 +1,4 @@
-export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'resolved'] as const;
+export const SUBJECT_STATUSES = ['open', 'draft', 'merged', 'closed', 'firing', 'unreported', 'resolved'] as const;
 
 /** Statuses of the pull requests whose serious findings need attention, with the words that follow their count. */
 export const SERIOUS_PLACES = [

@@ -63,6 +63,8 @@ export const OutcomesRecordSchema = z.object({
   decisions: z.array(AuditLineSchema).optional(),
   /** How alerts have ended. */
   endings: z.array(KeptEndingSchema).optional(),
+  /** Subject of a group of alerts that its sender has just reported as still firing. */
+  reminded: z.string().optional(),
   /** Old actions about the findings of open pull requests. As records of their own they would look new to followers. */
   actions: z.array(ActionRecordSchema).optional(),
 });

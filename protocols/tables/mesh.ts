@@ -26,6 +26,8 @@ export const MESH_ROWS = {
     /** compat: 0.1.0 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
+  /** Subject of a group of alerts → time of its last recorded reminder. */
+  alert_reminders: at,
   /**
    * (host, id) of a repository → its first known name, which its subjects keep (W1). `reviewed`: the name in the newest
    * event that opened a Gitea pull request or pushed to one.

@@ -9,6 +9,7 @@ import type { Meter, Runtime } from '../ports/runtime.ts';
 import type { Blobs } from '../ports/store/blobs.ts';
 import type { Journal } from '../ports/store/journal.ts';
 import type { Tables } from '../ports/store/tables.ts';
+import { findLastReport, REMINDER_LIMITS } from '../replica/tables/alert-reminders.ts';
 import { macId } from '../replica/tables/events.ts';
 import { repositoryIdKey } from '../replica/tables/repository-keys.ts';
 import { withKnownName } from '../replica/tables/repository-names.ts';
@@ -188,7 +189,20 @@ export class Aggregator implements Ingest {
     const changed = dedupeAlerts({ ...delivery, alerts }, { last, isKnown, now: timestamp(runtime) });
     if (changed !== undefined || last === undefined) return this.#admitOnce(changed ?? delivery);
     // The event of a standing alert expires, and then no peer can confirm a copy of it.
-    return toDuplicate(last.eventId, getRow(tables, 'ids', last.eventId) && last);
+    const duplicate = toDuplicate(last.eventId, getRow(tables, 'ids', last.eventId) && last);
+    return this.#recordReminder(subject).then(() => duplicate);
+  }
+
+  async #recordReminder(subject: string): Promise<void> {
+    const { journal, tables, runtime } = this.#parts;
+    const at = timestamp(runtime);
+    if (at - (findLastReport(subject, tables) ?? at) < REMINDER_LIMITS.pauseMs) return;
+    try {
+      await journal.append({ type: 'outcomes', at, remarks: [], reminded: subject });
+    } catch (error) {
+      // The alert itself is stored, and the next reminder is recorded instead.
+      if (!(error instanceof MeshError)) throw error;
+    }
   }
 
   #admitAct(delivery: EventDelivery): Admission | Promise<Admission> {

@@ -241,9 +241,19 @@ test('open subjects / an alert keeps its incident while it fires, also on a node
   const expected = await read('one');
   assert.deepEqual(expected.map(({ status }) => status).sort(), ['firing', 'resolved']);
   assert.match(JSON.stringify(expected), new RegExp(mesh.transcript.investigations[0]?.diagnosis ?? assert.fail()));
-  for (let day = 0; day < 9; day++) await pass(DAY_MS);
+  for (let day = 0; day < 9; day++) {
+    await pass(DAY_MS);
+    await send('HighLatency', 'firing');
+  }
   mesh.join();
-  await pass(2 * MINUTE_MS);
+  await pass(DAY_MS);
+  for (const name of ['one', 'newcomer']) assert.deepEqual(await read(name), expected, name);
+
+  // A silence stops the reminders, and the end is never sent.
+  await pass(DAY_MS);
+  const silenced = expected.map((each) => (each.status === 'firing' ? { ...each, status: 'unreported' } : each));
+  for (const name of ['one', 'newcomer']) assert.deepEqual(await read(name), silenced, name);
+  await send('HighLatency', 'firing');
   for (const name of ['one', 'newcomer']) assert.deepEqual(await read(name), expected, name);
 
   await send('HighLatency', 'resolved');
@@ -266,8 +276,10 @@ test('open subjects / an alert whose notifications have expired still shows as f
   const startsAt = new Date(mesh.transcript.now()).toISOString();
   const alerts = [{ labels, startsAt, fingerprint: 'a', status: 'firing' as const }];
   const body = { groupKey: 'a', status: 'firing', commonLabels: labels, alerts };
-  mesh.send(body);
-  for (let day = 0; day < 9; day++) await pass(DAY_MS);
+  for (let day = 0; day < 9; day++) {
+    mesh.send(body);
+    await pass(DAY_MS);
+  }
   assert.ok(mesh.hasForgotten);
   const { api, explain } = openViews(mesh.node('one'));
   const reading = api

@@ -1,4 +1,5 @@
 import { AGENTS } from './agents.ts';
+import { ALERT_REMINDERS } from './alert-reminders.ts';
 import { CONNECTIONS } from './connections.ts';
 import { DEFINITIONS } from './definitions.ts';
 import { EFFECTS } from './effects.ts';
@@ -40,5 +41,6 @@ export const MESH_PROJECTIONS: readonly Projection[] = [
   NODES,
   POLL_LISTS,
   UNREADABLE,
+  ALERT_REMINDERS,
   SUMMARIES,
 ];

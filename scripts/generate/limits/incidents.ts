@@ -7,6 +7,7 @@ import { MAX_CHARS, MAX_LEADS } from '../../../agents/runtime/tools/node/kube/le
 import { INCIDENT_VIEW_LIMITS } from '../../../protocols/api/incidents.ts';
 import { ENDING_LIMITS } from '../../../protocols/records/alert-ending.ts';
 import { MAX_TRACKED_ALERTS } from '../../../roles/policy/alerts.ts';
+import { REMINDER_LIMITS } from '../../../roles/replica/tables/alert-reminders.ts';
 import { STANDING_ALERT_MS } from '../../../roles/replica/tables/events.ts';
 import { count, duration, type Limits } from './limit.ts';
 
@@ -25,6 +26,11 @@ export const INCIDENT_LIMITS: Limits = {
       'Further alerts share the last one.',
     ],
     ['Tracked alerts of a group', count(MAX_TRACKED_ALERTS), 'The rest are only counted. Add labels to `group_by`.'],
+    [
+      'Time without a notification or reminder of a group that fires',
+      duration(REMINDER_LIMITS.silenceMs),
+      'Views show its alerts as `unreported`. Keep `repeat_interval` at 24 h or less.',
+    ],
     [
       'Reminders of an unchanged group',
       `\`node.retention\` plus ${duration(STANDING_ALERT_MS)}`,

@@ -14,9 +14,7 @@ export function listIncidentFacts({
   const { answer, change } = diagnosis?.result ?? {};
   const lists = {
     alert: [
-      ...alerts.map(
-        ({ name, place, endedAt }) => `${name}${place && ` in ${place}`}: ${endedAt ? 'resolved' : 'firing'}`,
-      ),
+      ...alerts.map(({ name, place, state }) => `${name}${place && ` in ${place}`}: ${state}`),
       omitted > 0 && `and ${omitted} more`,
     ],
     cause: [diagnosis && `${diagnosis.label}: ${diagnosis.cause}`, progress],

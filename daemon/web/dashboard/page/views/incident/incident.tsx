@@ -32,15 +32,17 @@ const COMMANDS = {
 export function IncidentPage({ view, incident }: { readonly view: SubjectView; readonly incident: IncidentView }) {
   const { eventId, alerts, omitted, diagnosis, ending } = incident;
   const own = alerts.find(({ subject }) => subject === view.subject);
-  const firing = alerts.filter(({ endedAt }) => endedAt === undefined).length;
+  const firing = alerts.filter(({ state }) => state === 'firing');
   const change = diagnosis?.result.change && formatChangeVerdict(diagnosis.result.change);
   return (
     <article class="subject incident">
       <Heading parent="Results" place={view.subject} title={own?.name || view.title} />
       <ul class="byline">
-        <li>{own && own.endedAt === undefined ? <SeverityTag is={own.severity} /> : <State is="resolved" />}</li>
-        {firing > 0 && (
-          <li>{alerts.length > 1 && omitted === 0 ? `${firing} of ${alerts.length} alerts firing` : 'firing'}</li>
+        <li>{own?.state === 'firing' ? <SeverityTag is={own.severity} /> : <State is={own?.state ?? 'resolved'} />}</li>
+        {firing.length > 0 && (
+          <li>
+            {alerts.length > 1 && omitted === 0 ? `${firing.length} of ${alerts.length} alerts firing` : 'firing'}
+          </li>
         )}
         <li>
           {formatCost({
@@ -55,7 +57,13 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
           </li>
         ))}
       </ul>
-      <Summary incident={incident} tone={firing === 0 ? 'clear' : (alerts[0]?.severity ?? 'info')} />
+      {own?.state === 'unreported' && (
+        <p class="banner">This alert has sent no end, and no reminder for more than a day. It may be silenced.</p>
+      )}
+      <Summary
+        incident={incident}
+        tone={alerts.every(({ state }) => state === 'resolved') ? 'clear' : (firing[0]?.severity ?? 'info')}
+      />
       {diagnosis && <Evidence {...diagnosis} />}
       {change && (
         <>
@@ -65,7 +73,7 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
       )}
       <h2>{count(alerts.length + omitted, 'alert')}</h2>
       <ul class="alerts">
-        {alerts.map(({ subject, name, place, severity, startedAt, endedAt }, at) => (
+        {alerts.map(({ subject, name, place, severity, state, startedAt, endedAt }, at) => (
           <li key={at}>
             <span>
               {subject === view.subject ? (
@@ -77,8 +85,7 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
               )}
             </span>
             <span>
-              {endedAt === undefined && <SeverityTag is={severity} />}{' '}
-              <State is={endedAt === undefined ? 'firing' : 'resolved'} />
+              {state === 'firing' && <SeverityTag is={severity} />} <State is={state} />
             </span>
             <Text>{place}</Text>
             <span>

@@ -87,7 +87,7 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
 }
 
 function Gravity({ line: { status, severity, findings, unknownUpTo } }: { readonly line: SubjectLine }) {
-  if (status === 'resolved') return <State is="resolved" />;
+  if (status === 'resolved' || status === 'unreported') return <State is={status} />;
   if (severity) return <SeverityTag is={severity} />;
   return (
     <>
