@@ -33,7 +33,8 @@ function nameConversation(id: EventId, tables: Tables): string {
 /** Returns the latest follow-ups of a question or an alert, oldest first. */
 export async function loadFollowUpIds(id: EventId, tables: Tables): Promise<EventId[]> {
   const rows = await rangeRows(tables, 'ids', { prefix: buildQuestionId(nameConversation(id, tables)) });
-  return rows.map(([key]) => key as EventId).slice(-INCIDENT_VIEW_LIMITS.questions);
+  const ids = rows.toSorted(([, a], [, b]) => a.at - b.at).map(([key]) => key as EventId);
+  return ids.slice(-INCIDENT_VIEW_LIMITS.questions);
 }
 
 /**
@@ -71,7 +72,9 @@ export async function askFollowUp(
     general: request.general ?? general,
     clusters: request.clusters?.length ? request.clusters : [...(clusters ?? ofAlert.slice(0, 1))],
   };
-  return ask({ ...request, ...address }, self, parts, { unique: conversation + parts.runtime.ulid(), earlier });
+  // A longer id would look like a token, and be masked in responses.
+  const unique = conversation + digestHalf(parts.runtime.ulid());
+  return ask({ ...request, ...address }, self, parts, { unique, earlier });
 }
 
 function quoteStart(history: EventHistory): DatedQuote[] {

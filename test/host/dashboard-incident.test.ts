@@ -97,7 +97,7 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await crash('firing', 'firing');
     await mismatch('firing');
     await view.show('Overview');
-    await view.card('Needs attention').getByRole('link', { name: '2 firing alerts', exact: true }).click();
+    await view.card('Needs attention').getByRole('link', { name: '3 firing alerts', exact: true }).click();
     await page.getByText('KubePodCrashLooping in eu/shop/orders').click();
     await top.getByText(/The investigation waits, and continues automatically/).waitFor({ timeout: RECOVERY_MS });
     assert.match(
@@ -141,6 +141,10 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     const readPrompt = () =>
       model.requests.map(({ body }) => JSON.stringify(body)).find((text) => text.includes('And the memory?'));
     assert.match(await waitFor('the follow-up', readPrompt, RECOVERY_MS), /Is the disk full\?/);
+    const ids = [next.eventId];
+    for (let number = 0; number < 12; number++)
+      ids.push((await client.ask({ question: `And disk ${number}?`, follows: first.eventId })).eventId);
+    assert.deepEqual((await client.explain(first.eventId)).followUps, ids, 'no id is masked as a token');
     await assert.rejects(client.ask({ question: 'Why?', follows: 'question:unknown' }), /question or alert/);
   });
 
