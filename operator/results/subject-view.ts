@@ -1,3 +1,4 @@
+import { isDecisionEvent } from '#agents/people/decisions.ts';
 import { type FindingOverride, listFindingOverrides, listOverrides } from '#agents/review/overrides/overrides.ts';
 import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import { truncate } from '#lib/truncate.ts';
@@ -137,6 +138,8 @@ function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<Timel
   if (retry !== undefined) return { actor: '', label: retry.number === 0 ? 'specialist requested' : 'review retried' };
   if (parseProofEvent(event) !== undefined) return { actor: '', label: 'proofs requested by reviews.prove' };
   if (event.id.startsWith('replay:')) return { actor: '', label: 'replayed' };
+  const verdict = isDecisionEvent(event.id) ? event.data.facts?.verdict : undefined;
+  if (verdict !== undefined) return { actor, label: `development ${verdict}` };
   // The developer answers the empty review around a reply, not the reply itself.
   if (isReply(event)) return { actor, label: 'reply in a thread' };
   const { alert } = event.data;
@@ -145,10 +148,11 @@ function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<Timel
 
 /** Returns what a person wrote. An echo would repeat an answer, and viewers may not read what partners sent. */
 function quoteText(event: MeshEvent, redact: Redact): string | undefined {
-  const { comment, review, question, lentTo } = event.data;
+  const { comment, review, question, lentTo, facts } = event.data;
   if (event.hops > 0 || event.actortype === 'bot' || event.id.startsWith('replay:') || lentTo !== undefined) return;
   const written = event.kind.endsWith('_commented') ? comment : event.kind === 'review_submitted' ? review : undefined;
-  const text = (question?.text ?? written?.body ?? '').trim();
+  const reason = isDecisionEvent(event.id) ? facts?.reason : undefined;
+  const text = String(question?.text ?? written?.body ?? reason ?? '').trim();
   // Masked first, because a part of a secret is not recognised.
   return text === '' ? undefined : truncate(redact(text), MAX_TEXT_CHARS);
 }

@@ -70,6 +70,8 @@ test('gitea / decisions / Decline is posted once, with its reason as text, and r
   assert.doesNotMatch(posted, /(?<![`\\])@alice|^\/mindmesh|(?<![`\\])<img/m);
   await home.until('the label to be removed', async () => (await listLabels()).length === 0, WAIT_MS);
   const denied = (await connect(home).approvals({ all: true })).find(({ state }) => state === 'denied');
+  const { timeline } = await connect(home).subject({ subject: denied?.subject ?? '' });
+  assert.match(timeline.find(({ label }) => label === 'development denied')?.text ?? '', /^Not before the release/);
   await connect(home).approve({
     subject: denied?.subject ?? '',
     hash: denied?.textHash,
