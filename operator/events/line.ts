@@ -63,6 +63,8 @@ function describeProgress(history: EventHistory): Pick<EventLine, 'state' | 'hol
 function pickTitle({ event }: EventHistory): Pick<EventLine, 'title'> {
   if (event === undefined || event.data.lentTo?.sealed !== undefined) return {};
   const title = getEventTitle(event);
-  const place = formatPlace(findPlace([readAlertLabels(event)]));
+  const found = findPlace([readAlertLabels(event)]);
+  // A notification describes only its new alerts, so its Pod may be one of several.
+  const place = formatPlace(Number(event.data.facts?.firing) > 1 ? { ...found, pods: [] } : found);
   return title === event.type ? {} : { title: place ? `${title} in ${place}` : title };
 }

@@ -61,7 +61,11 @@ export async function loadIncidentView(
       some.map((each) => toLabels(each, each.event)),
       clusterLabel,
     );
-  const place = locate(alerts.some(isFiring) ? alerts.filter(isFiring) : alerts);
+  // Another place of the incident may have another diagnosis, which its own page shows.
+  const near = alerts.filter(
+    (each) => each.event.subject === subject || each.investigations.some((id) => own.investigations.includes(id)),
+  );
+  const place = locate(near.some(isFiring) ? near.filter(isFiring) : near);
   const result = findDiagnosis(own, histories, parts);
   const summary = result && summarizeDiagnosis(result);
   const { offered, sent } = await loadCommands(event, histories, self, parts);

@@ -41,12 +41,13 @@ export function loadSubjectLine(
   return withCampaignState(withReportState(toListedLine(subject, events, parts.tables), parts), parts);
 }
 
-/** Depends on the time, so no stored line has it. */
+/** Adds what the sender of an alert has last reported. It depends on the time, so no stored line has it. */
 export function withReportState(listed: ListedLine, { runtime, tables }: ReviewStateParts): ListedLine {
   const { line } = listed;
-  return line.status === 'firing' && isUnreported(line.subject, runtime.wall(), tables)
-    ? { ...listed, line: { ...line, status: 'unreported' } }
-    : listed;
+  if (line.status !== 'firing') return listed;
+  if (isUnreported(line.subject, runtime.wall(), tables)) return { ...listed, line: { ...line, status: 'unreported' } };
+  const { on = [], leftOut = 0 } = getRow(tables, 'alert_groups', line.subject)?.alerts ?? {};
+  return { ...listed, line: { ...line, firing: Math.max(1, on.length + leftOut) } };
 }
 
 /** A line with what the filters of a list need. Stored: raise `SUMMARIES.version` when it changes. */

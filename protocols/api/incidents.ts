@@ -16,7 +16,7 @@ export type AlertPlace = z.infer<typeof AlertPlaceSchema>;
 export const IncidentViewSchema = z.object({
   /** The notification that commands and follow-ups name. */
   eventId: EventIdSchema,
-  /** Of the alerts that fire, or of all when they have ended. */
+  /** Of the alerts that share this diagnosis: those that fire, or all when they have ended. */
   place: AlertPlaceSchema,
   /** Firing ones first. */
   alerts: z.array(

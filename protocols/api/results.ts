@@ -56,6 +56,8 @@ const SubjectLineSchema = z.object({
   state: z.string().optional(),
   /** Of an alert. */
   severity: SeveritySchema.optional(),
+  /** Of a group of alerts that fires: how many do. */
+  firing: z.int().optional(),
   author: z.string().optional(),
   /** Time of its newest event. Routine events count only if it has no others. */
   at: z.int(),

@@ -32,7 +32,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const alerts = useQuery('subjects', { ...FIRING, limit: 200 }, SCANNING);
   const firing = alerts.answer ?? [];
   // Prometheus keeps one such alert firing all the time, so that its absence is noticed.
-  const quiet = firing.filter(({ severity }) => severity === 'info' || severity === 'low').length;
+  const quiet = countFiring(firing.filter(({ severity }) => severity === 'info' || severity === 'low'));
   const queries = [status, alerts, pulls, ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
@@ -43,7 +43,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const health = buildHref('health');
   const firingHref = buildHref('results', '', FIRING);
   const all: readonly Item[] = [
-    { href: firingHref, name: 'firing alert', number: firing.length - quiet, isCut: alerts.more !== undefined },
+    { href: firingHref, name: 'firing alert', number: countFiring(firing) - quiet, isCut: alerts.more !== undefined },
     { href: health, name: 'error', number: errors },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
       href: buildHref('waiting'),
@@ -87,6 +87,10 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
       )}
     </QueryResult>
   );
+}
+
+function countFiring(groups: readonly SubjectLine[]): number {
+  return sumBy(groups, ({ firing = 1 }) => firing);
 }
 
 /** Counts the open findings of high or critical severity by the status of their pull requests. */
