@@ -96,6 +96,10 @@ export class DashboardPage {
     assert.ok(Number(spare) >= 0, `${this.page.url()} is ${-Number(spare)} px too wide`);
     const split = await this.page.evaluate(SPLIT_WORDS);
     assert.deepEqual(split, [], `${this.page.url()} splits words in a table`);
+    const cut = await this.page.evaluate(
+      `[...document.querySelectorAll('.row > *')].filter((cell) => cell.scrollHeight > cell.clientHeight + 1).length`,
+    );
+    assert.equal(cut, 0, `${this.page.url()} cuts off lines of a row`);
   }
 
   /** Checks the view narrow and wide, light and dark. `SCREENSHOTS` names a folder for a picture of each. */

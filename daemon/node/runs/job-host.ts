@@ -44,7 +44,7 @@ export async function composeJobHost(config: Config, { core, kube, hasModels }: 
   const obstacle = () =>
     isInstalled(agent)
       ? undefined
-      : `the program ${agent} was not found in this node's PATH: install it, or set jobs.agent`;
+      : `the program ${agent} was not found in this node's PATH: install this coding agent as docs/runs.md describes, or set jobs.agent`;
   const { card, store } = core;
   const jobs = new ProcessJobs({
     dir: resolveWorkspaceFolder(node.dataDir),

@@ -38,7 +38,7 @@ export function Routes() {
               <Section title="Applied routes" routes={applied} />
               <Section title="Built-in routes" routes={builtIn.filter((each) => !unused.includes(each))} />
               {unused.length > 0 && (
-                <details>
+                <details open={unused.length === routes.length}>
                   <summary>{count(unused.length, 'built-in route')} matched no event</summary>
                   <RouteList routes={unused} />
                 </details>

@@ -1,4 +1,4 @@
-import type { SubjectLine, SubjectType } from '#protocols/api/results.ts';
+import type { SubjectLine, SubjectType, SubjectView } from '#protocols/api/results.ts';
 import { formatReviewState, REVIEW_STATES } from '#protocols/display/repository-text.ts';
 import { SUBJECT_STATUSES } from '#protocols/display/statuses.ts';
 import type { ApiRequest } from '../../api.ts';
@@ -10,7 +10,7 @@ import { SeverityTag, WorstFindings } from '../../parts/severity.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 import { Ago } from '../../parts/time.tsx';
-import { buildHref } from '../../router.ts';
+import { buildHref, route } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
 
 const TYPES: readonly SubjectType[] = ['pull-request', 'issue', 'alert', 'other'];
@@ -33,14 +33,7 @@ export function Subjects() {
 function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) {
   const asked = useQuery('subjects', request, { ...SCANNING, isSearch: true });
   return (
-    <QueryResult
-      asked={asked}
-      empty={
-        <Empty title="No matching results.">
-          All retained events were searched. Change or clear the filters above.
-        </Empty>
-      }
-    >
+    <QueryResult asked={asked} empty={<NoResults />}>
       {(lines) => (
         <>
           <p class="quiet">
@@ -54,9 +47,17 @@ function SubjectList({ request }: { readonly request: ApiRequest<'subjects'> }) 
   );
 }
 
+function NoResults() {
+  return Object.keys(route.value.query).length > 0 ? (
+    <Empty title="No matching results.">All retained events were searched. Change or clear the filters above.</Empty>
+  ) : (
+    <Empty title="No results yet.">Pull requests, issues and alerts appear here with their first event.</Empty>
+  );
+}
+
 export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] }) {
   return (
-    <ul class="rows">
+    <ul class="rows subjects">
       {lines.map((line) => (
         <li key={line.subject}>
           <a class="row" href={buildHref('results', line.subject)}>
@@ -65,10 +66,7 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
             </span>
             <span>
               <Gravity line={line} />{' '}
-              {line.state &&
-                (line.state !== 'done' || (Object.keys(line.findings).length === 0 && !line.unknownUpTo)) && (
-                  <State is={line.state} />
-                )}
+              {line.state && (line.state !== 'done' || !hasGravity(line)) && <State is={line.state} />}
             </span>
             <span class="about named">
               {line.type !== 'other' && (
@@ -86,6 +84,10 @@ export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] 
   );
 }
 
+function hasGravity({ type, findings, unknownUpTo }: SubjectLine): boolean {
+  return type === 'alert' || Object.keys(findings).length > 0 || unknownUpTo !== undefined;
+}
+
 function Gravity({ line: { status, severity, findings, unknownUpTo } }: { readonly line: SubjectLine }) {
   if (status === 'resolved' || status === 'unreported') return <State is={status} />;
   if (severity) return <SeverityTag is={severity} />;
@@ -98,7 +100,8 @@ function Gravity({ line: { status, severity, findings, unknownUpTo } }: { readon
 }
 
 /** `merged pull request`; empty for other subjects. */
-export function describeSubject({ type, status = '' }: Pick<SubjectLine, 'type' | 'status'>): string {
+export function describeSubject({ type, status = '', firing = 1 }: SubjectLine | SubjectView): string {
+  if (firing > 1) return count(firing, 'firing alert');
   return type === 'other' ? '' : `${status} ${formatType(type)}`.trim();
 }
 
