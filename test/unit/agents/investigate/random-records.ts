@@ -15,4 +15,5 @@ export const listMakers: ListMakers = ({ below, number, fields }) => [
     const ending = { alert: `alert${below(2)}`, ...times, diagnosis: `Diagnosis: ${below(2)}.`, changes: [] };
     return outcomesRecord({}, { ...fields, remarks: [], endings: [ending] });
   },
+  () => outcomesRecord({}, { ...fields, remarks: [], reminded: `alertmanager/${below(2)}` }),
 ];
