@@ -135,6 +135,9 @@ test('journey / a Markdown file becomes a general of three nodes, and is changed
   const { tasks } = await connect(home).explain(last.eventId);
   assert.ok(tasks.length > 0 && tasks.every(({ general }) => general !== 'billing'));
   assert.deepEqual(last.checks, ['mindmesh: success']);
+  // The review of an open pull request would not expire.
+  await alice.editPull(last.number, { state: 'closed' });
+  await awaitEnd(home, 'pr_closed', `acme/app#${last.number}`);
 
   // `home` and `edge` have run since the start. Now the retention passes, and then `home` alone is restored.
   assert.equal(await homeNode.kill('SIGTERM'), 0);
