@@ -1,7 +1,9 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { openBrowser } from '../../support/browser.ts';
 import { startIncidentMesh } from '../../support/incident-mesh.ts';
 import { DashboardPage } from '../dashboard-page.ts';
+import { clickTwice } from '../double-click.ts';
 import { needTool } from '../need.ts';
 
 test('host / gitea / dashboard / the commands of an incident open a revert and an issue, and are then no longer offered', async (t) => {
@@ -23,7 +25,8 @@ test('host / gitea / dashboard / the commands of an incident open a revert and a
     ['Open an issue', `/issues/${pullRequest + 2}`],
   ] as const) {
     await view.press(command);
-    await view.confirm(command);
+    const sent = await clickTwice(view.page.getByRole('dialog').getByRole('button', { name: command }), 400);
+    assert.equal(sent.length, 1, sent.join());
     await view.card(result).waitFor();
     await view.page.getByRole('button', { name: command }).waitFor({ state: 'detached' });
   }
