@@ -116,7 +116,7 @@ test('gitea / schedule / the form refuses a missing repository, and a task becom
       .locator('form')
       .getByRole('alert')
       .filter({ hasText: `no repository ${typed}` })
-      .getByText('mindmesh repos')
+      .getByText('mindmesh repositories')
       .waitFor();
   }
   await view.checkLooks('schedule-refused');
