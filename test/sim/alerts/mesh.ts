@@ -58,7 +58,7 @@ export class AlertMesh {
   readonly #chat = new SimChat({ node: (name) => asPoster(this.#world.host(name).node ?? assert.fail(name)) });
   #skippedMs = 0;
   #sweptAt = 0;
-  #firstEvent: { readonly id: EventId; readonly at: number } | undefined;
+  readonly #events: { readonly id: EventId; readonly at: number }[] = [];
 
   readonly #hasChat: boolean;
 
@@ -76,7 +76,7 @@ export class AlertMesh {
     const probe: Probe = {
       committed: (_node, record) => {
         if (record.type === 'outcomes' && record.endings) this.endingRecords.add(JSON.stringify(record));
-        if (record.type === 'event') this.#firstEvent ??= { id: record.event.id, at: record.at };
+        if (record.type === 'event') this.#events.push({ id: record.event.id, at: record.at });
         if (record.type === 'event' || record.type === 'done') this.activeAt = clock.now;
       },
       offering: () => () => {},
@@ -114,8 +114,18 @@ export class AlertMesh {
 
   /** Whether the retention has removed the first event from every node. A later one may have its id. */
   get hasForgotten(): boolean {
-    const { id, at } = this.#firstEvent ?? assert.fail('no event was stored');
+    const { id, at } = this.#events[0] ?? assert.fail('no event was stored');
     return this.#world.running().every(({ replica }) => getRow(replica.tables, 'ids', id)?.at !== at);
+  }
+
+  /** Whether every node has cut some event from its log. A copy stays while the event's group fires. */
+  get hasCutLogs(): boolean {
+    return this.#world.running().every(({ replica }) =>
+      this.#events.some(({ id, at }) => {
+        const row = getRow(replica.tables, 'ids', id);
+        return row?.at !== at || row.seq < (replica.floorOf(row)?.length ?? 0);
+      }),
+    );
   }
 
   send(body: Webhook['body']): void {
