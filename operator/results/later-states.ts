@@ -50,6 +50,11 @@ export function withReportState(listed: ListedLine, { runtime, tables }: ReviewS
   return { ...listed, line: { ...line, firing: Math.max(1, on.length + leftOut) } };
 }
 
+/** True for an alert that has neither events nor reminders any more. */
+export function isForgotten({ line }: ListedLine): boolean {
+  return line.status === 'unreported' && line.title === UNKNOWN_ALERT;
+}
+
 /** A line with what the filters of a list need. Stored: raise `SUMMARIES.version` when it changes. */
 export interface ListedLine {
   readonly line: SubjectLine;

@@ -8,7 +8,7 @@ import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
 import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { paginate } from '../paging.ts';
-import { type ListedLine, withCampaignState, withReportState } from './later-states.ts';
+import { isForgotten, type ListedLine, withCampaignState, withReportState } from './later-states.ts';
 import { iterateMatches, parseTerms, type SearchParts } from './search.ts';
 
 export type SubjectSearchParts = SearchParts & ReviewStateParts;
@@ -23,7 +23,7 @@ export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts):
       for (const stored of batch) {
         const listed = withReportState(stored, parts);
         const { key, line, campaignTask } = listed;
-        if (!filters.every((matches) => matches(listed))) continue;
+        if (isForgotten(listed) || !filters.every((matches) => matches(listed))) continue;
         if (review !== undefined && !(await isInReviewState(line.subject, review, parts))) continue;
         yield [key, campaignTask === undefined ? line : await withCampaignState(listed, parts)] as const;
       }

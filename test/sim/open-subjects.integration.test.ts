@@ -288,3 +288,22 @@ test('open subjects / an alert whose notifications have expired still shows as f
   await pass(MINUTE_MS);
   assert.match((await reading).join(), /Unknown alert, whose notifications have expired\n +what +alert, firing/);
 });
+
+test('open subjects / an alert whose end is never sent expires after its last reminder', async () => {
+  const mesh = new AlertMesh(1, { hasChat: false, keepMs: 3 * DAY_MS });
+  const pass = (ms: number) => passUntil(mesh, mesh.transcript.now() + ms);
+  await pass(MINUTE_MS);
+  const labels = { alertname: 'CrashLoop', severity: 'critical', cluster: 'eu', namespace: 'shop', service: 'app1x' };
+  const startsAt = new Date(mesh.transcript.now()).toISOString();
+  const alerts = [{ labels, startsAt, fingerprint: 'a', status: 'firing' as const }];
+  const body = { groupKey: 'a', status: 'firing', commonLabels: labels, alerts };
+  for (let day = 0; day < 20; day++) {
+    if (day < 5) mesh.send(body);
+    await pass(DAY_MS);
+    if (day === 5) assert.ok(!mesh.hasForgotten);
+  }
+  assert.ok(mesh.hasForgotten);
+  const reading = openViews(mesh.node('one')).api.subjects({ limit: 10 });
+  await pass(MINUTE_MS);
+  assert.deepEqual((await reading).items, []);
+});

@@ -3,6 +3,7 @@ import { listFiringIds } from '#roles/policy/alerts.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
 import { CARRIED_LIMITS } from '#roles/replica/retention/open-subjects.ts';
+import { findLastReport } from '#roles/replica/tables/alert-reminders.ts';
 import type { OpenSubject } from '#roles/replica/tables/projection.ts';
 import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { listHashes } from './keys.ts';
@@ -21,10 +22,10 @@ export async function loadIncident(incident: EventId, tables: Tables): Promise<R
 }
 
 /** A group that fires needs its notifications and those of its incident, because another group may have the diagnosis. */
-export async function* listFiringGroups(tables: Tables): AsyncGenerator<OpenSubject> {
+export async function* listFiringGroups(tables: Tables, cutoff: number): AsyncGenerator<OpenSubject> {
   let count = 0;
-  for await (const [subject, { eventId, alerts }] of eachRow(tables, 'alert_groups')) {
-    if (!alerts?.on.length) continue;
+  for await (const [subject, { eventId }] of eachRow(tables, 'alert_groups')) {
+    if ((findLastReport(subject, tables) ?? cutoff) <= cutoff) continue;
     if (++count > CARRIED_LIMITS.subjects) return;
     const own = await loadDecidedEventIds(subject, tables, CARRIED_LIMITS.events);
     const [incident] = own.flatMap((id) => getAlertDecision(id, tables)?.incident ?? []);

@@ -44,8 +44,14 @@ interface OpenSubjectsParts extends ClosedParts {
   readonly projections: readonly Projection[];
 }
 
-/** @param overdueAt a copy from before this time should have been dropped long ago; wall-clock milliseconds */
-export async function findOpenSubjects(overdueAt: number, parts: OpenSubjectsParts): Promise<OpenSubjects> {
+/** Wall-clock milliseconds. */
+interface Ages {
+  readonly cutoff: number;
+  /** A copy from before this time should have been dropped long ago. */
+  readonly overdueAt: number;
+}
+
+export async function findOpenSubjects({ cutoff, overdueAt }: Ages, parts: OpenSubjectsParts): Promise<OpenSubjects> {
   const { members, projections, tables } = parts;
   const events = new Map<string, string>();
   const subjects = new Set<string>();
@@ -53,7 +59,7 @@ export async function findOpenSubjects(overdueAt: number, parts: OpenSubjectsPar
   // compat: 0.5.0 would read the copied reviews without the verdicts on them, and post rejected findings.
   if (!members?.every(({ presence }) => (presence.card.level ?? 0) >= NODE_LEVEL)) return { events, subjects, copied };
   for (const { listOpenSubjects } of projections) {
-    for await (const { subject, eventIds } of listOpenSubjects?.(tables) ?? []) {
+    for await (const { subject, eventIds } of listOpenSubjects?.(tables, cutoff) ?? []) {
       subjects.add(subject);
       for (const eventId of eventIds) if (isWhole(eventId, parts)) events.set(eventId, subject);
     }

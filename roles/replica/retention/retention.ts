@@ -177,7 +177,8 @@ export class Retention {
     // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
     await this.#sets?.sweep(letters.events);
     const members = mesh?.roster.members().filter(({ peer }) => isMember(peer));
-    const open = await findOpenSubjects(cutoff - this.#options.keepMs, {
+    const ages = { cutoff, overdueAt: cutoff - this.#options.keepMs };
+    const open = await findOpenSubjects(ages, {
       members,
       projections,
       tables,

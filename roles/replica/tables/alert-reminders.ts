@@ -17,8 +17,8 @@ export const ALERT_REMINDERS: Projection = {
   version: 1,
   tables: ['alert_reminders'],
   keeps: () => true,
-  expire: async ({ now, tables, replica }) => {
-    const isOld = (at = now) => now - at > REMINDER_LIMITS.silenceMs;
+  expire: async ({ cutoff, now, tables, replica }) => {
+    const isOld = (at = now) => at <= cutoff && now - at > REMINDER_LIMITS.silenceMs;
     const old = (await rangeRows(tables, 'alert_reminders')).filter(([, at]) => isOld(at));
     if (old.length === 0) return;
     await replica.note([], (rows) =>

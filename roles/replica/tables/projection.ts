@@ -59,7 +59,7 @@ export interface Projection {
   /** Returns the row whose current state a record is, if nodes that join after the retention must learn of it (L10). */
   findRowInForce?(record: MeshRecord, position: Position, tables: Pick<Tables, 'get'>): RowInForce | undefined;
   /** Yields what is still open, with the events that must outlive the retention for it (L10). */
-  listOpenSubjects?(tables: Tables): AsyncIterable<OpenSubject>;
+  listOpenSubjects?(tables: Tables, cutoff: number): AsyncIterable<OpenSubject>;
 }
 
 export interface OpenSubject {
