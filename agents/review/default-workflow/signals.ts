@@ -87,7 +87,7 @@ function namesPath(patterns: readonly string[], file: ChangedFile): boolean {
 
 /** A rename counts for both paths, so that it cannot move a file out of sight. */
 export function touchesPaths(patterns: readonly string[], { path, previousPath = path }: ChangedFile): boolean {
-  return [path, previousPath].some((each) => isPathSelected(patterns, each));
+  return isPathSelected(patterns, path) || (previousPath !== path && isPathSelected(patterns, previousPath));
 }
 
 function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines, readsComments: boolean): boolean {

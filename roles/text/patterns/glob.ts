@@ -17,8 +17,21 @@ interface CharacterClass {
 }
 
 export function matchesGlob(pattern: string, name: string): boolean {
-  if (!/[*?[\\]/.test(pattern)) return pattern === name;
-  const tokens = tokenize(pattern);
+  return compileGlob(pattern)(name);
+}
+
+export function compileGlob(pattern: string): (name: string) => boolean {
+  if (!/[*?[\\]/.test(pattern)) return (name) => name === pattern;
+  const [tokens, literals] = [tokenize(pattern), listLiterals(pattern)];
+  return (name) => literals.every((text) => name.includes(text)) && matchesTokens(tokens, name);
+}
+
+/** Returns texts that every match contains. They reject most names cheaply. */
+export function listLiterals(pattern: string): string[] {
+  return /[[\\]/.test(pattern) ? [] : (pattern.match(/[^*?]+/g) ?? []);
+}
+
+function matchesTokens(tokens: readonly Token[], name: string): boolean {
   // Positions in the pattern that the name so far can have reached: at most its length, so the cost is pattern × name.
   let positions = addEmptyMatches(new Set([0]), tokens);
   for (const char of name) {

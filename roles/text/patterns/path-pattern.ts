@@ -1,6 +1,15 @@
-import { matchesGlob } from './glob.ts';
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { compileGlob, listLiterals } from './glob.ts';
 
 export const ANY_FOLDERS = '**';
+
+type Segment = typeof ANY_FOLDERS | ((name: string) => boolean);
+
+/** A review compares each of its patterns with every path of the change, many times. */
+const COMPILED = new BoundedMap<string, (path: string) => boolean>(1_000);
+/** Patterns come from repositories, so unusually long ones must not fill the memory. */
+const MAX_KEPT_CHARS = 200;
 
 /**
  * Whether a pattern matches a path, by the rules of `.gitignore`: a plain name matches files and directories at any
@@ -9,8 +18,23 @@ export const ANY_FOLDERS = '**';
  * its literal text, and `dist/` also matches a file of that name.
  */
 export function matchesPath(pattern: string, path: string): boolean {
-  const names = path.split('/');
-  return expandBraces(pattern).some((each) => matchesSegments(splitPattern(each), names));
+  return (pattern.length > MAX_KEPT_CHARS ? compilePath(pattern) : getOrCreate(COMPILED, pattern, compilePath))(path);
+}
+
+function compilePath(pattern: string): (path: string) => boolean {
+  const alternatives = Array.from(expandBraces(pattern), (each) => {
+    const parts = splitPattern(each);
+    return { literals: parts.flatMap(listLiterals), segments: compileSegments(parts) };
+  });
+  return (path) =>
+    alternatives.some(
+      ({ literals, segments }) =>
+        literals.every((text) => path.includes(text)) && matchesSegments(segments, path.split('/')),
+    );
+}
+
+export function compileSegments(parts: readonly string[]): Segment[] {
+  return parts.map((part) => (part === ANY_FOLDERS ? part : compileGlob(part)));
 }
 
 function splitPattern(pattern: string): readonly string[] {
@@ -19,14 +43,14 @@ function splitPattern(pattern: string): readonly string[] {
   return [...(isName ? [ANY_FOLDERS] : []), ...parts, ANY_FOLDERS];
 }
 
-export function matchesSegments(parts: readonly string[], names: readonly string[]): boolean {
+export function matchesSegments(parts: readonly Segment[], names: readonly string[]): boolean {
   // Positions in the pattern that the names so far can have reached.
   let positions = addEmptyMatches([0], parts);
   for (const name of names) {
     const next = positions.flatMap((position) => {
       const part = parts[position];
       if (part === ANY_FOLDERS) return [position];
-      return part !== undefined && matchesGlob(part, name) ? [position + 1] : [];
+      return part?.(name) ? [position + 1] : [];
     });
     positions = addEmptyMatches(next, parts);
   }
@@ -34,7 +58,7 @@ export function matchesSegments(parts: readonly string[], names: readonly string
 }
 
 /** `**` also matches zero directories. */
-function addEmptyMatches(positions: readonly number[], parts: readonly string[]): number[] {
+function addEmptyMatches(positions: readonly number[], parts: readonly Segment[]): number[] {
   const found = new Set(positions);
   for (const position of found) if (parts[position] === ANY_FOLDERS) found.add(position + 1);
   return [...found];

@@ -1,6 +1,6 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
-import { matchesGlob } from './glob.ts';
-import { ANY_FOLDERS, expandBraces, matchesSegments } from './path-pattern.ts';
+import { compileGlob } from './glob.ts';
+import { ANY_FOLDERS, compileSegments, expandBraces, matchesSegments } from './path-pattern.ts';
 
 /** Each alternative is compared with every path of a repository. */
 export const MAX_ALTERNATIVES = 64;
@@ -42,11 +42,14 @@ function compileAlternative(glob: string): (path: string) => boolean {
   const last = parts.at(-1) === ANY_FOLDERS ? '*' : (parts.pop() ?? '');
   // Rejects most files cheaply.
   const ending = /[\w.-]*$/.exec(last)?.[0] ?? '';
-  const matchesDirectory = memoize((directory) => matchesSegments(parts, directory === '' ? [] : directory.split('/')));
+  const [segments, matchesName] = [compileSegments(parts), compileGlob(last)];
+  const matchesDirectory = memoize((directory) =>
+    matchesSegments(segments, directory === '' ? [] : directory.split('/')),
+  );
   return (path) => {
     if (!path.endsWith(ending)) return false;
     const { directory, name } = splitPath(path);
-    return matchesDirectory(directory) && matchesGlob(last, name);
+    return matchesDirectory(directory) && matchesName(name);
   };
 }
 
