@@ -6,7 +6,8 @@ interface Lookup<K, V> {
 
 /** Like `getOrInsertComputed` of Map and WeakMap, which Node 24 lacks. */
 export function getOrCreate<K, V>(map: Lookup<K, V>, key: NoInfer<K>, create: (key: K) => NoInfer<V>): V {
-  if (map.has(key)) return map.get(key) as V;
+  const known = map.get(key);
+  if (known !== undefined || map.has(key)) return known as V;
   const value = create(key);
   map.set(key, value);
   return value;

@@ -242,7 +242,6 @@ export const LAYER_RULES: LayerRules = {
     libp2p: ['daemon/adapters/mesh/'],
     'lru-cache': ['daemon/', 'agents/context/gate/', 'agents/repository/diff/'],
     'markdown-it': ['roles/text/'],
-    minisearch: ['daemon/adapters/git/retrieval/'],
     'node-diff3': ['daemon/commands/cli/'],
     openai: ['daemon/adapters/model/'],
     parse5: ['roles/text/markdown/'],

@@ -1,8 +1,10 @@
-import MiniSearch, { type SearchResult } from 'minisearch';
+import { setImmediate } from 'node:timers/promises';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
 import { classifyFile, isExcludedByName, isExcludedByText } from './file-kinds.ts';
 import type { RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';
+import { TermIndex } from './term-index.ts';
 import { extractTerms } from './terms.ts';
 
 /**
@@ -12,37 +14,30 @@ import { extractTerms } from './terms.ts';
  * files.
  */
 const PATH_BOOST = 2;
+/** Files are often read already, and the node must go on answering while it indexes them. */
+const MAX_TURN_MS = 20;
 
 interface StoredFile {
+  readonly number: number;
   readonly hash: string;
   readonly kind: FileKind;
-  readonly text: string;
-}
-
-interface SearchDocument {
-  readonly path: string;
   readonly text: string;
 }
 
 /** Full-text index of one repository's files, in memory. */
 export class FileIndex {
   readonly #bounds: RetrievalBounds;
-  /**
-   * Documents are removed by `remove`, which needs their text, and not by `discard`: minisearch 7.2 cleans up after a
-   * `discard` in the background, and breaks if a document is added in the meantime.
-   */
-  readonly #words = new MiniSearch<SearchDocument>({
-    idField: 'path',
-    fields: ['path', 'text'],
-    tokenize: extractTerms,
-    processTerm: (word) => word,
-    searchOptions: { boost: { path: PATH_BOOST }, tokenize: (question) => extractTerms(withoutStopWords(question)) },
-    autoVacuum: false,
-  });
+  readonly #pathTerms = new TermIndex();
+  readonly #textTerms = new TermIndex();
+  /** By the number of the file. */
+  readonly #paths = new Map<number, string>();
   readonly #files = new Map<string, StoredFile>();
   /** Hashes of the files that were excluded because of their text, by path. They are not read again until they change. */
   readonly #excluded = new Map<string, string>();
+  /** Kept during an update. */
+  readonly #identifiers = new Map<string, readonly string[]>();
   #chars = 0;
+  #added = 0;
 
   constructor(bounds: RetrievalBounds) {
     this.#bounds = bounds;
@@ -52,18 +47,33 @@ export class FileIndex {
     this.#retainOnly(new Set(files.map(({ path }) => path)));
     const leftOut: string[] = [];
     const counts = { read: 0, kept: 0 };
+    let turnEnd = performance.now() + MAX_TURN_MS;
     for (const file of files) {
+      if (performance.now() > turnEnd) turnEnd = await setImmediate().then(() => performance.now() + MAX_TURN_MS);
       if (!this.#isExcluded(file) && (await this.#indexFile(file, counts))) continue;
       this.#remove(file.path);
       leftOut.push(file.path);
     }
+    this.#identifiers.clear();
     return { ...counts, leftOut };
   }
 
   /** Returns every file that contains a term of the query, best first. */
   search(question: string, kinds?: readonly FileKind[]): readonly string[] {
-    const isWanted = ({ id }: SearchResult) => kinds === undefined || kinds.includes(this.kind(String(id)) ?? 'code');
-    return this.#words.search(question, { filter: isWanted }).map(({ id }) => String(id));
+    const matches = new Map<number, { score: number; readonly terms: Set<string> }>();
+    for (const term of extractTerms(withoutStopWords(question))) {
+      const inPaths = this.#pathTerms.score(term).map(([number, score]) => [number, score * PATH_BOOST] as const);
+      for (const [number, score] of [...inPaths, ...this.#textTerms.score(term)]) {
+        const match = getOrCreate(matches, number, () => ({ score: 0, terms: new Set<string>() }));
+        match.score += score;
+        match.terms.add(term);
+      }
+    }
+    // A file with several terms of the query goes before one that repeats a single term.
+    return [...matches]
+      .sort(([, a], [, b]) => b.score * b.terms.size - a.score * a.terms.size)
+      .flatMap(([number]) => this.#paths.get(number) ?? [])
+      .filter((path) => kinds === undefined || kinds.includes(this.kind(path) ?? 'code'));
   }
 
   text(path: string): string | undefined {
@@ -101,20 +111,24 @@ export class FileIndex {
     if (text.length > this.#bounds.fileBytes || isExcludedByText(text)) this.#excluded.set(path, hash);
     // Not cached as excluded, because the removal of another file may make room.
     else if (this.#chars + text.length > this.#bounds.indexChars) return false;
-    else this.#add(path, { hash, text, kind: classifyFile(path) });
+    else this.#add(path, { number: this.#added++, hash, text, kind: classifyFile(path) });
     return this.#files.has(path);
   }
 
   #add(path: string, file: StoredFile): void {
     this.#files.set(path, file);
-    this.#words.add({ path, text: file.text });
+    this.#paths.set(file.number, path);
+    this.#pathTerms.add(file.number, extractTerms(path));
+    this.#textTerms.add(file.number, extractTerms(file.text, this.#identifiers));
     this.#chars += file.text.length;
   }
 
   #remove(path: string): void {
     const file = this.#files.get(path);
     if (file === undefined) return;
-    this.#words.remove({ path, text: file.text });
+    this.#pathTerms.remove(file.number);
+    this.#textTerms.remove(file.number);
+    this.#paths.delete(file.number);
     this.#files.delete(path);
     this.#chars -= file.text.length;
   }

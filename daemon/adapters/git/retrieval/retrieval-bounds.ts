@@ -4,7 +4,7 @@ export interface RetrievalBounds {
   readonly files: number;
   /** Size of one file. Larger files are data, or generated without a marker. */
   readonly fileBytes: number;
-  /** UTF-16 units in all files of a repository. The index takes about five times as many bytes of memory. */
+  /** UTF-16 units in all files of a repository. */
   readonly indexChars: number;
   /** Number of indexes in memory. The least recently used one is dropped, and built again when it is needed. */
   readonly repositories: number;

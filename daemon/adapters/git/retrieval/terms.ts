@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { stem } from './stem.ts';
 
 /** Letters and digits of any script. `_`, `-`, `/` and other characters separate words. */
@@ -11,14 +12,18 @@ const MAX_IDENTIFIER_CHARS = 40;
 /**
  * Returns the words of code or prose in a common form, so that `retry limits`, `retryLimit` and `retry_limit` match:
  * identifiers are split and stemmed. An identifier of several words is also returned as a whole.
+ * @param known the terms of earlier identifiers, most of which recur in the files of a repository
  */
-export function extractTerms(text: string): string[] {
-  const words: string[] = [];
-  for (const [identifier] of text.matchAll(IDENTIFIER)) {
-    if (identifier.length > MAX_IDENTIFIER_CHARS) continue;
-    const parts = identifier.split(WORD_BOUNDARY);
-    for (const part of parts) if (part.length > 1) words.push(stem(part.toLowerCase()));
-    if (parts.length > 1) words.push(identifier.toLowerCase());
+export function extractTerms(text: string, known = new Map<string, readonly string[]>()): string[] {
+  const terms: string[] = [];
+  for (const identifier of text.match(IDENTIFIER) ?? []) {
+    if (identifier.length <= MAX_IDENTIFIER_CHARS) terms.push(...getOrCreate(known, identifier, splitIdentifier));
   }
-  return words;
+  return terms;
+}
+
+function splitIdentifier(identifier: string): string[] {
+  const parts = identifier.split(WORD_BOUNDARY);
+  const words = parts.filter(({ length }) => length > 1).map((part) => stem(part.toLowerCase()));
+  return parts.length > 1 ? [...words, identifier.toLowerCase()] : words;
 }
