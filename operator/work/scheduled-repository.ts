@@ -28,7 +28,8 @@ export async function resolveScheduledRepository(typed: string, parts: Repositor
     return names?.repository ?? [];
   });
   const [name, ...others] = (await Promise.all(lookups)).flat();
-  const fix = 'Use a name from `mindmesh repositories`, or the URL of a repository that the account of mindmesh can read.';
+  const fix =
+    'Use a name from `mindmesh repositories`, or the URL of a repository that the account of mindmesh can read.';
   if (name === undefined) throw new MeshError('not-found', { what: 'repository', id: typed }, { fix });
   if (others.length === 0) return name;
   const urls = [name, ...others].map((each) => platform.addresses.repositoryUrl(each));

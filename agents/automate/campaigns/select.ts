@@ -48,7 +48,8 @@ export async function selectRepositories(
     repositories && `when.repositories of ${file} (${repositories.join(', ')})`,
   ];
   const problem = `no connected repository matches ${wanted.filter(Boolean).join(' and ')}`;
-  const fix = `Write OWNER/NAME, or HOST/OWNER/NAME on Gitea, and see \`mindmesh repositories\`. ${caveat ?? ''}`.trim();
+  const fix =
+    `Write OWNER/NAME, or HOST/OWNER/NAME on Gitea, and see \`mindmesh repositories\`. ${caveat ?? ''}`.trim();
   throw new MeshError('usage', { problem }, { fix });
 }
 
