@@ -81,7 +81,11 @@ const TASK_RECORD_TYPES: ReadonlySet<RecordType> = new Set([
 export function findRecordProblem(record: MeshRecord, rights: WriterRights | undefined): string | undefined {
   if (record.type === 'card') return undefined;
   if (rights === undefined) return `its writer had no valid credential for the record ${record.type}`;
-  if (record.type === 'kept') return findRecordProblem(record.record, rights);
+  if (record.type === 'kept') {
+    // The review of an open pull request must outlive its general's Pod. An orchestrator can override it anyway.
+    const isAdopted = record.isCurrent && record.record.type === 'done' && rights.roles.includes('orchestrator');
+    return isAdopted ? undefined : findRecordProblem(record.record, rights);
+  }
   const isPermissionLookup = record.type === 'action' && record.actionType === PERMISSION_ASKED;
   // They repeat the actions of any general.
   const hasActions = record.type === 'outcomes' && record.actions !== undefined;

@@ -96,6 +96,13 @@ describe('policy / record rights', () => {
     assert.equal(findCopyProblem(copy, peerNamed('b'), WRITERS.orchestrator), undefined);
   });
 
+  test('an orchestrator may copy the result of a general only for an open pull request or alert', () => {
+    const copy = keptRecord(doneRecord(1, { slot }));
+    assert.match(findRecordProblem(copy, WRITERS.orchestrator) ?? '', /does not have the role general/);
+    assert.equal(findRecordProblem({ ...copy, isCurrent: true }, WRITERS.orchestrator), undefined);
+    assert.match(findRecordProblem({ ...copy, isCurrent: true }, WRITERS.aggregator) ?? '', /the role general/);
+  });
+
   test('a credential is said to fit exactly if the results of the general count', () => {
     for (const name of ['plain', 'look-at-logs', 'approval-general', 'settings']) {
       for (const roles of [['general'], ['general', 'orchestrator']] as const) {
