@@ -7,9 +7,11 @@ import { waitFor } from '../../../../support/wait-for.ts';
 
 test('event loop lag / is sampled for a minute after the start, and for ten after each reading', async (t) => {
   const histogram = Object.getPrototypeOf(monitorEventLoopDelay());
-  const disable = t.mock.method(histogram, 'disable');
+  const enable = t.mock.method(histogram, 'enable');
   const clock = manualRuntime();
   const lag = new EventLoopLag(clock);
+  // Nodes of earlier tests in this process stop their own histograms at any time.
+  const disable = t.mock.method(enable.mock.calls[0]?.this as typeof histogram, 'disable');
   const stopsAfter = async (ms: number) => {
     await clock.advance(ms);
     return disable.mock.callCount();
