@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { type AnswerLine, buildAnswersView, formatAnswerText } from '#protocols/api/answers.ts';
+import type { AskResult } from '#protocols/api/ask.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
@@ -42,9 +43,7 @@ export function FollowUps({ follows, questions }: FollowUpsProps) {
       <ActionForm
         label="Ask"
         class="follow-up"
-        run={({ question = '' }) =>
-          runAction('ask', { question, follows }, ({ asked }) => `Asked ${asked.join(', ')}.`)
-        }
+        run={({ question = '' }) => runAction('ask', { question, follows }, describeAsked)}
       >
         <label>
           Follow-up question
@@ -53,6 +52,10 @@ export function FollowUps({ follows, questions }: FollowUpsProps) {
       </ActionForm>
     </>
   );
+}
+
+export function describeAsked({ asked, notAsked }: AskResult): string {
+  return `${[`Asked ${asked.join(', ')}`, ...notAsked].join('. ')}.`;
 }
 
 function useExplanation(id: string): QueryState<ExplainView> {

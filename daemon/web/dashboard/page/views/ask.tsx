@@ -1,6 +1,6 @@
 import { runAction } from '../actions.ts';
 import { ActionForm } from '../parts/action-form.tsx';
-import { Conversation } from '../parts/conversation.tsx';
+import { Conversation, describeAsked } from '../parts/conversation.tsx';
 import { Heading } from '../parts/heading.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
 import { buildHref, navigate, route } from '../router.ts';
@@ -22,7 +22,7 @@ function QuestionForm() {
     const { eventId } = await runAction(
       'ask',
       { question, general: general || undefined, clusters: cluster ? [cluster] : [] },
-      ({ asked, notAsked }) => `${[`Asked ${asked.join(', ')}`, ...notAsked].join('. ')}.`,
+      describeAsked,
     );
     navigate(buildHref('ask', eventId));
   };
