@@ -3,6 +3,7 @@ import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
 import { loadIncidentEnding } from '#agents/investigate/endings/load.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { loadEventJudgements } from '#agents/review/queries/judgements.ts';
+import { looksLikeSubject } from '#protocols/api/explain-any.ts';
 import type { Distributions, MindosStatus } from '#protocols/api/mindos.ts';
 import type { EventLine, ExplainView, GeneralView, PeerView, TaskView } from '#protocols/api/operator.ts';
 import type { Page, PageQuery } from '#protocols/api/page.ts';
@@ -10,7 +11,7 @@ import type { RunLine } from '#protocols/api/run.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
-import { EventIdSchema, resolveShortId } from '#protocols/ids.ts';
+import { abbreviatesId, EventIdSchema, resolveShortId } from '#protocols/ids.ts';
 import { findAwaitedEndpoint } from '#protocols/presence.ts';
 import { deriveEquipment, parseForge } from '#protocols/work/capabilities.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
@@ -19,7 +20,7 @@ import { canReplaceAwaited, describeAwaitedNodes } from '#roles/policy/awaited-n
 import type { Member, Roster } from '#roles/ports/mesh/roster.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Journal } from '#roles/ports/store/journal.ts';
-import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
+import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isForgotten } from '#roles/replica/queries/nodes/capable-nodes.ts';
 import { selectCurrentMembers } from '#roles/replica/queries/nodes/current-members.ts';
@@ -27,7 +28,7 @@ import { withOfflineNodes } from '#roles/replica/queries/nodes/offline-nodes.ts'
 import { isCancelled } from '#roles/replica/queries/session-orders.ts';
 import { type EventHistory, isEnded, type Task } from '#roles/replica/tables/event-history.ts';
 import { COUNTERS, readCount } from '#roles/replica/tables/events.ts';
-import { eachRow, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
+import { eachPage, eachRow, getRow, rangeRows } from '#roles/replica/tables/rows.ts';
 import { loadFollowUpIds } from './asking/follow-up.ts';
 import { loadAskedTrees } from './asking/tree.ts';
 import { loadContextFull } from './events/context-full.ts';
@@ -69,8 +70,10 @@ export interface QueriesParts {
 
 /** Up to this number, open events are counted exactly, which takes a few milliseconds. */
 const MAX_EXACT_COUNT = 1_000;
-/** Events that are scanned for a short id, or for the oldest open one. */
+/** Events that are scanned for the oldest open one. */
 const SCAN_LIMIT = 200;
+export const ID_PAGE_ROWS = 1_000;
+const MAX_NAMED_MATCHES = 5;
 const RECENT_DISTRIBUTIONS = 10;
 
 /** Serves operator queries on any node of the org, from its own replica of the logs and its view of the mesh. */
@@ -127,17 +130,20 @@ export class Queries {
     return describeRuns(rows, this.#parts);
   }
 
-  /** @param id an event id, a unique prefix or suffix of a recent one, or a general @throws MeshError `not-found` */
+  /** @param id an event id, a unique prefix or suffix of one, or a general @throws MeshError `not-found` */
   async explain(id: string): Promise<ExplainView> {
-    const view = await this.#explain(id);
-    if (view === undefined) throw new MeshError('not-found', { what: 'event', id });
-    return view;
+    const matches = await listMatchingEvents(id, this.#parts.tables);
+    const eventId = resolveShortId(matches, id) ?? (await findNewestCampaign(id, this.#parts));
+    const view = eventId && (await this.#explain(eventId));
+    if (view !== undefined) return view;
+    if (matches.length < 2) throw new MeshError('not-found', { what: 'event', id });
+    const newest = matches.slice(0, MAX_NAMED_MATCHES).join(', ');
+    const fix = `${matches.length} events match it. Use a longer part of an id. The newest are ${newest}.`;
+    throw new MeshError('not-found', { what: 'single event for', id }, { fix });
   }
 
-  async #explain(id: string): Promise<ExplainView | undefined> {
+  async #explain(eventId: EventId): Promise<ExplainView | undefined> {
     const { orchestrator } = this.#parts;
-    const eventId = (await this.findEvent(id)) ?? (await findNewestCampaign(id, this.#parts));
-    if (eventId === undefined) return undefined;
     const history = await loadEventHistory(eventId, this.#parts);
     const owner = history.event && orchestrator?.ownerOf(history.event.subject);
     const offers = orchestrator?.offersOf(eventId) ?? [];
@@ -299,12 +305,20 @@ export class Queries {
   }
 }
 
-/** Finds an event by its id, or by a unique prefix or suffix of the id of a recent or open event. */
+/** Finds an event by its id, or by a unique prefix or suffix of it. */
 export async function findEvent(id: string, tables: Tables): Promise<EventId | undefined> {
+  return resolveShortId(await listMatchingEvents(id, tables), id);
+}
+
+/** Returns the events that an id names or abbreviates, the newest first. */
+async function listMatchingEvents(id: string, tables: Tables): Promise<readonly EventId[]> {
   const fullId = EventIdSchema.safeParse(id);
-  if (fullId.success && getRow(tables, 'ids', fullId.data) !== undefined) return fullId.data;
-  const recent = await rangeRows(tables, 'events', { limit: SCAN_LIMIT });
-  const open = await tables.range('open', { limit: MAX_EXACT_COUNT });
-  const ids = [...recent.map(([, row]) => row.eventId), ...open.map(([key]) => EventIdSchema.parse(key))];
-  return resolveShortId(ids, id);
+  if (fullId.success && getRow(tables, 'ids', fullId.data) !== undefined) return [fullId.data];
+  const matches: string[] = [];
+  for await (const page of eachPage(tables, 'events', { limit: ID_PAGE_ROWS })) {
+    matches.push(...page.map(([key]) => key.split(KEY_SEPARATOR)[1] ?? '').filter((each) => abbreviatesId(each, id)));
+    // Commands try the name of a pull request as an event first, which must not cost a scan of all events.
+    if (looksLikeSubject(id)) break;
+  }
+  return matches.map((each) => EventIdSchema.parse(each));
 }

@@ -110,7 +110,8 @@ export function abbreviatesId(id: string, shortId: string): boolean {
 /** Returns the only id that `shortId` abbreviates. Among several, a whole name wins: `job-1` is not `github:job-10`. */
 export function resolveShortId<Id extends string>(ids: Iterable<Id>, shortId: string): Id | undefined {
   const matches = [...new Set(ids)].filter((id) => abbreviatesId(id, shortId));
-  return matches.length === 1 ? matches[0] : matches.find((id) => id.endsWith(`:${shortId}`));
+  const best = matches.length === 1 ? matches : matches.filter((id) => id.endsWith(`:${shortId}`));
+  return best.length === 1 ? best[0] : undefined;
 }
 
 export function isSamePosition(row: Position | undefined, position: Position): boolean {

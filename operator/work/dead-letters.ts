@@ -159,7 +159,7 @@ export class DeadLetters {
     return { eventId, slots: orders.map((fields) => fields.slot) };
   }
 
-  /** Dead letters may belong to old events, so a short id is also looked up among them. */
+  /** A short id that several events share may still be unique among the dead letters. */
   async #find(id: string): Promise<EventHistory | undefined> {
     const { tables, findEvent } = this.#parts;
     const known = (await findEvent(id)) ?? (await this.#findByShortId(tables, id));

@@ -9,6 +9,7 @@ import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
 import { HTTP_LIMITS, MAX_HEADER_BYTES } from '../../../daemon/web/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
 import { MAX_BACKLOG_BYTES } from '../../../daemon/web/http/routes/event-stream.ts';
+import { ID_PAGE_ROWS } from '../../../operator/queries.ts';
 import { MAX_STEPS } from '../../../operator/results/subject-view.ts';
 import { DISTRIBUTE_LIMITS } from '../../../protocols/api/mindos.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
@@ -36,6 +37,11 @@ export const INTERFACE_LIMITS: Limits = {
     ['Connections per port', count(HTTP_LIMITS.connections), 'Further connections are closed.'],
     ['Unread messages of `/v1/live`', size(MAX_BACKLOG_BYTES), 'The client is disconnected.'],
     ['`seconds` of the MCP tool `ask`', duration(MAX_ASK_SECONDS * 1_000), 'The call is rejected.'],
+    [
+      'Search for a short event id that looks like a pull request, such as `api#7`',
+      `the newest ${count(ID_PAGE_ROWS, 'events')}`,
+      'Use the full id. Other prefixes and suffixes are searched in all stored events.',
+    ],
     ['Wait of an A2A message', duration(A2A_WAIT_MS), 'The open task is returned.'],
     ['Wait of most commands for the node', duration(REQUEST_TIMEOUT_MS), 'The command fails with `request-timeout`.'],
   ],

@@ -116,6 +116,19 @@ test('operator / explain / the whole id will do, and the end of one that only on
   await assert.rejects(found('9'), isNotFound);
 });
 
+test('operator / explain / a suffix finds an old event, and is ambiguous if an old event shares it', async () => {
+  const old = [eventRecord(70_001), settledRecord(70_001), eventRecord(71_099), settledRecord(71_099)];
+  const newer = upTo(1_100).map((n) => ({ ...eventRecord(n), at: eventRecord(71_099).at + 1 + n }));
+  const { queries } = await asked([...old, ...newer]);
+  assert.equal((await queries.explain('70001')).eventId, eventId(70_001));
+  assert.equal(await queries.findEvent('1099'), undefined);
+  await assert.rejects(queries.explain('1099'), {
+    code: 'not-found',
+    message: 'there is no single event for 1099',
+    fix: `2 events match it. Use a longer part of an id. The newest are ${eventId(1_099)}, ${eventId(71_099)}.`,
+  });
+});
+
 test('operator / explain / names, offers and the owner come from who can tell', async () => {
   const offers = [{ slot: SLOT, to: AWAY, at: AT, answer: 'busy' }];
   const { queries } = await asked(FIVE, { offers, owner: peerNamed('boss') });

@@ -25,6 +25,10 @@ test('ids / short / a run is abbreviated by its beginning, with or without its p
   );
 });
 
+test('short id / a name that two sources use means neither', () => {
+  assert.equal(resolveShortId(['github:job-1', 'gitea:job-1'], 'job-1'), undefined);
+});
+
 test('short id / a whole name is found although longer ones start with it', () => {
   const ids = ['github:discussion-10', 'github:discussion-1', 'github:discussion-11'];
   assert.deepEqual(

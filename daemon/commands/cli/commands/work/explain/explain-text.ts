@@ -16,8 +16,11 @@ export interface ExplainViewWithText extends ExplainView {
  */
 export function createExplainer(): (client: OperatorClient, id: string) => Promise<ExplainViewWithText> {
   let cached: { readonly answers: number; readonly text: LentText | string } | undefined;
+  let fullId: string | undefined;
   return async (client, id) => {
-    const view = await client.explain(id);
+    // A suffix costs the node a scan of all events, so `--watch` resolves it once.
+    const view = await client.explain(fullId?.endsWith(id) ? fullId : id);
+    fullId = view.eventId;
     if (view.askedBy === undefined) return view;
     const answers = view.tasks.filter(({ result }) => result !== undefined).length;
     if (cached?.answers !== answers)
