@@ -2,7 +2,6 @@ import { ignoreError } from '#lib/ignore-error.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
-import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { bypassGate } from '../gate/gate-forge.ts';
 import { changesSettings, fetchSettingsFile, type SettingsSource } from './repository-settings.ts';
 
@@ -23,7 +22,7 @@ export interface ChangeAtHead {
 export async function loadAddedExclusions(
   { number, head, base }: ChangeAtHead,
   known: readonly string[],
-  { repository, forge: gated, share = UNSHARED, signal }: SettingsSource,
+  { repository, forge: gated, share, signal }: SettingsSource,
 ): Promise<readonly string[]> {
   if (gated === undefined) return [];
   const forge = bypassGate(gated);
@@ -34,8 +33,7 @@ export async function loadAddedExclusions(
   const changed = listing && (await ignoreError(listing, (error) => !signal.aborted && !isUnavailable(error)));
   const files = changed?.cut === false ? changed.items : undefined;
   if (files?.some(mayAddExclusion) === false) return [];
-  const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, head);
-  const file = await share({ key: `settings ${repository} ${head}`, of: 'branches', run }, signal);
+  const file = await fetchSettingsFile({ repository, forge, share, signal }, head);
   // A branch that does not touch the settings may only be older than the removal of a pattern.
   if (file === undefined || (files !== undefined && !changesSettings(file, files))) return [];
   // A mistake may hide any pattern.

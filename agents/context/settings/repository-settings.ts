@@ -17,6 +17,8 @@ import { type ShareRead, UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { bypassGate } from '../gate/gate-forge.ts';
 import { followLinks } from './follow-links.ts';
 
+const COMMIT_ID = /^[0-9a-f]{40}$/;
+
 /** Where the settings file is read; `branch` is the default branch. */
 export interface SettingsSource {
   readonly repository: string;
@@ -51,13 +53,12 @@ async function loadOwnSettings({
   repository,
   branch = 'HEAD',
   forge,
-  share = UNSHARED,
+  share,
   signal,
 }: SettingsSource): Promise<ParsedRepositorySettings> {
   if (forge === undefined || repository === '') return { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
   try {
-    const run = (signal: AbortSignal) => fetchSettingsFile({ repository, forge, signal }, branch);
-    const file = await share({ key: `settings ${repository} ${branch}`, of: 'branches', run }, signal);
+    const file = await fetchSettingsFile({ repository, forge, share, signal }, branch);
     return file?.read ?? { settings: DEFAULT_REPOSITORY_SETTINGS, problems: [] };
   } catch (error) {
     signal.throwIfAborted();
@@ -79,9 +80,19 @@ export interface SettingsFile {
   readonly read: ParsedRepositorySettings;
 }
 
+export interface SettingsFileSource extends Pick<SettingsSource, 'repository' | 'share' | 'signal'> {
+  readonly forge: Pick<Forge, 'file'>;
+}
+
 /** Reads the file of a commit or branch; undefined if there is none. */
-export async function fetchSettingsFile(
-  { repository, forge, signal }: { repository: string; forge: Pick<Forge, 'file'>; signal: AbortSignal },
+export function fetchSettingsFile(source: SettingsFileSource, ref: string): Promise<SettingsFile | undefined> {
+  const { repository, share = UNSHARED, signal } = source;
+  const run = (signal: AbortSignal) => readSettingsFile({ ...source, signal }, ref);
+  return share({ key: `settings ${repository} ${ref}`, of: COMMIT_ID.test(ref) ? 'commit' : 'branches', run }, signal);
+}
+
+async function readSettingsFile(
+  { repository, forge, signal }: SettingsFileSource,
   ref: string,
 ): Promise<SettingsFile | undefined> {
   for (const path of REPOSITORY_SETTINGS_FILES) {

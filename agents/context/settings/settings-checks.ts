@@ -112,6 +112,7 @@ export class SettingsChecks {
     const row = getRow(tables, 'effects', tableKey(eventId, SLOT, targetKey(target, name)));
     if (row?.done !== undefined) return;
     // The file comes first: a diff is expensive or refused, and nobody else may need it.
+    // This read is not shared: so soon after a push, the forge may not know the commit, and report no file.
     const file = await fetchSettingsFile({ repository, forge, signal }, sha);
     if (file === undefined) return;
     if (pull !== undefined) {

@@ -45,7 +45,8 @@ export class SharedReads {
     signal.throwIfAborted();
     const now = this.#runtime.monotonic();
     this.#drop(({ startedAt }) => now - startedAt > MAX_AGE_MS);
-    const name = `${cause.id} ${key}`;
+    // A commit never changes, so events share its reads too.
+    const name = of === 'commit' ? key : `${cause.id} ${key}`;
     const entry = this.#entries.get(name) ?? { cause, of, startedAt: now, flight: new SingleFlight() };
     this.#entries.set(name, entry);
     // Stored in the entry, so that a read that became outdated while in flight serves no later caller.
@@ -62,7 +63,7 @@ function isOutdatedBy(record: MeshRecord, { cause, of }: Entry): boolean {
   // By number alone: after a rename, effects have the repository's current name, and subjects its first.
   if (record.type === 'effect') return of === 'subject' && cause.subject.endsWith(`#${record.target.number}`);
   // An offer may bring an event before its record arrives.
-  if (record.type !== 'event' || record.event.id === cause.id) return false;
+  if (record.type !== 'event' || record.event.id === cause.id || of === 'commit') return false;
   const { repository, subject, kind, data } = record.event;
   if (of === 'subject') return subject === cause.subject && data.check === undefined;
   return repository === cause.repository && (data.push !== undefined || kind === 'pr_merged');

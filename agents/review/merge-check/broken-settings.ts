@@ -1,14 +1,15 @@
 import type { ParsedRepositorySettings } from '#protocols/repositories/read-repository-settings.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
-import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
-import { changesSettings, fetchSettingsFile } from '../../context/settings/repository-settings.ts';
+import type { ChangedFile } from '#roles/ports/forge/forge.ts';
+import {
+  changesSettings,
+  fetchSettingsFile,
+  type SettingsFileSource,
+} from '../../context/settings/repository-settings.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 
-interface HeadSource {
-  readonly repository: string;
+interface HeadSource extends SettingsFileSource {
   readonly head: string;
-  readonly forge: Pick<Forge, 'file'>;
-  readonly signal: AbortSignal;
   /** Of the default branch. */
   loadSettings(): Promise<ParsedRepositorySettings>;
   /** Undefined if the forge does not list them all. */

@@ -139,6 +139,7 @@ async function gatherEvidence(
     return checkExclusions(review, { settings, pull: { ...pull, base, pushers }, routes });
   };
   const missed = await loadMissedReviewers(review, context.sets, parts);
+  const share = parts.reads?.forEvent(event);
   const isOnce = review.generals.some(({ cause }) => cause === 'reviews.once');
   return {
     ...review,
@@ -146,6 +147,6 @@ async function gatherEvidence(
     earlier: isOnce ? await loadLastReview(subject, review.state, parts) : undefined,
     exclusions: reliesOnExclusions(review) ? await loadExclusions() : undefined,
     missed: missed && selectApplicable(missed, await loadFiles()),
-    brokenSettings: await findBrokenSettings({ ...at, head, forge, signal, loadSettings, loadFiles }),
+    brokenSettings: await findBrokenSettings({ ...at, head, forge, share, signal, loadSettings, loadFiles }),
   };
 }

@@ -1,8 +1,8 @@
 export interface ForgeRead<T> {
   /** Equal for reads that send the same requests. */
   readonly key: string;
-  /** What the result depends on: the issue or pull request of the event, or the branches of its repository. */
-  readonly of: 'subject' | 'branches';
+  /** What the result depends on: the event's issue or pull request, the branches of its repository, or one commit. */
+  readonly of: 'subject' | 'branches' | 'commit';
   run(signal: AbortSignal): Promise<T>;
 }
 

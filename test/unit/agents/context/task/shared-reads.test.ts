@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { loadSettingsWithProblems } from '../../../../../agents/context/settings/repository-settings.ts';
+import {
+  fetchSettingsFile,
+  loadSettingsWithProblems,
+} from '../../../../../agents/context/settings/repository-settings.ts';
 import { SharedReads } from '../../../../../agents/context/task/shared-reads.ts';
 import { createStepContext, type StepContext } from '../../../../../agents/context/task/step-context.ts';
 import { readPublished } from '../../../../../agents/review/publishing/published.ts';
@@ -188,4 +191,19 @@ test('general / shared reads / a request is cancelled only when its last caller 
   );
   requests[1]?.resolve('result');
   assert.equal(await waiting, 'result');
+});
+
+test('shared reads / the settings of a commit outlast a push and serve other events, unlike those of a branch', async () => {
+  const { world, step, receive } = await startNode();
+  const read = async (ref: string, event: MeshEvent) => {
+    const { repository, share } = step(event).toolContext;
+    return (await fetchSettingsFile({ repository, forge: world.forge, share, signal }, ref))?.path;
+  };
+  for (const ref of ['main', HEADS[0]]) assert.equal(await read(ref, OPENED), undefined);
+  Object.assign(world.files, { [FILE]: 'reviews: off' });
+  await receive(pushEvent());
+  const requests = world.forge.asked.length;
+  assert.equal(await read(HEADS[0], { ...OPENED, id: eventId(3) }), undefined);
+  assert.equal(world.forge.asked.length, requests);
+  assert.equal(await read('main', OPENED), FILE);
 });
