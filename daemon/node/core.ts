@@ -12,7 +12,6 @@ import { Acknowledger } from '#roles/aggregator/acknowledger.ts';
 import { withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '#roles/membership/announcer.ts';
 import { MeshRoster } from '#roles/membership/roster.ts';
-import type { Platforms } from '#roles/ports/forge/platform.ts';
 import type { DispatchHandler } from '#roles/ports/mesh/dispatcher.ts';
 import type { Identity, Runtime } from '#roles/ports/runtime.ts';
 import type { Blobs } from '#roles/ports/store/blobs.ts';
@@ -50,7 +49,7 @@ import { type EquipmentFields, inspectEquipment } from './capabilities.ts';
 import type { Config } from './config/config.ts';
 import type { LoadedConfig } from './config/load.ts';
 import { resolvePublicPeers } from './config/public-peers.ts';
-import { composePlatform } from './forges/platform.ts';
+import { type ComposedPlatforms, composePlatform } from './forges/platform.ts';
 import { withSweeps } from './forges/swept-hooks.ts';
 import { ignoreDataDir } from './ignore-data-dir.ts';
 import type { LifecycleStep } from './lifecycle.ts';
@@ -95,7 +94,7 @@ export interface Core extends OrgMembership {
   readonly retention: Retention;
   readonly blobs: Blobs;
   readonly bodies: BodySync;
-  readonly platform: Platforms;
+  readonly platform: ComposedPlatforms;
   /** Tested before the card is written, which announces it. */
   readonly sandbox: ComposedSandbox;
   /** What is shared with other orgs, and what they may request. */

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { LLMock } from '@copilotkit/aimock';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
+import type { Files } from '../support/github-lab/bare-repository.ts';
 import { startGitHubLab } from '../support/github-lab/lab.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { NODE, testNode } from './mesh.ts';
@@ -13,33 +14,34 @@ const PATH = 'src/api/login.ts';
 const FINDING = { severity: 'high', title: 'Timing attack', detail: 'Compare in constant time.', where: PATH, line: 1 };
 const ANSWER = { summary: 'Read.', recommendations: [], confidence: 0.9, findings: [FINDING] };
 
-test('e2e / requests to the forge / the default generals and the publisher of a node share their reads', async (t) => {
+async function startWorld(t: TestContext, checks: 'on' | 'off', files: Files) {
   const requests: string[] = [];
-  let reviewers = 0;
-  let ofGenerals: readonly string[] = [];
+  /** The requests before each call of a reviewer's model. */
+  const beforeCalls: (readonly string[])[] = [];
   const model = new LLMock({ port: 0 });
   scriptCheck(model, () => undefined);
   model.on({ userMessage: /./ }, () => {
-    reviewers += 1;
-    ofGenerals = [...requests];
+    beforeCalls.push([...requests]);
     return { content: JSON.stringify(ANSWER) };
   });
   await model.start();
   t.after(() => model.stop());
   const lab = await startGitHubLab({
-    repositories: [{ name: REPOSITORY, files: { 'README.md': '# App\n' } }],
-    observe: ({ login, method, path }) => {
-      const route = path.replace(`/repos/${REPOSITORY}`, '').replaceAll(/[0-9a-f]{40}/g, 'SHA');
+    repositories: [{ name: REPOSITORY, files }],
+    observe: ({ login, method, path, query }) => {
+      const ref = query.has('ref') ? `?ref=${query.get('ref')}` : '';
+      const route = (path + ref).replace(`/repos/${REPOSITORY}`, '').replaceAll(/[0-9a-f]{40}/g, 'SHA');
       if (login === APP.login) requests.push(`${method} ${route}`);
     },
   });
   t.after(() => lab.stop());
   const alice = lab.as('alice');
-  await alice.push({ branch: 'login', files: { [PATH]: 'export const login = (a: string, b: string) => a == b;\n' } });
+  for (const branch of ['login', 'logout'])
+    await alice.push({ branch, files: { [PATH]: `export const ${branch} = (a: string, b: string) => a == b;\n` } });
   const { mesh, end } = await testNode({
     env: { APP_KEY: lab.privateKey, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: `${model.url}/v1` },
     overrides: {
-      effects: { comments: 'on', reviews: 'on' },
+      effects: { comments: 'on', reviews: 'on', checks },
       github: { baseUrl: lab.url, app: { id: lab.app.id, privateKey: { env: 'APP_KEY' } }, throttle: false },
     },
   });
@@ -47,20 +49,25 @@ test('e2e / requests to the forge / the default generals and the publisher of a 
   mesh.startAll();
   await mesh.waitUntilReady();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
+  return { lab, alice, requests, beforeCalls };
+}
 
+test('e2e / requests to the forge / the default generals and the publisher of a node share their reads', async (t) => {
+  const { lab, alice, requests, beforeCalls } = await startWorld(t, 'off', { 'README.md': '# App\n' });
   await alice.openPull({ head: 'login', title: 'Add a login' });
   const posted = await waitFor(
     'the summary',
     async () => requests.indexOf('POST /issues/1/comments') + 1 || undefined,
     60_000,
   );
-  assert.ok(reviewers >= 3, `${reviewers} reviewers`);
+  assert.ok(beforeCalls.length >= 3, `${beforeCalls.length} reviewers`);
+  const ofGenerals = beforeCalls.at(-1) ?? [];
   assert.deepEqual(ofGenerals.toSorted(), [
     'GET /collaborators/alice/permission',
     'GET /compare/SHA...SHA',
-    'GET /contents/.mindmesh.yaml',
-    'GET /contents/.mindmesh.yml',
-    // The base for guidelines, and the head for file modes.
+    'GET /contents/.mindmesh.yaml?ref=main',
+    'GET /contents/.mindmesh.yml?ref=main',
+    // The node has no clone yet. The base for guidelines, and the head for file modes.
     'GET /git/trees/SHA',
     'GET /git/trees/SHA',
     'GET /pulls/1',
@@ -79,5 +86,32 @@ test('e2e / requests to the forge / the default generals and the publisher of a 
     'GET /pulls/1/reviews',
     'GET /issues/1/comments',
     'POST /issues/1/comments',
+  ]);
+});
+
+test('e2e / requests to the forge / with a clone, a review reads no tree, and each check reads the settings once', async (t) => {
+  // The first review clones the repository, to search for callers.
+  const { lab, alice, requests } = await startWorld(t, 'on', { [PATH]: 'export const signIn = () => false;\n' });
+  const review = async (head: string) => {
+    const start = requests.length;
+    await alice.openPull({ head, title: `Add a ${head}` });
+    const sha = await lab.bare(REPOSITORY).tip(head);
+    // The last write of a review links its check to its summary.
+    const isLinked = async () =>
+      JSON.stringify(await alice.request('GET /repos/{owner}/{repo}/commits/{ref}/check-runs', { ref: sha })).includes(
+        '#issuecomment-',
+      );
+    await waitFor('the link from the check to the summary', isLinked, 60_000);
+    return requests.slice(start);
+  };
+  await review('login');
+  const ofCommits = (await review('logout')).filter((each) => /\/git\/|\/compare\/|mindmesh.*SHA/.test(each));
+  assert.deepEqual(ofCommits.toSorted(), [
+    'GET /compare/SHA...SHA',
+    // The check of the settings reads them before the review, and the check of the review afterwards.
+    'GET /contents/.mindmesh.yaml?ref=SHA',
+    'GET /contents/.mindmesh.yaml?ref=SHA',
+    'GET /contents/.mindmesh.yml?ref=SHA',
+    'GET /contents/.mindmesh.yml?ref=SHA',
   ]);
 });

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ComposedPlatforms } from '../../daemon/node/forges/platform.ts';
 import type { EffectAdapters } from '../../roles/ports/effects.ts';
 import type { Feed } from '../../roles/ports/forge/feed.ts';
 import type { Forge } from '../../roles/ports/forge/forge.ts';
-import type { Platforms } from '../../roles/ports/forge/platform.ts';
 import type { ReviewThreads } from '../../roles/ports/forge/review-threads.ts';
 import { configOf } from '../unit/daemon/node/config/loading.ts';
 import type { BareRepository, Files } from './github-lab/bare-repository.ts';
@@ -30,7 +30,7 @@ export type ForgePerson = Pick<
 /** What one node has of a forge, as the account `mesh-bot`. */
 export interface ForgeNode {
   readonly dataDir: string;
-  readonly platforms: Platforms;
+  readonly platforms: ComposedPlatforms;
   readonly forge: Forge;
   readonly threads: ReviewThreads;
   readonly effects: Required<EffectAdapters>;

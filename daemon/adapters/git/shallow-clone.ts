@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sumBy } from '#lib/sum.ts';
 import { MeshError } from '#protocols/errors.ts';
+import { type FileMode, isPointer, parseGitMode } from '#protocols/repositories/file-mode.ts';
 import type { Git, GitCredential } from './git.ts';
 import type { WorkspaceBounds } from './workspace-bounds.ts';
 
@@ -15,6 +16,8 @@ export interface CloneSource {
 
 export const SHALLOW_FETCH = ['--quiet', '--depth=1', '--no-tags', '--no-recurse-submodules'];
 const BASE_REF = 'refs/mindmesh/base';
+/** `MODE TYPE HASH SIZE TAB PATH NUL`. The size of a submodule is `-`. */
+const TREE_ENTRY = /(?<=^|\0)(\d+) \w+ (\w+) +(?:(\d+)|-)\t([^\0]+)/g;
 
 /**
  * Checks out the current files of a branch, without history, into a repository created by `git init`. After an earlier
@@ -52,7 +55,7 @@ export async function checkOutLocally(
 }
 
 /**
- * Returns the same as `listCommitFiles`.
+ * Returns the files of a commit, with links and submodules.
  * @throws MeshError `workspace-full` if a commit has too many files or bytes
  */
 export async function listWithinBounds(
@@ -61,8 +64,8 @@ export async function listWithinBounds(
   { files, treeBytes }: WorkspaceBounds,
 ): Promise<readonly TreeFile[]> {
   const entries = await listEntries(sha, git, []);
-  const bytes = sumBy(entries, (entry) => Number(/ (\d+)\t/.exec(entry)?.[1] ?? 0));
-  if (entries.length <= files && bytes <= treeBytes) return entries.flatMap(parseFile);
+  const bytes = sumBy(entries, (entry) => entry.bytes);
+  if (entries.length <= files && bytes <= treeBytes) return entries;
   const problem = `${entries.length} files with ${bytes} bytes (the limits are ${files} files and ${treeBytes} bytes)`;
   throw new MeshError(
     'workspace-full',
@@ -76,6 +79,7 @@ export interface TreeFile {
   readonly hash: string;
   readonly bytes: number;
   readonly executable: boolean;
+  readonly mode?: FileMode;
 }
 
 /** Returns the files of a commit, or those at or below `paths`, without links and submodules. */
@@ -84,15 +88,16 @@ export async function listCommitFiles(
   git: Git,
   paths: readonly string[] = [],
 ): Promise<readonly TreeFile[]> {
-  return (await listEntries(sha, git, paths)).flatMap(parseFile);
+  return (await listEntries(sha, git, paths)).filter(({ mode }) => !isPointer(mode));
 }
 
-async function listEntries(sha: string, git: Git, paths: readonly string[]): Promise<readonly string[]> {
-  return (await git.run(['ls-tree', '-r', '-l', '-z', sha, '--', ...paths])).split('\0').slice(0, -1);
-}
-
-function parseFile(entry: string): TreeFile[] {
-  const [, mode, hash, bytes, path] = /^100(\d+) blob ([0-9a-f]+) +(\d+)\t(.+)$/s.exec(entry) ?? [];
-  if (hash === undefined || path === undefined) return [];
-  return [{ path, hash, bytes: Number(bytes), executable: mode === '755' }];
+async function listEntries(sha: string, git: Git, paths: readonly string[]): Promise<readonly TreeFile[]> {
+  const output = await git.run(['ls-tree', '-r', '-l', '-z', sha, '--', ...paths]);
+  return Array.from(output.matchAll(TREE_ENTRY), ([, mode = '', hash = '', bytes = 0, path = '']) => ({
+    path,
+    hash,
+    bytes: Number(bytes),
+    executable: mode === '100755',
+    mode: parseGitMode(mode),
+  }));
 }

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import type { HandlerParts } from '#agents/handlers.ts';
 import { IndexedCodeSearch } from '#agents/runtime/tools/code-search.ts';
-import type { Platforms } from '#roles/ports/forge/platform.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { GitDirectories } from '../../adapters/git/reader/git-directories.ts';
@@ -9,6 +8,7 @@ import type { Embedder } from '../../adapters/git/retrieval/embeddings.ts';
 import type { WorkspacesOptions } from '../../adapters/sandbox/workspace/git-workspaces.ts';
 import type { Sandboxes } from '../../adapters/sandbox/workspace/sandbox.ts';
 import type { Config } from '../config/config.ts';
+import type { ComposedPlatforms } from './platform.ts';
 
 /** Maps the values of `sandbox.packages`. */
 const PACKAGE_ACCESS = { on: 'all', npm: 'npm', off: 'none' } as const;
@@ -21,7 +21,7 @@ export function toPackageOptions({ sandbox }: Config): Pick<WorkspacesOptions, '
 export type RepositoryAccess = Pick<HandlerParts, 'search' | 'git' | 'workspaces' | 'syntax'>;
 
 interface RepositoryAccessParts {
-  readonly platform: Platforms;
+  readonly platform: ComposedPlatforms;
   readonly sandbox: Sandboxes | undefined;
   readonly runtime: Runtime;
   readonly redact: Redact;
@@ -33,15 +33,10 @@ interface RepositoryAccessParts {
  */
 export async function composeRepositoryAccess(
   config: Config,
-  { platform: { of, client }, sandbox, runtime, redact }: RepositoryAccessParts,
+  { platform: { of, client, clones }, sandbox, runtime, redact }: RepositoryAccessParts,
 ): Promise<RepositoryAccess> {
   if (client === undefined) return {};
-  const { CloneCache } = await import('../../adapters/git/reader/clone-cache.ts');
   const siteUrlOf = (repository: string) => of(repository).addresses.siteUrl;
-  const clones = new CloneCache(
-    { dir: join(config.node.dataDir, 'sources'), siteUrlOf },
-    { credentials: (repository) => client.git.credentials(repository, 'read'), clock: runtime },
-  );
   const { search, git, syntax } = await composeCodeReaders(config, clones, { runtime, redact });
   if (sandbox === undefined) return { search, git, syntax };
   const { GitWorkspaces } = await import('../../adapters/sandbox/workspace/git-workspaces.ts');

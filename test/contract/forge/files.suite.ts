@@ -17,7 +17,7 @@ export function filesSuite(lab: ForgeLab): void {
     assert.equal(await forge.file({ repository, ref, path: 'code/a.ts' }, SIGNAL), undefined);
   });
 
-  test('changed files have their modes and types, whatever their names suggest', async () => {
+  test('changed files have their modes and types, whatever their names suggest, with and without a clone', async () => {
     const [alice, branch] = [lab.as('alice'), nameBranch()];
     const before = { edited: { executable: '1\n' }, 'start.sh': 'start\n', 'tool.bin': '\0', typed: 'a.txt' };
     const base = await alice.push({ branch, files: before });
@@ -44,6 +44,15 @@ export function filesSuite(lab: ForgeLab): void {
       ],
     );
     assert.ok(items.every(({ isBinary, isOmitted }) => !isBinary && !isOmitted));
+
+    const { forge: withClone, platforms } = lab.peer;
+    const runGit = (...args: [string, ...string[]]) =>
+      platforms.clones.use({ repository, ref: 'main' }, SIGNAL, ({ git }) => git.run(args));
+    await assert.rejects(runGit('cat-file', '-t', commits.head));
+    const head = { repository, ref: commits.head };
+    assert.deepEqual(await withClone.paths(head, SIGNAL), await forge.paths(head, SIGNAL));
+    assert.equal(await runGit('cat-file', '-t', commits.head), 'commit\n', 'the paths came from the clone');
+    assert.deepEqual((await withClone.changedFiles({ repository, number, commits }, SIGNAL)).items, items);
   });
 
   test('HEAD is the default branch', async () => {

@@ -47,7 +47,12 @@ export interface GitHubLabOptions {
   /** Host name to listen on. Default: 127.0.0.1. */
   readonly host?: string;
   /** Called before each API request is processed, e.g. to kill its sender; `login` is empty for anonymous requests. */
-  readonly observe?: (request: { readonly login: string; readonly method: string; readonly path: string }) => void;
+  readonly observe?: (request: {
+    readonly login: string;
+    readonly method: string;
+    readonly path: string;
+    readonly query: URLSearchParams;
+  }) => void;
 }
 
 /**
@@ -214,7 +219,7 @@ export async function startGitHubLab({ repositories, webhook, observe, host = '1
     // `emulate` treats an unknown token as that of the first user.
     if (account === undefined && request.headers.authorization !== undefined && !isOfApp)
       throw new LabProblem(401, 'Bad credentials');
-    observe?.({ login: account?.login ?? '', method: request.method ?? '', path: at.pathname });
+    observe?.({ login: account?.login ?? '', method: request.method ?? '', path: at.pathname, query: at.searchParams });
     const expiry = expiries
       .get(account?.token ?? '')
       ?.toISOString()

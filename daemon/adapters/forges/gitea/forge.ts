@@ -16,12 +16,14 @@ import type {
   IssueRef,
   Listing,
 } from '#roles/ports/forge/forge.ts';
+import type { ClonedTrees } from '#roles/ports/forge/trees.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { readNames } from '../shared/activity.ts';
 import { findBaseBeforeMerge } from '../shared/branches/base-before-merge.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { decodeFile, toLinkFile, UNREADABLE_FILE } from '../shared/file-content.ts';
 import { ifFound, type RestParameters, splitRepository } from '../shared/rest.ts';
+import { listTreePaths } from '../shared/tree-paths.ts';
 import { openGiteaActivity } from './activity.ts';
 import { readBaseLag } from './base-lag.ts';
 import { readCheckOutput } from './check-output.ts';
@@ -57,6 +59,7 @@ import {
 export interface GiteaForgeParts {
   readonly api: GiteaClient;
   readonly diffs: Diffs;
+  readonly trees?: ClonedTrees;
   readonly runtime: Pick<Runtime, 'monotonic' | 'log'>;
 }
 
@@ -86,12 +89,14 @@ export class GiteaForge implements Forge {
   readonly #siteUrl: string;
   readonly #api: GiteaClient;
   readonly #diffs: GiteaDiffs;
+  readonly #trees: ClonedTrees | undefined;
   readonly #permissions: GiteaPermissions;
 
   constructor({ siteUrl }: { readonly siteUrl: string }, parts: GiteaForgeParts) {
     this.#siteUrl = siteUrl;
     this.#api = parts.api;
     this.#diffs = new GiteaDiffs(parts);
+    this.#trees = parts.trees;
     this.#permissions = new GiteaPermissions(parts);
   }
 
@@ -161,6 +166,8 @@ export class GiteaForge implements Forge {
   }
 
   async paths({ repository, ref }: InRepository & { ref: string }, signal: AbortSignal): Promise<Listing<string>> {
+    const cloned = await this.#trees?.tree({ repository, ref }, signal);
+    if (cloned !== undefined) return listTreePaths(cloned);
     const read = (sha: string, page: number) =>
       this.#get('/git/trees/{sha}', { repository, sha, recursive: true, page }, TreeSchema, signal);
     const { sha, tree, total_count: total } = await read(ref, 1);

@@ -33,7 +33,7 @@ export function createPlatformClient(
     // Gitea cannot limit a token to one repository.
     issueToken: async () => undefined,
   };
-  const forge = new GiteaForge({ siteUrl }, { api, diffs: parts.createDiffs(siteUrl, git), runtime: parts.runtime });
+  const forge = new GiteaForge({ siteUrl }, { ...parts, api, diffs: parts.createDiffs(siteUrl, git) });
   return {
     forge: withOwnIssues(forge, { api, self }),
     git,

@@ -21,6 +21,7 @@ import { readNames } from '../shared/activity.ts';
 import { findBaseBeforeMerge } from '../shared/branches/base-before-merge.ts';
 import { CommitSchema } from '../shared/commit-shape.ts';
 import { ifFound, type RestApi, splitRepository, toIssueParameters, toPullParameters } from '../shared/rest.ts';
+import { listTreePaths } from '../shared/tree-paths.ts';
 import { openGitHubActivity } from './activity.ts';
 import { readBaseLag } from './base-lag.ts';
 import { ifChecksReadable } from './check-access.ts';
@@ -134,8 +135,7 @@ export class GitHubForge implements Forge {
   }
 
   async paths(target: { repository: string; ref: string }, signal: AbortSignal): Promise<Listing<string>> {
-    const { entries, cut } = await this.#diffs.trees.read(target.repository, target.ref, signal);
-    return { items: [...entries].flatMap(([path, { mode }]) => (mode === 'submodule' ? [] : [path])), cut };
+    return listTreePaths(await this.#diffs.trees.read(target.repository, target.ref, signal));
   }
 
   async issue(target: IssueRef, signal: AbortSignal): Promise<ForgeIssue> {

@@ -24,7 +24,7 @@ const MAX_GIT_TOKENS = 1_024;
 /** Create only one per process, so that rate limits are shared and each diff is fetched once. */
 export function createPlatformClient(
   options: PlatformOptions,
-  { runtime, version, learnSecret, createDiffs, createClones }: PlatformParts,
+  { runtime, version, learnSecret, createDiffs, createClones, trees }: PlatformParts,
 ): PlatformClient {
   const github = new GitHubClient(options.github, { log: runtime.log, version });
   const key = options.github.app?.privateKey ?? options.github.token;
@@ -45,7 +45,10 @@ export function createPlatformClient(
   const diffs = createDiffs(toSiteUrl(options.github.baseUrl), git);
   const subscriptions = createSubscriptions(github, { isApp });
   return {
-    forge: withOwnIssues(new GitHubForge({ github: reader, git: { diffs, runtime } }), toOwnAccount({ github, self })),
+    forge: withOwnIssues(
+      new GitHubForge({ github: reader, git: { diffs, runtime }, trees }),
+      toOwnAccount({ github, self }),
+    ),
     git,
     webhooks: options.sweptHooks.map((hook) => createDeliveries(hook, github)),
     subscriptions,

@@ -1,9 +1,14 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { LRUCache } from 'lru-cache';
 import { BoundedMap } from '#lib/bounded-map.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
 import { Outages } from '#lib/outages.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
+import { isPointer } from '#protocols/repositories/file-mode.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
+import type { Revision } from '#roles/ports/code/git-reader.ts';
+import type { ClonedTrees, Tree } from '#roles/ports/forge/trees.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { GitCredentialProvider } from '../origin/forge-origin.ts';
 import { isSha, toBranchRef, toCloneUrl, validateRepository } from '../refs.ts';
@@ -38,13 +43,22 @@ interface Entry {
   /** Settles after the last fetch; never rejects. */
   queue: Promise<unknown>;
   users: number;
+  /** Whether a fetch has succeeded within the bounds. */
+  hasCommit?: true;
+}
+
+interface ListedCommit extends Tree {
+  /** Without links and submodules. */
+  readonly files: readonly TreeFile[];
 }
 
 export const DEFAULT_MAX_CLONES = 8;
 /** Each fetch adds a pack, and many packs slow git down. */
 const MAX_FETCHES = 200;
-/** The list of the largest commit takes 15 MB. */
-const MAX_LISTED_COMMITS = 2;
+/** Two of the largest commits, whose lists take 15 MB each. */
+const MAX_LISTED_FILES = 100_000;
+/** A review reads its head, its base and their merge base. */
+const MAX_LISTED_COMMITS = 12;
 const HISTORY_DEPTH = 200;
 /** A branch is fetched again after this time. */
 const BRANCH_TTL_MS = 60_000;
@@ -55,7 +69,7 @@ const TOO_LARGE_TTL_MS = 60 * 60_000;
  * Keeps one shallow clone for each recently used repository, and fetches commits into it on demand. A forge serves the
  * head of a fork's pull request by its sha from the repository of that pull request.
  */
-export class CloneCache implements GitDirectories {
+export class CloneCache implements GitDirectories, ClonedTrees {
   readonly #options: CloneCacheOptions;
   readonly #bounds: WorkspaceBounds;
   readonly #parts: CloneCacheParts;
@@ -63,8 +77,12 @@ export class CloneCache implements GitDirectories {
   readonly #entries: BoundedMap<string, Entry>;
   /** Replaced or evicted, and deleted once nobody reads them. */
   readonly #retired = new Set<Entry>();
-  /** The files of the commits that were fetched last, by sha: a review reads a commit several times. */
-  readonly #listed = new BoundedMap<string, readonly TreeFile[]>(MAX_LISTED_COMMITS);
+  /** The files of the commits that were used last, by sha: a review reads a commit several times. */
+  readonly #listed = new LRUCache<string, ListedCommit>({
+    max: MAX_LISTED_COMMITS,
+    maxSize: MAX_LISTED_FILES,
+    sizeCalculation: ({ entries }) => entries.size || 1,
+  });
   readonly #tooLarge = new Map<string, { readonly error: unknown; readonly until: number }>();
   /** Of the git server, by repository. */
   readonly #outages: Outages;
@@ -89,11 +107,25 @@ export class CloneCache implements GitDirectories {
       const sha = await fetch(source, 1);
       // If this fails, the reader reports that the history is incomplete.
       if (request.wantsHistory) await fetch(sha, HISTORY_DEPTH).catch(() => signal.throwIfAborted());
-      return await work({ git: entry.clone.git, sha, files: this.#listed.get(sha) });
+      return await work({ git: entry.clone.git, sha, files: this.#listed.get(sha)?.files });
     } finally {
       entry.users -= 1;
       this.#removeRetired();
     }
+  }
+
+  async tree(at: Revision, signal: AbortSignal): Promise<Tree | undefined> {
+    if (!isSha(at.ref) || !this.#entries.get(at.repository)?.hasCommit) return undefined;
+    const list = async (commit: LocalCommit) => this.#listed.get(commit.sha) ?? this.#list(at.repository, commit);
+    return ignoreError(this.use(at, signal, list), () => !signal.aborted);
+  }
+
+  async #list(repository: string, commit: LocalCommit): Promise<ListedCommit> {
+    const all = await listWithinBounds(repository, commit, this.#bounds);
+    const files = all.filter(({ mode }) => !isPointer(mode));
+    const listed = { files, entries: new Map(all.map((file) => [file.path, file])), cut: false };
+    this.#listed.set(commit.sha, listed);
+    return listed;
   }
 
   /** Returns the repository's entry; a new one if the old one is full and does not have the commit. */
@@ -145,6 +177,7 @@ export class CloneCache implements GitDirectories {
       const sha = await this.#unlessTooLarge(`${repository} ${key}`, () =>
         this.#fetch(entry.clone, { repository, source, depth }, signal),
       );
+      entry.hasCommit = true;
       // A shallow fetch may truncate the history of commits that were deepened before.
       if (depth === 1) this.#forgetHistories(entry);
       if (depth === 1) entry.fetches.set(toKey(sha, 1), fetch);
@@ -173,7 +206,7 @@ export class CloneCache implements GitDirectories {
       const credential = login && { ...login, url: this.#toUrl(repository) };
       const sha = await clone.fetch({ source, depth, credential }, signal);
       this.#outages.recordSuccess(repository);
-      this.#listed.set(sha, await listWithinBounds(repository, { git: clone.git, sha }, this.#bounds));
+      if (!this.#listed.has(sha)) await this.#list(repository, { git: clone.git, sha });
       return sha;
     } catch (cause) {
       if (!isUnavailable(cause) || this.#outages.recordFailure(repository, this.#parts.clock.monotonic())) throw cause;

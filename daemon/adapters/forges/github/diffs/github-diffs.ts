@@ -6,6 +6,7 @@ import { hasUnknownMode } from '#protocols/repositories/file-mode.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Diffs } from '#roles/ports/forge/diffs.ts';
 import type { ChangedFile, ChangeRef, CompareQuery, Comparison, IssueRef, Listing } from '#roles/ports/forge/forge.ts';
+import type { ClonedTrees } from '#roles/ports/forge/trees.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
 import { estimateSize, hasBinaryName } from '../../shared/changed-files.ts';
@@ -26,6 +27,7 @@ export interface GitHubDiffsParts {
   readonly github: GitHub;
   /** Fills the gaps in the API's diffs. Without it, the gaps are only flagged. */
   readonly git?: GitParts;
+  readonly trees?: ClonedTrees;
 }
 
 interface GitParts {
@@ -65,7 +67,7 @@ export class GitHubDiffs {
 
   constructor(parts: GitHubDiffsParts) {
     this.#parts = parts;
-    this.trees = new GitHubTrees(parts.github);
+    this.trees = new GitHubTrees(parts.github, parts.trees);
   }
 
   async changedFiles(
@@ -106,7 +108,9 @@ export class GitHubDiffs {
   }
 
   async #read(range: DiffRange, number: number | undefined, signal: AbortSignal): Promise<CacheEntry> {
-    const { github, git } = this.#parts;
+    const { github, git, trees } = this.#parts;
+    // The clone fetches while the API compares. `addModes` joins that fetch.
+    if (range.needsModes) trees?.tree({ repository: range.repository, ref: range.head }, signal).catch(() => undefined);
     let draft: PartialComparison = {};
     let refusal: MeshError | undefined;
     try {

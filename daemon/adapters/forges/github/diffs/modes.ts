@@ -1,8 +1,9 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { isPointer } from '#protocols/repositories/file-mode.ts';
 import type { ChangedFile, CompareQuery, Listing } from '#roles/ports/forge/forge.ts';
+import type { Tree } from '#roles/ports/forge/trees.ts';
 import { ifDiffAvailable } from './api-diffs.ts';
-import type { GitHubTrees, Tree } from './trees.ts';
+import type { GitHubTrees } from './trees.ts';
 
 // GitHub's lists of changed files have no modes, so they are looked up in the trees of both commits.
 
@@ -32,12 +33,12 @@ export async function addModes(
 
 function lookUp(file: ChangedFile, before: Tree | undefined, after: Tree | undefined): ChangedFile {
   const find = (tree: Tree | undefined, path: string) =>
-    tree?.entries.get(path) ?? ({ id: undefined, mode: 'unknown' } as const);
+    tree?.entries.get(path) ?? ({ hash: undefined, mode: 'unknown' } as const);
   const old = file.status === 'added' ? undefined : find(before, file.previousPath ?? file.path);
   const now = file.status === 'removed' ? undefined : find(after, file.path);
   const described = withModes(file, { mode: now?.mode, previousMode: old?.mode });
   const { isOmitted: _isOmitted, isBinary, ...bare } = described;
-  const isSame = now?.id !== undefined && now.id === old?.id && isPointer(now.mode) === isPointer(old.mode);
+  const isSame = now?.hash !== undefined && now.hash === old?.hash && isPointer(now.mode) === isPointer(old.mode);
   if (isSame && (mayBeUnchanged(file) || (isBinary && now.mode !== old.mode))) return bare;
   return isBinary && isPointer(now?.mode) ? { ...bare, isOmitted: true } : described;
 }

@@ -54,8 +54,8 @@ test('workspace / clone cache / readers share one fetch of a fork’s head, and 
   assert.deepEqual([await read('main'), await read(head), fetches.count], ['later\n', 'fork\n', 3]);
 });
 
-test('workspace / clone cache / a new commit is listed once, and an older one again when it is read', async (context) => {
-  const { checkout, reader, read } = await startWorld(context);
+test('workspace / clone cache / a commit is listed once', async (context) => {
+  const { checkout, cache, reader, read } = await startWorld(context);
   const [old = '', next = '', ref = ''] = ['1', '2', '3'].map((text) => checkout.commit({ 'a.txt': `${text}\n` }));
   for (const sha of [old, next]) await read(sha);
   const run = context.mock.method(Git.prototype, 'run');
@@ -69,7 +69,20 @@ test('workspace / clone cache / a new commit is listed once, and an older one ag
   } as const;
   assert.deepEqual((await reader.grep(query, never)).items, [{ path: 'a.txt', line: 1, text: '3' }]);
   assert.deepEqual([await read(ref), await read(next), commands()], ['3\n', '2\n', ['fetch', 'ls-tree']]);
-  assert.deepEqual([await read(old), commands()], ['1\n', ['fetch', 'ls-tree', 'ls-tree']]);
+  assert.equal((await cache.tree({ repository, ref }, never))?.entries.has('a.txt'), true);
+  assert.deepEqual([await read(old), commands()], ['1\n', ['fetch', 'ls-tree']]);
+});
+
+test('workspace / clone cache / a tree needs a clone, and a commit that can be fetched within the bounds', async (context) => {
+  const { checkout, cache, fetches, read } = await startWorld(context, { bounds: { files: 2 } });
+  const [first = '', second = '', large = ''] = ['a.txt', 'b\t\n.txt', 'c'].map((path) =>
+    checkout.commit({ [path]: '' }),
+  );
+  const list = async (ref: string) => (await cache.tree({ repository, ref }, never))?.entries.keys().toArray();
+  assert.deepEqual([await list(first), fetches.count], [undefined, 0]);
+  await read(first);
+  assert.deepEqual(await list(second), ['a.txt', 'b\t\n.txt']);
+  for (const ref of ['main', large, 'f'.repeat(40)]) assert.equal(await list(ref), undefined, ref);
 });
 
 test('workspace / clone cache / history is fetched when it is asked for, also after a shallow fetch within it', async (context) => {
