@@ -1,4 +1,5 @@
 import { LRUCache } from 'lru-cache';
+import { flatMapInTurns } from '#lib/turns.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
 import { listSide, parseHunks, revertPatch, splitLines } from '#roles/text/diff/hunks.ts';
@@ -31,9 +32,7 @@ export async function gateChanges(
 ): Promise<Listing<GatedFile>> {
   let reads = 0;
   const readSome: ReadNewText = async (path) => (reads++ < MAX_MANIFEST_READS ? read(path) : undefined);
-  const gated: GatedFile[] = [];
-  for (const file of items) gated.push(await gateFile(file, rules, readSome));
-  return { items: gated, cut };
+  return { items: await flatMapInTurns(items, async (file) => [await gateFile(file, rules, readSome)]), cut };
 }
 
 async function gateFile(file: ChangedFile, rules: FileRules, read: ReadNewText): Promise<GatedFile> {

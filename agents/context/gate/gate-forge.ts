@@ -1,4 +1,5 @@
 import { ignoreError } from '#lib/ignore-error.ts';
+import { filterInTurns } from '#lib/turns.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { ChangedFile, Forge, Listing } from '#roles/ports/forge/forge.ts';
 import { type LoadPaths, loadFileRules } from './file-rules.ts';
@@ -34,7 +35,7 @@ export function gateForge(gatedOrNot: Forge, reviewedPaths: LoadPaths): Forge {
     paths: async (query, signal) => {
       const { isReadable } = await loadRules();
       const { items, cut } = await forge.paths(query, signal);
-      return { items: items.filter(isReadable), cut };
+      return { items: await filterInTurns(items, isReadable), cut };
     },
     changedFiles: async (ref, signal) => {
       const findHead = async () => ref.commits?.head ?? (await forge.pullRequest(ref, signal)).head.sha;

@@ -1,4 +1,5 @@
 import { listDirectories } from '#lib/list-directories.ts';
+import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
 import { ATTRIBUTES_FILE, MAX_ATTRIBUTES, parseAttributes } from '#roles/text/diff/attributes.ts';
@@ -19,17 +20,22 @@ export const MIN_HEADER_READ_LINES = 20;
 export async function selectMarkedPaths(files: readonly ChangedFile[], context: ToolContext): Promise<Set<string>> {
   const { commits, isPullRequest, markExemptions } = context;
   // A rename could move source under a mark, and new attributes could revoke one.
-  const candidates = files.filter(({ path, previousPath }) => previousPath === undefined && !classifyGenerated(path));
+  const candidates = await filterInTurns(
+    files,
+    ({ path, previousPath }) => previousPath === undefined && !classifyGenerated(path),
+  );
   const editsAttributes = files.some((file) => [file.path, file.previousPath].some(isAttributesFile));
   if (!commits || !isPullRequest || !markExemptions || editsAttributes || candidates.length === 0) return new Set();
   const base = openBase(commits.base, context);
   const attributes = await loadGeneratedAttributes(candidates, base);
   if (attributes === undefined) return new Set();
-  const decided = candidates.map((file) => ({ file, last: attributes.findLast(({ matches }) => matches(file.path)) }));
+  const decided = await flatMapInTurns(candidates, (file) => [
+    { file, last: attributes.findLast(({ matches }) => matches(file.path)) },
+  ]);
   const countLines = ({ additions, deletions }: ChangedFile) => additions + deletions;
-  const byHeader = decided
-    .flatMap(({ file, last }) => (last === undefined ? file : []))
-    .filter((file) => countLines(file) >= MIN_HEADER_READ_LINES && mayKeepHeader(file))
+  const undecided = decided.flatMap(({ file, last }) => (last === undefined ? file : []));
+  const isWorthReading = (file: ChangedFile) => countLines(file) >= MIN_HEADER_READ_LINES && mayKeepHeader(file);
+  const byHeader = (await filterInTurns(undecided, isWorthReading))
     .sort((a, b) => countLines(b) - countLines(a))
     .slice(0, MAX_HEADER_READS)
     .map(async ({ path }) => ((await base.hasHeader(path)) ? [path] : []));
@@ -62,7 +68,7 @@ function openBase(ref: string, { repository, forge, share = UNSHARED, signal }: 
 
 /** Those of outer directories come first. Undefined unless all were read, because any of them may revoke a mark. */
 async function loadGeneratedAttributes(files: readonly ChangedFile[], base: ReturnType<typeof openBase>) {
-  const directories = new Set(files.flatMap(({ path }) => listDirectories(path)));
+  const directories = new Set(await flatMapInTurns(files, ({ path }) => listDirectories(path)));
   const existing = (await base.listAttributeFiles())?.map((path) => path.slice(0, -ATTRIBUTES_FILE.length));
   const above = existing?.filter((each) => directories.has(each)).sort((a, b) => a.length - b.length);
   if (above === undefined || above.length > MAX_ATTRIBUTE_FILES) return undefined;

@@ -1,4 +1,5 @@
 import { listDirectories } from '#lib/list-directories.ts';
+import { filterInTurns } from '#lib/turns.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import type { RepositorySettings } from '#protocols/repositories/repository-settings.ts';
 import { UNSHARED } from '#roles/ports/forge/share-read.ts';
@@ -29,10 +30,13 @@ export async function selectNamedPaths(
   files: readonly { readonly path: string }[],
   toolContext: ToolContext,
 ): Promise<ReadonlySet<string>> {
-  const generated = [...new Set(files.map(({ path }) => path))].filter((path) => classifyGenerated(path) !== undefined);
+  const generated = await filterInTurns(
+    new Set(files.map(({ path }) => path)),
+    (path) => classifyGenerated(path) !== undefined,
+  );
   if (generated.length === 0 || toolContext.namingPatterns === undefined) return new Set();
   const [lists, attributes] = await Promise.all([toolContext.namingPatterns(), loadAttributes(generated, toolContext)]);
-  return new Set(generated.filter(compileNaming(lists, attributes)));
+  return new Set(await filterInTurns(generated, compileNaming(lists, attributes)));
 }
 
 /** Reads the default branch, so that a change cannot decide which of its files are read. */

@@ -1,4 +1,5 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
+import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { namesMarkedPath } from '#roles/text/diff/naming.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
@@ -18,7 +19,7 @@ export async function filterReviewedFiles(
   const { repository, commits, sha, forge, signal } = toolContext;
   const paths = (await toolContext.reviewedPaths?.()) ?? [];
   const ref = commits?.head ?? sha ?? toolContext.ref;
-  const selected = files.filter(({ path }) => isPathSelected(paths, path));
+  const selected = await filterInTurns(files, ({ path }) => isPathSelected(paths, path));
   const named = await selectNamedPaths(selected, toolContext);
   const marked = await selectMarkedPaths(files, toolContext);
   const exemptions = (marked.size > 0 && (await toolContext.markExemptions?.())) || [];
@@ -28,7 +29,7 @@ export async function filterReviewedFiles(
     return isMarked ? { ...file, isMarked } : file;
   };
   return replaceExcludedOrigins(
-    await nameForkFiles(selected.map(flag), toolContext),
+    await nameForkFiles(await flatMapInTurns(selected, (file) => [flag(file)]), toolContext),
     (path) => isPathReadable(paths, path),
     (path) => unlessRefused(forge?.file({ repository, path, ref }, signal), signal),
   );
@@ -52,7 +53,7 @@ export async function filterSourceLines<T extends { readonly path: string }>(
   const named = await selectNamedPaths(lines, toolContext);
   const isSource = (path: string) => isReadable(path) && (named.has(path) || classifyGenerated(path) === undefined);
   const verdicts = new Map<string, boolean>();
-  return lines.filter(({ path }) => getOrCreate(verdicts, path, isSource));
+  return filterInTurns(lines, ({ path }) => getOrCreate(verdicts, path, isSource));
 }
 
 /** Selects the changed files that their author may read, whichever paths are reviewed. */
@@ -61,5 +62,5 @@ export async function filterReadableFiles(
   toolContext: ToolContext,
 ): Promise<ChangedFile[]> {
   const isReadable = await createReadableFilter(toolContext);
-  return files.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
+  return filterInTurns(files, ({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
 }

@@ -1,4 +1,6 @@
-import { BoundedMap } from '#lib/bounded-map.ts';
+import { LRUCache } from 'lru-cache';
+import { sumBy } from '#lib/sum.ts';
+import { flatMapInTurns } from '#lib/turns.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { ChangedFile, Forge } from '#roles/ports/forge/forge.ts';
@@ -76,7 +78,9 @@ const PARTS: Readonly<Record<string, string>> = {
 export const MAX_BRIEFING_CHARS = 30_000;
 /** Roughly the number of concurrent reviews on a node. */
 const MAX_CACHED = 16;
-const CACHES = new WeakMap<Forge, Map<string, Promise<Fetched>>>();
+/** Of the widened patches of all cached briefings. A larger briefing is cached alone. */
+const MAX_CACHED_CHARS = 8 * 2 ** 20;
+const CACHES = new WeakMap<Forge, LRUCache<string, Promise<Fetched>>>();
 
 /**
  * Reads the forge and the repository once for all generals and turns of one event.
@@ -140,12 +144,12 @@ async function fetchOnce(
   const { task, toolContext } = step;
   // Each step has its own gate.
   const owner = bypassGate(forge);
-  const cache = CACHES.get(owner) ?? new BoundedMap<string, Promise<Fetched>>(MAX_CACHED);
+  const cache = CACHES.get(owner) ?? new LRUCache({ max: MAX_CACHED, maxSize: MAX_CACHED_CHARS });
   CACHES.set(owner, cache);
   // New exclusions apply at once.
   const paths = await toolContext.reviewedPaths?.();
   // The forge may list other patches for the same commits, and `widened` is shown in their place.
-  const files = scope.files.map((file) => ({ ...file, patch: digestPatch(file) }));
+  const files = await flatMapInTurns(scope.files, (file) => [{ ...file, patch: digestPatch(file) }]);
   const { event } = task;
   const recorded = toolContext.isPullRequest
     ? await loadRecordedStatements(event.subject, event, step.parts)
@@ -157,8 +161,11 @@ async function fetchOnce(
   const shared = cache.has(key) ? await cache.get(key)?.catch(() => undefined) : undefined;
   if (shared !== undefined) return shared;
   const fetching = fetchAll({ ...scope, changed, recorded }, step, forge);
-  cache.set(key, fetching);
-  return fetching;
+  cache.set(key, fetching, { size: 1 });
+  const fetched = await fetching;
+  const chars = sumBy([...fetched.widened.values()].flat(), ({ patch = '' }) => patch.length);
+  cache.set(key, Promise.resolve(fetched), { size: Math.min(chars + 1, MAX_CACHED_CHARS) });
+  return fetched;
 }
 
 async function fetchAll(

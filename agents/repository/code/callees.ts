@@ -1,4 +1,5 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
+import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
@@ -65,8 +66,8 @@ export async function findCallees(files: readonly ChangedFile[], toolContext: To
   const isReadable = await createReadableFilter(toolContext);
   const isSource = ({ path, previousPath = path, isNamed }: ChangedFile) =>
     [path, previousPath].every((path) => isReadable(path) && !isTestPath(path) && !classifyUnnamed({ path, isNamed }));
-  const sources = rankFiles(files.filter(isSource));
-  const calls = listCalls(sources).slice(0, MAX_CALLS);
+  const sources = rankFiles(await filterInTurns(files, isSource));
+  const calls = await listCalls(sources, MAX_CALLS);
   if (calls.length === 0) return [];
   const definitions = (await grepDefinitions(calls, toolContext, git)).filter(({ path }) => !isTestPath(path));
   const matches = await filterSourceLines(definitions, toolContext);
@@ -77,8 +78,8 @@ export async function findCallees(files: readonly ChangedFile[], toolContext: To
   const removing = sources.filter(({ deletions }) => deletions > 0);
   const read = [...new Set([...paths, ...removing.map(({ path }) => path)])];
   const texts = await git.readFiles({ repository, ref, paths: read }, signal);
-  const [head, base] = [toVersion(texts, false), toVersion(revertTexts(texts, removing), true)];
-  const removed = listRemovedDefinitions(removing, base, calls);
+  const [head, base] = [toVersion(texts, false), toVersion(await revertTexts(texts, removing), true)];
+  const removed = await listRemovedDefinitions(removing, base, calls);
   const found = calls.flatMap((call) => {
     const caller = call.isRemoved ? base : head;
     const gone = call.isRemoved ? (removed.get(call.name) ?? []) : [];
@@ -138,20 +139,20 @@ function toVersion(texts: ReadonlyMap<string, string>, isBase: boolean): Version
   return { isBase, readLines, resolver: new Resolver(texts) };
 }
 
-function revertTexts(texts: ReadonlyMap<string, string>, files: readonly ChangedFile[]): ReadonlyMap<string, string> {
-  const reverted = files.map(({ path, patch = '' }) => {
+async function revertTexts(texts: ReadonlyMap<string, string>, files: readonly ChangedFile[]) {
+  const reverted = await flatMapInTurns(files, ({ path, patch = '' }) => {
     const lines = revertPatch(patch, splitLines(texts.get(path) ?? '')) ?? [];
-    return [path, lines.join('\n')] as const;
+    return [[path, lines.join('\n')] as const];
   });
   return new Map([...texts, ...reverted]);
 }
 
 /** Returns by name where the changed files defined what removed lines call. */
-function listRemovedDefinitions(files: readonly ChangedFile[], base: Version, calls: readonly Call[]) {
+async function listRemovedDefinitions(files: readonly ChangedFile[], base: Version, calls: readonly Call[]) {
   const names = new Set(calls.filter(({ isRemoved }) => isRemoved).map(({ name }) => name));
-  const sites = files.flatMap(({ path, patch = '' }) => {
+  const sites = await flatMapInTurns(files, ({ path, patch = '' }) => {
     const language = detectLanguage(path);
-    return patch.split('\n').flatMap((row) => {
+    return flatMapInTurns(patch.split('\n'), (row) => {
       const name = language && row.startsWith('-') ? parseDefinition(row.slice(1), language)?.name : undefined;
       if (name === undefined || !names.has(name)) return [];
       return [{ name, path, line: base.readLines(path).indexOf(row.slice(1)) + 1 }];

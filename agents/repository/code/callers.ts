@@ -61,7 +61,7 @@ export async function findCallers(
 ): Promise<Callers> {
   const { repository, ref, git, redact, signal } = toolContext;
   if (git === undefined) return UNKNOWN_CALLERS;
-  const changed = listChangedNames(await loadChangedSources(files, toolContext, git), files);
+  const changed = await listChangedNames(await loadChangedSources(files, toolContext, git), files);
   const names = changed.slice(0, MAX_SEARCHED_NAMES);
   if (names.length === 0) return { ...UNKNOWN_CALLERS, isKnown: true };
   // One alternation is several times faster than one pattern for each name.

@@ -1,5 +1,6 @@
+import { yieldIfDue } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
-import { parseHunks } from '#roles/text/diff/hunks.ts';
+import { type Hunk, parseHunks } from '#roles/text/diff/hunks.ts';
 import { detectLanguage, isCode, type Language, parseDefinition } from './definitions.ts';
 import { stripText } from './rank-uses.ts';
 import { parseQualifier, type Reference } from './resolver.ts';
@@ -21,35 +22,52 @@ const KEYWORD = /^(?:if|for|while|switch|catch|return|func|function|fn|async|sup
 /** A longer line is minified, or data. */
 const MAX_LINE_CHARS = 500;
 
-/** Returns each call once for each file. Those that the change adds or removes come before those that it keeps. */
-export function listCalls(files: readonly ChangedFile[]): Call[] {
-  return files.flatMap(listCallsOf).sort((a, b) => Number(a.isKept) - Number(b.isKept));
+/**
+ * Returns the first calls, each once for each file. Those that the change adds or removes come before those that it
+ * keeps.
+ */
+export async function listCalls(files: readonly ChangedFile[], limit: number): Promise<Call[]> {
+  const changed: Call[] = [];
+  const kept: Call[] = [];
+  for (const file of files) {
+    if (changed.length >= limit) break;
+    await yieldIfDue();
+    for (const call of await listCallsOf(file)) (call.isKept ? kept : changed).push(call);
+    kept.splice(limit);
+  }
+  return [...changed, ...kept].slice(0, limit);
 }
 
-function listCallsOf({ path, patch = '' }: ChangedFile): Call[] {
+async function listCallsOf({ path, patch = '' }: ChangedFile): Promise<Iterable<Call>> {
   const language = detectLanguage(path);
   if (language === undefined) return [];
-  const calls = (['+', '-'] as const).flatMap((sign) =>
-    listChangedLines(patch, sign).flatMap(({ text, index }) => {
+  const hunks = parseHunks(patch) ?? [];
+  const calls = new Map<string, Call>();
+  for (const sign of ['+', '-'] as const) {
+    const isRemoved = sign === '-';
+    for (const { text, index } of listChangedLines(hunks, sign)) {
+      await yieldIfDue();
       const code = stripText(text, path);
       const defined = parseDefinition(text, language)?.name;
-      return [...code.matchAll(CALL)]
-        .map(({ 1: name = '', index: start }) => ({ name, qualifier: parseQualifier(code.slice(0, start)) }))
-        .filter(({ name }) => name !== defined && !KEYWORD.test(name))
-        .map((call) => ({ ...call, path, language, text, index, isRemoved: sign === '-' }));
-    }),
-  );
-  return [...Map.groupBy(calls, ({ name, qualifier }) => `${qualifier?.word} ${name}`).values()].flatMap((same) =>
-    same.slice(0, 1).map((call) => ({ ...call, isKept: same.some(({ isRemoved }) => isRemoved !== call.isRemoved) })),
-  );
+      for (const { 1: name = '', index: start } of code.matchAll(CALL)) {
+        if (name === defined || KEYWORD.test(name)) continue;
+        const qualifier = parseQualifier(code.slice(0, start));
+        const key = `${qualifier?.word} ${name}`;
+        const first = calls.get(key) ?? { name, qualifier, path, language, text, index, isRemoved, isKept: false };
+        calls.set(key, first.isRemoved === isRemoved ? first : { ...first, isKept: true });
+      }
+    }
+  }
+  return calls.values();
 }
 
-function listChangedLines(patch: string, sign: '+' | '-'): { readonly text: string; readonly index: number }[] {
-  return (parseHunks(patch) ?? []).flatMap(({ lines, oldStart, newStart }) =>
-    lines
-      .filter((line) => line.startsWith(sign) || line.startsWith(' '))
-      .map((line, offset) => ({ line, text: line.slice(1), index: (sign === '+' ? newStart : oldStart) - 1 + offset }))
-      .filter(({ line, text }) => line.startsWith(sign) && text.length <= MAX_LINE_CHARS && isCode(text))
-      .map(({ text, index }) => ({ text, index })),
-  );
+function* listChangedLines(hunks: readonly Hunk[], sign: '+' | '-'): Generator<Pick<Call, 'text' | 'index'>> {
+  for (const { lines, oldStart, newStart } of hunks) {
+    const side = lines.filter((line) => line.startsWith(sign) || line.startsWith(' '));
+    for (const [offset, line] of side.entries()) {
+      const text = line.slice(1);
+      if (line.startsWith(sign) && text.length <= MAX_LINE_CHARS && isCode(text))
+        yield { text, index: (sign === '+' ? newStart : oldStart) - 1 + offset };
+    }
+  }
 }

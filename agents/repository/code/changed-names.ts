@@ -1,3 +1,4 @@
+import { flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { type Edit, listEdits, listSide, revertPatch } from '#roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
@@ -32,6 +33,8 @@ export interface ChangedName {
   readonly isLocal: boolean;
 }
 
+type AddedDefinitions = ReadonlyMap<string, readonly { readonly path: string; readonly line: string }[]>;
+
 /** Names so common in languages and libraries that a search would mostly find unrelated symbols. */
 const COMMON_NAME =
   /^(?:.{1,2}|__\w+__|constructor|initialize|init|main|new|get|set|add|put|run|map|has|len|fmt|from|next|call|apply|name|type|data|value|index|test|setup|teardown|render|default|string|tostring|to_s|equals|hashcode|error|close|props|self|meta)$/i;
@@ -43,23 +46,27 @@ export function isTestPath(path: string): boolean {
 }
 
 /** Returns each existing definition that the change touches once, the most important first. */
-export function listChangedNames(sources: readonly ChangedSource[], files: readonly ChangedFile[]): ChangedName[] {
-  const addedLines = listAddedDefinitions(files);
+export async function listChangedNames(
+  sources: readonly ChangedSource[],
+  files: readonly ChangedFile[],
+): Promise<ChangedName[]> {
+  if (sources.length === 0) return [];
+  const addedLines = await listAddedDefinitions(files);
   const rank = ({ change, path, isLocal }: ChangedName) =>
     CHANGES.indexOf(change) + (isLocal ? 1.5 : 0) + (isTestPath(path) ? 2 * CHANGES.length : 0);
-  const all = sources.flatMap((source) => listNamesOf(source, addedLines)).sort((a, b) => rank(a) - rank(b));
+  const all = (await flatMapInTurns(sources, (source) => listNamesOf(source, addedLines))).sort(
+    (a, b) => rank(a) - rank(b),
+  );
   const byName = Map.groupBy(all, ({ name }) => name);
   return [...byName].flatMap(([name, changes]) => (COMMON_NAME.test(name) ? [] : changes.slice(0, 1)));
 }
 
 /** Returns the first lines of the definitions in added lines, by name. */
-function listAddedDefinitions(
-  files: readonly ChangedFile[],
-): ReadonlyMap<string, readonly { path: string; line: string }[]> {
-  const added = files.flatMap(({ path, patch = '' }) => {
+async function listAddedDefinitions(files: readonly ChangedFile[]): Promise<AddedDefinitions> {
+  const added = await flatMapInTurns(files, ({ path, patch = '' }) => {
     const language = detectLanguage(path);
     const lines = patch.split('\n').filter((line) => line.startsWith('+'));
-    return lines.flatMap((line) => {
+    return flatMapInTurns(lines, (line) => {
       const name = language && parseDefinition(line.slice(1), language)?.name;
       return name === undefined ? [] : [{ name, path, line: line.slice(1).trim() }];
     });
@@ -83,7 +90,7 @@ function exportsInPlace(lines: readonly string[]): boolean {
   );
 }
 
-function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDefinitions>): ChangedName[] {
+function listNamesOf(source: ChangedSource, added: AddedDefinitions): Promise<ChangedName[]> {
   const { file, language, hunks, lines } = source;
   const { path } = file;
   const hidesRest = exportsInPlace(lines ?? hunks.flatMap((hunk) => listSide(hunk, '-')));
@@ -126,5 +133,5 @@ function listNamesOf(source: ChangedSource, added: ReturnType<typeof listAddedDe
     );
     return [{ ...changed, line: around.start + 1 }];
   };
-  return hunks.flatMap(listEdits).flatMap((edit) => [...listRemoved(edit), ...listEnclosing(edit)]);
+  return flatMapInTurns(hunks.flatMap(listEdits), (edit) => [...listRemoved(edit), ...listEnclosing(edit)]);
 }

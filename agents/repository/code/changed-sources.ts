@@ -1,3 +1,4 @@
+import { flatMapInTurns, yieldIfDue } from '#lib/turns.ts';
 import type { GitReader } from '#roles/ports/code/git-reader.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { type Hunk, matchesNewSide, parseHunks, splitLines } from '#roles/text/diff/hunks.ts';
@@ -23,19 +24,20 @@ export async function loadChangedSources(
   git: GitReader,
 ): Promise<ChangedSource[]> {
   const { repository, ref, signal } = toolContext;
-  const sources = rankFiles(files)
-    .filter((file) => file.status !== 'added' && classifyUnnamed(file) === undefined)
-    .flatMap((file) => {
-      const language = detectLanguage(file.path);
-      const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;
-      return language && hunks ? [{ file, language, hunks }] : [];
-    })
-    .slice(0, MAX_FILES);
+  const existing = rankFiles(files).filter((file) => file.status !== 'added' && classifyUnnamed(file) === undefined);
+  const sources: ChangedSource[] = [];
+  for (const file of existing) {
+    await yieldIfDue();
+    const language = detectLanguage(file.path);
+    const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;
+    if (language && hunks) sources.push({ file, language, hunks });
+    if (sources.length === MAX_FILES) break;
+  }
   if (sources.length === 0) return [];
   const texts = await git.readFiles({ repository, ref, paths: sources.map(({ file }) => file.path) }, signal);
-  return sources.map((source) => {
+  return flatMapInTurns(sources, (source) => {
     const text = texts.get(source.file.path);
     const lines = text === undefined ? undefined : splitLines(text);
-    return lines && matchesNewSide(source.hunks, lines) ? { ...source, lines } : source;
+    return [lines && matchesNewSide(source.hunks, lines) ? { ...source, lines } : source];
   });
 }

@@ -1,3 +1,4 @@
+import { flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import type { LineSpan } from '#roles/text/diff/hunks.ts';
 import { addContext, type Edit, formatHunks, listEdits } from '#roles/text/diff/hunks.ts';
@@ -38,7 +39,8 @@ export async function widenPatches(
   const short = files.filter(({ patch = '' }) => patch.length <= MAX_PATCH_CHARS);
   const sources = toolContext.git === undefined ? [] : await loadChangedSources(short, toolContext, toolContext.git);
   const isMechanical = createMechanicalTest(sources);
-  return new Map(sources.map((source) => [source.file.path, widenPatch(source, (edit) => isMechanical(edit, source))]));
+  const widen = (source: ChangedSource) => widenPatch(source, (edit) => isMechanical(edit, source));
+  return new Map(await flatMapInTurns(sources, (source) => [[source.file.path, widen(source)] as const]));
 }
 
 function widenPatch(

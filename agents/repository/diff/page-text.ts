@@ -26,7 +26,8 @@ export function formatChange(
   const page = nextPage(files, {}, { ...options, bytes: Math.max(MIN_PAGE_BYTES, options.bytes) });
   const unread = listUnreadFiles(files, page.cursor).map(({ path }) => path);
   const notes = [`This is ${title}, with the line numbers of the new version.`];
-  const generated = listHiddenFiles(files.filter(({ path }) => !unread.includes(path)));
+  const unreadPaths = new Set(unread);
+  const generated = listHiddenFiles(files.filter(({ path }) => !unreadPaths.has(path)));
   const lists = { 'Not shown in full': unread, 'Not shown': generated };
   return { text: formatDiffPage('DIFF', page, { notes, lists, redact: options.redact }), unread };
 }

@@ -1,4 +1,5 @@
 import { LRUCache } from 'lru-cache';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
@@ -13,50 +14,30 @@ export interface PreparedPatch {
   readonly hidden: string;
 }
 
-interface Entry {
-  readonly patch: string;
-  readonly digest: string;
-  readonly prepared?: PreparedPatch & { readonly redact: Redact };
-}
+const MAX_CHARS = 12 * 2 ** 20;
+/** Stands for the key and the objects of an entry. */
+const ENTRY_CHARS = 200;
 
-const MAX_FILES = 1_000;
-const MAX_CHARS = 32 * 2 ** 20;
-
-/** Every page, turn and general loads the same patches again, so they are recognised by their content. */
-const ENTRIES = new LRUCache<string, Entry>({
-  max: MAX_FILES,
+const DIGESTS = new WeakMap<ChangedFile, string>();
+/** By digest, because every page, turn and general loads the same patches again. */
+const PREPARED = new LRUCache<string, PreparedPatch & { readonly redact: Redact }>({
   maxSize: MAX_CHARS,
-  sizeCalculation: ({ patch, prepared }, key) => key.length + patch.length + (prepared?.text.length ?? 0),
+  sizeCalculation: ({ text }) => ENTRY_CHARS + text.length,
 });
 
 /** Returns the digest of a file's path and patch. */
 export function digestPatch(file: ChangedFile): string {
-  return loadEntry(file).digest;
+  return getOrCreate(DIGESTS, file, ({ path, patch = '' }) => computeDigest([path, patch]));
 }
 
 /** Prepares a whole patch for the model. Pages are taken from the result: a partial secret is not recognised. */
 export function preparePatch(file: ChangedFile, redact: Redact): PreparedPatch {
-  const entry = loadEntry(file);
-  if (entry.prepared?.redact === redact) return entry.prepared;
-  const lines = entry.patch === '' ? [] : parseDiffLines(entry.patch);
+  const known = PREPARED.get(digestPatch(file));
+  if (known?.redact === redact) return known;
+  const lines = file.patch ? parseDiffLines(file.patch) : [];
   const numbered = lines.map(({ text, line }) => `${String(line ?? '').padStart(6)} ${text}`).join('\n');
   const { value, removed } = cleanPlain(numbered);
   const prepared = { text: redact(value), hidden: formatRemovals(removed), redact };
-  ENTRIES.set(toKey(file), { ...entry, prepared });
+  PREPARED.set(digestPatch(file), prepared);
   return prepared;
-}
-
-function loadEntry(file: ChangedFile): Entry {
-  const { path, patch = '' } = file;
-  const known = ENTRIES.get(toKey(file));
-  if (known?.patch === patch) return known;
-  // Copied, because a substring keeps the whole diff that it came from in memory.
-  const entry = { patch: structuredClone(patch), digest: computeDigest([path, patch]) };
-  ENTRIES.set(toKey(file), entry);
-  return entry;
-}
-
-/** The length separates most versions of a file without reading them. */
-function toKey({ path, patch = '' }: ChangedFile): string {
-  return `${patch.length} ${path}`;
 }

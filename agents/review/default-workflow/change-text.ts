@@ -1,3 +1,4 @@
+import { yieldIfDue } from '#lib/turns.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
@@ -85,10 +86,14 @@ export async function presentChange(
     );
     return nextPage(scope.files, cursor, { bytes, redact });
   };
+  await yieldIfDue();
   const rest = readPage(mostTokens);
+  await yieldIfDue();
   const page = rest.isLast ? rest : readPage(tokens);
+  await yieldIfDue();
   // More context is never worth another batch.
   const shown = widenPage(scope, loaded, { page, cursor }, { bytes: toBytes(mostTokens), redact });
+  await yieldIfDue();
   const diff = formatDiff(scope, shown, transcript, step);
   const callees = selectCallees(loaded.callees, shown.files);
   const briefing = withCallees({ ...loaded, documents }, callees);
@@ -114,8 +119,10 @@ function widenPage(
   const used = Buffer.byteLength(page.text);
   const maxGrowth = Math.max(MIN_GROWTH_TOKENS * BYTES_PER_TOKEN, used * MAX_GROWTH);
   const spareBytes = Math.min(bytes - used - WHOLE_FUNCTIONS.length, maxGrowth);
-  const unread = new Set(listUnreadFiles(files, page.cursor));
-  const finished = files.filter((file) => page.paths.includes(file.path) && !unread.has(file));
+  const paths = new Set(page.paths);
+  const shown = files.filter(({ path }) => paths.has(path));
+  const unread = new Set(listUnreadFiles(shown, page.cursor));
+  const finished = shown.filter((file) => !unread.has(file));
   // The position in a file that earlier batches started is valid only for its own patch.
   const unseen = finished.filter((file) => isUnseen(file, cursor));
   const started = finished.filter((file) => !isUnseen(file, cursor));
@@ -123,7 +130,7 @@ function widenPage(
   const narrow = nextPage(finished, cursor, unlimited);
   const whole = fitWiderFiles(unseen, widened, { spareBytes, redact });
   const wide = nextPage([...started, ...whole], cursor, unlimited);
-  const partial = files.filter((file) => page.paths.includes(file.path) && !unseen.includes(file));
+  const partial = shown.filter((file) => unread.has(file) || !isUnseen(file, cursor));
   // The page may end with a part of a file that the next batch continues.
   return {
     ...page,
@@ -159,7 +166,8 @@ function formatDiff(
       : []),
     ...(page.hasWholeFunctions ? [WHOLE_FUNCTIONS] : []),
   ];
-  const others = isBatch ? files.map(({ path }) => path).filter((path) => !page.paths.includes(path)) : [];
+  const shown = new Set(page.paths);
+  const others = isBatch ? files.map(({ path }) => path).filter((path) => !shown.has(path)) : [];
   const lists = { 'Other changed files': others, 'Not shown': listHiddenFiles(files) };
   const text = page.text
     .split(/(?=\n=== )/)

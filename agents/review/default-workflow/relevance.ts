@@ -1,3 +1,4 @@
+import { filterInTurns } from '#lib/turns.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import { type Analysis, createNoteAnalysis } from '#roles/general/workflow/analysis.ts';
 import { listNamedSpecialists, parseReviewCommand, parseReviewRetry } from '#roles/policy/review.ts';
@@ -35,7 +36,7 @@ export async function judgeRelevance(
   if (appliesTo === undefined) return {};
   const { paths, minFiles = Number.POSITIVE_INFINITY } = appliesTo;
   const source = scope.files.filter((file) => findSkipReason(file) === undefined);
-  const isRelevant = source.length >= minFiles || source.some((file) => touchesPaths(paths, file));
+  const isRelevant = source.length >= minFiles || (await touchesAny(paths, source));
   if (isRelevant || (await findDuty(scope, transcript, step)) !== undefined) return {};
   const size = Number.isFinite(minFiles) ? `, and fewer than ${minFiles} files in total` : '';
   return skip(`no relevant files changed${formatRange(scope)}${size}`, 'appliesTo');
@@ -76,9 +77,13 @@ export function isChosenByPerson({ task: { event, general } }: StepContext): boo
 
 async function isRequiredByRepository({ files }: ReviewScope, { task, toolContext }: StepContext): Promise<boolean> {
   const { specialists } = (await loadSettingsWithProblems(toolContext)).settings.reviews;
-  return specialists.some(
-    ({ general, paths }) => general === task.general.name && files.some((file) => touchesPaths(paths, file)),
-  );
+  for (const { general, paths } of specialists)
+    if (general === task.general.name && (await touchesAny(paths, files))) return true;
+  return false;
+}
+
+async function touchesAny(patterns: readonly string[], files: ReviewScope['files']): Promise<boolean> {
+  return (await filterInTurns(files, (file) => touchesPaths(patterns, file))).length > 0;
 }
 
 async function describeSignal(scope: ReviewScope, step: StepContext): Promise<string | undefined> {

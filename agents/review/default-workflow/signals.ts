@@ -1,4 +1,5 @@
 import { truncate } from '#lib/truncate.ts';
+import { filterInTurns } from '#lib/turns.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import type { ReviewSignal } from '#protocols/manifest.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
@@ -43,10 +44,11 @@ export async function findSignal(scope: ReviewScope, step: StepContext): Promise
 /** Returns the files that show a signal, whoever wrote them, or code of the field, and those that the manifest names. */
 export async function listFieldFiles(scope: ReviewScope, step: StepContext): Promise<ChangedFile[]> {
   const { name, signals = [], appliesTo } = step.manifest;
-  const named = scope.files.filter(
+  const named = await filterInTurns(
+    scope.files,
     (file) => (appliesTo && touchesPaths(appliesTo.paths, file)) || signals.some(({ paths }) => namesPath(paths, file)),
   );
-  const related = scope.files.filter((file) => showsCode(file, FIELD_CODE[name] ?? []));
+  const related = await filterInTurns(scope.files, (file) => showsCode(file, FIELD_CODE[name] ?? []));
   return [...named, ...related, ...(await Array.fromAsync(matchSignals(scope, step))).flatMap(({ found }) => found)];
 }
 
@@ -60,12 +62,12 @@ async function* matchSignals(scope: ReviewScope, step: StepContext) {
   // The whole patches, but only of files that changed since the general's last review.
   const unread = new Set(scope.files.map(({ path }) => path));
   const files = scope.change.filter(({ path }) => unread.has(path));
-  const lines = new NewLines(scope.change);
+  const lines = await NewLines.load(scope.change);
   for (const signal of step.manifest.signals ?? []) {
     // A team's own signal may be about comments, and a secret in a comment is a finding.
     const readsComments = hasOwnManifest(step) || signal.externalAuthor === true || signal.ruleFinding !== undefined;
     // The whole patch does not show a line that one push added and the next removed.
-    let found = (signal.changes ? scope.files : files).filter((file) =>
+    let found = await filterInTurns(signal.changes ? scope.files : files, (file) =>
       matchesSignal(signal, file, lines, readsComments),
     );
     let { about } = signal;
@@ -94,6 +96,8 @@ function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines,
   const { paths, kind, adds, changes, deleted, externalAuthor } = signal;
   if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
   if (deleted && file.status !== 'removed') return false;
+  // Most patches have none of the texts, and need not be split into lines.
+  if ([adds, changes].some((texts) => texts?.every((text) => !file.patch?.includes(text)))) return false;
   // Nobody reads a lock file, but who changed it matters.
   if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
   if (!readsComments && file.status === 'modified' && changesOnlyComments(file.patch)) return false;
@@ -135,7 +139,7 @@ function isVersionBump({ patch = '' }: ChangedFile): boolean {
   const lines = patch.split('\n');
   const select = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n');
   const [before, after] = [select('-'), select('+')];
-  return before !== after && before.replaceAll(VERSION, '0') === after.replaceAll(VERSION, '0');
+  return before !== '' && before !== after && before.replaceAll(VERSION, '0') === after.replaceAll(VERSION, '0');
 }
 
 function filterByFindings(

@@ -114,7 +114,7 @@ async function scanChange(step: StepContext): Promise<Scan> {
   const change = await unlessRefused(loadChange(step, bypassGate(forge), topics), signal);
   if (change === undefined)
     return { summary: 'fixed rules could not read the diff', findings: [], coverage: markNotDone('diff') };
-  const findings = findFacts(change, topics).map(maskFact);
+  const findings = (await findFacts(change, topics)).map(maskFact);
   const isPartial =
     change.isCut ||
     change.lacksContext ||

@@ -1,3 +1,5 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
+
 /** A changed file as the forge reports it. */
 export interface DiffFile {
   readonly path: string;
@@ -61,6 +63,10 @@ const KIND_WEIGHTS: readonly { readonly form: RegExp; readonly weight: number }[
 /** About two hundred new lines add one point of weight. */
 const SIZE_WEIGHT = 1 / 8;
 
+/** Every batch of a review classifies and ranks all files of the change again, several times. */
+const KINDS = new WeakMap<object, GeneratedKind | false>();
+const SCORES = new WeakMap<DiffFile, number>();
+
 export function classifyGenerated(path: string): GeneratedKind | undefined {
   return GENERATED_PATTERNS.find(([, form]) => form.test(path))?.[0];
 }
@@ -68,7 +74,9 @@ export function classifyGenerated(path: string): GeneratedKind | undefined {
 /** Like `classifyGenerated`, with the marks of the base. A file that the repository or the general names is source. */
 export function classifyUnnamed(file: Pick<DiffFile, 'path' | 'isNamed' | 'isMarked'>): GeneratedKind | undefined {
   if (file.isNamed) return undefined;
-  return file.isMarked ? 'generated' : classifyGenerated(file.path);
+  return file.isMarked
+    ? 'generated'
+    : getOrCreate(KINDS, file, () => classifyGenerated(file.path) ?? false) || undefined;
 }
 
 /** A part of a path for which it counts as generated, such as `vendor`, `package-lock` or `.min`. */
@@ -110,7 +118,7 @@ export function findPackageDirectory(path: string): string | undefined {
  * order.
  */
 export function rankFiles<T extends DiffFile>(files: readonly T[]): readonly T[] {
-  const scored = files.map((file) => ({ file, score: scoreFile(file) }));
+  const scored = files.map((file) => ({ file, score: getOrCreate(SCORES, file, scoreFile) }));
   scored.sort((a, b) => b.score - a.score || (a.file.path < b.file.path ? -1 : 1));
   return scored.map(({ file }) => file);
 }

@@ -18,7 +18,11 @@ const MAX_KEPT_CHARS = 200;
  * its literal text, and `dist/` also matches a file of that name.
  */
 export function matchesPath(pattern: string, path: string): boolean {
-  return (pattern.length > MAX_KEPT_CHARS ? compilePath(pattern) : getOrCreate(COMPILED, pattern, compilePath))(path);
+  return toPathMatcher(pattern)(path);
+}
+
+export function toPathMatcher(pattern: string): (path: string) => boolean {
+  return pattern.length > MAX_KEPT_CHARS ? compilePath(pattern) : getOrCreate(COMPILED, pattern, compilePath);
 }
 
 function compilePath(pattern: string): (path: string) => boolean {

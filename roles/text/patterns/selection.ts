@@ -1,4 +1,8 @@
-import { matchesPath } from './path-pattern.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
+import { toPathMatcher } from './path-pattern.ts';
+
+/** One list is compared with every path of a change. */
+const COMPILED = new WeakMap<readonly string[], ReturnType<typeof compileList>>();
 
 /**
  * Whether patterns select something by its names. A matching pattern with `!` excludes it, whatever else matches; if
@@ -10,17 +14,28 @@ export function isSelected(
   matches: (pattern: string, name: string) => boolean,
 ): boolean {
   const matchesAny = (pattern: string) => names.some((name) => matches(pattern, name));
-  const includes = patterns.filter((pattern) => !pattern.startsWith('!'));
-  const excludes = patterns.filter((pattern) => pattern.startsWith('!')).map((pattern) => pattern.slice(1));
+  const { includes, excludes } = splitList(patterns);
   return !excludes.some(matchesAny) && (includes.length === 0 || includes.some(matchesAny));
 }
 
 export function isPathSelected(patterns: readonly string[], path: string): boolean {
-  return isSelected(patterns, [path], matchesPath);
+  const { includes } = getOrCreate(COMPILED, patterns, compileList);
+  return isPathReadable(patterns, path) && (includes.length === 0 || includes.some((matches) => matches(path)));
 }
 
 /** Whether no pattern with `!` excludes the path. */
 export function isPathReadable(patterns: readonly string[], path: string): boolean {
-  const exclusions = patterns.filter((pattern) => pattern.startsWith('!'));
-  return isPathSelected(exclusions, path);
+  return !getOrCreate(COMPILED, patterns, compileList).excludes.some((matches) => matches(path));
+}
+
+function compileList(patterns: readonly string[]) {
+  const { includes, excludes } = splitList(patterns);
+  return { includes: includes.map(toPathMatcher), excludes: excludes.map(toPathMatcher) };
+}
+
+function splitList(patterns: readonly string[]) {
+  return {
+    includes: patterns.filter((pattern) => !pattern.startsWith('!')),
+    excludes: patterns.filter((pattern) => pattern.startsWith('!')).map((pattern) => pattern.slice(1)),
+  };
 }

@@ -1,4 +1,6 @@
+import { BoundedMap } from '#lib/bounded-map.ts';
 import { getOrCreate } from '#lib/get-or-create.ts';
+import { flatMapInTurns } from '#lib/turns.ts';
 import type { Finding } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
@@ -28,11 +30,18 @@ export interface NewLine {
 /** The new lines of a change. Lines that were only moved or indented are not new. */
 export class NewLines {
   readonly #removed: ReadonlySet<string>;
-  readonly #cache = new Map<ChangedFile, readonly NewLine[]>();
+  /** Only of the last file, because the lines of a change take several times the memory of its patches. */
+  readonly #cache = new BoundedMap<ChangedFile, readonly NewLine[]>(1);
 
-  constructor(files: readonly ChangedFile[]) {
-    const removed = files.flatMap(({ patch = '' }) => patch.split('\n').filter((line) => line.startsWith('-')));
-    this.#removed = new Set(removed.map((line) => line.slice(1).trim()));
+  private constructor(removed: ReadonlySet<string>) {
+    this.#removed = removed;
+  }
+
+  static async load(files: readonly ChangedFile[]): Promise<NewLines> {
+    const removed = await flatMapInTurns(files, ({ patch = '' }) =>
+      patch.split('\n').filter((line) => line.startsWith('-')),
+    );
+    return new NewLines(new Set(await flatMapInTurns(removed, (line) => [line.slice(1).trim()])));
   }
 
   of(file: ChangedFile): readonly NewLine[] {

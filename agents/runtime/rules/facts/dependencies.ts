@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
-import type { ChangeUnderReview, FactRule, LineFinding, NewLine } from './change.ts';
+import type { ChangeUnderReview, FactRule, LineFinding, NewLine, NewLines } from './change.ts';
 
 /** A manifest, its lock files, and how to find the dependencies in its new lines. */
 interface Ecosystem {
@@ -62,9 +62,9 @@ const ECOSYSTEMS: readonly Ecosystem[] = [
 
 /** Finds dependencies that are missing from the lock file, and lock files that changed without their manifest. */
 export const findDependencyFacts: FactRule = (change, lines) => [
-  ...change.files.flatMap((file) => findMissingFromLock(file, change, lines.of(file))),
+  ...change.files.flatMap((file) => findMissingFromLock(file, change, lines)),
   ...ECOSYSTEMS.flatMap((ecosystem) => findLockOnlyChanges(ecosystem, change)),
-  ...change.files.flatMap((file) => findMissingFromGoSum(file, change, lines.of(file))),
+  ...change.files.flatMap((file) => findMissingFromGoSum(file, change, lines)),
 ];
 
 /** Returns the lock files beside a manifest, which must be read for it. */
@@ -78,16 +78,17 @@ export function findLockFiles({ path }: Pick<ChangedFile, 'path'>, paths: readon
 function findMissingFromLock(
   file: ChangedFile,
   { paths = [], texts }: ChangeUnderReview,
-  added: readonly NewLine[],
+  lines: NewLines,
 ): LineFinding[] {
   const ecosystem = ECOSYSTEMS.find(({ manifest }) => manifest.test(splitPath(file.path).name));
   const text = texts.get(file.path);
+  if (ecosystem === undefined || text === undefined) return [];
   const [path = '', ...others] = findLockFiles(file, paths);
   const lock = texts.get(path);
   // With two lock files, it is unclear which one counts.
-  if (ecosystem === undefined || text === undefined || lock === undefined || others.length > 0) return [];
+  if (lock === undefined || others.length > 0) return [];
   const missing = ecosystem
-    .findAdded(text, added)
+    .findAdded(text, lines.of(file))
     .filter(({ name }) => !lock.toLowerCase().includes(name.toLowerCase()));
   return missing.map(({ name, line }) => ({
     severity: 'medium',
@@ -105,13 +106,13 @@ const GO_REQUIRE = /^\s*(?:require\s+)?([\w.-]+\.[\w.-]+\/\S+)\s+(v\S+)\s*$/;
 function findMissingFromGoSum(
   file: ChangedFile,
   { texts, paths = [] }: ChangeUnderReview,
-  added: readonly NewLine[],
+  lines: NewLines,
 ): LineFinding[] {
   const { folder, name } = splitPath(file.path);
   const [mod, sum] = [texts.get(file.path), texts.get(`${folder}go.sum`)];
   if (name !== 'go.mod' || mod === undefined || sum === undefined || paths.includes(`${folder}vendor/modules.txt`))
     return [];
-  return added.flatMap(({ text, line }): LineFinding[] => {
+  return lines.of(file).flatMap(({ text, line }): LineFinding[] => {
     const [, module = '', version = ''] = GO_REQUIRE.exec(text) ?? [];
     const isReplaced = mod.split('\n').some((each) => each.includes('=>') && each.includes(module));
     if (module === '' || isReplaced || sum.includes(`${module} ${version}/go.mod `)) return [];

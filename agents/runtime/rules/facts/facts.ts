@@ -1,3 +1,4 @@
+import { flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { bySeverityDesc } from '../signal.ts';
 import { type ChangeUnderReview, type FactRule, type LineFinding, NewLines } from './change.ts';
@@ -23,22 +24,32 @@ const RULES = {
 export type FactTopic = keyof typeof RULES;
 export const ALL_FACT_TOPICS = Object.keys(RULES) as readonly FactTopic[];
 
+/** The other rules judge each file by itself. */
+const CROSS_FILE_TOPICS: readonly FactTopic[] = ['dependencies', 'migrations'];
+
 /** Whether one of these rules looks at the paths of unchanged files. */
 export function needsPaths(topics: readonly FactTopic[]): boolean {
-  return topics.includes('dependencies') || topics.includes('migrations');
+  return topics.some((each) => CROSS_FILE_TOPICS.includes(each));
 }
 
 /** More than people would read. */
 const MAX_FACTS = 20;
 
 /** Returns what is certain about a change without understanding it, the most severe first. */
-export function findFacts(
+export async function findFacts(
   change: ChangeUnderReview,
   topics: readonly FactTopic[] = ALL_FACT_TOPICS,
-): readonly LineFinding[] {
-  const lines = new NewLines(change.files);
-  const facts = topics.flatMap((each) => RULES[each](change, lines));
-  return facts.sort(bySeverityDesc).slice(0, MAX_FACTS);
+): Promise<readonly LineFinding[]> {
+  const lines = await NewLines.load(change.files);
+  const apply = (selected: readonly FactTopic[], files: readonly ChangedFile[]) =>
+    flatMapInTurns(selected, (topic) => RULES[topic]({ ...change, files }, lines).map((fact) => ({ topic, fact })));
+  const crossFile = topics.filter((each) => CROSS_FILE_TOPICS.includes(each));
+  const perFile = topics.filter((each) => !crossFile.includes(each));
+  const found = await flatMapInTurns(change.files, (file) => apply(perFile, [file]));
+  return [...found, ...(await apply(crossFile, change.files))]
+    .sort((a, b) => bySeverityDesc(a.fact, b.fact) || topics.indexOf(a.topic) - topics.indexOf(b.topic))
+    .slice(0, MAX_FACTS)
+    .map(({ fact }) => fact);
 }
 
 const MAX_FULL_TEXTS = 20;

@@ -13,10 +13,9 @@ const PREAMBLE = /^\s*(?:import|from|require|use|const|module)\b/;
 /** Finds new migrations that destroy data or have no test. */
 export const findMigrationFacts: FactRule = ({ files, paths = [] }, lines) => {
   const migrations = files.filter(isMigration);
-  const all = migrations.flatMap((file) => {
-    const siblings = migrations.filter(({ path }) => databaseOf(path) === databaseOf(file.path));
-    return findDataLoss(file, lines.of(file), siblings.map(({ patch = '' }) => patch).join('\n'));
-  });
+  const byDatabase = Map.groupBy(migrations, ({ path }) => databaseOf(path));
+  const texts = new Map([...byDatabase].map(([name, same]) => [name, same.map(({ patch = '' }) => patch).join('\n')]));
+  const all = migrations.flatMap((file) => findDataLoss(file, lines.of(file), texts.get(databaseOf(file.path)) ?? ''));
   // Each kind of database may have its own file for the same migration.
   const losses = all.filter(({ title }, at) => all.findIndex((each) => each.title === title) === at);
   const [first] = migrations;

@@ -1,5 +1,6 @@
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { sumBy } from '#lib/sum.ts';
+import { filterInTurns, yieldIfDue } from '#lib/turns.ts';
 import { isPointer, parseGitMode } from '#protocols/repositories/file-mode.ts';
 import type { DiffRequest } from '#roles/ports/forge/diffs.ts';
 import type { ChangedFile, Listing } from '#roles/ports/forge/forge.ts';
@@ -52,7 +53,7 @@ export async function computeChanges(
   await clone.fetch?.([base, head], '--depth=1', '--filter=blob:none');
   const all = parseRaw(await clone.run(['diff-tree', '-r', '-z', '--raw', '--find-renames', base, head]));
   const ranked = rankFiles(all).slice(0, bounds.files);
-  const wanted = ranked.filter((change) => hasNewContent(change) && isWanted(change));
+  const wanted = await filterInTurns(ranked, (change) => hasNewContent(change) && isWanted(change));
   const compared = new Map<RawChange, Partial<ChangedFile>>();
   let remainingBytes = bounds.patchBytes;
   const sizes = await fetchSizes(clone, wanted);
@@ -61,6 +62,7 @@ export async function computeChanges(
     const binaries = batch.filter((_, i) => BINARY_OUTPUT.test(outputs[i] ?? ''));
     const decoded = await compareDecoded(clone, binaries, sizes);
     for (const [i, change] of batch.entries()) {
+      await yieldIfDue();
       const { patch, ...rest } = decoded.get(change) ?? parseOutput(change.path, outputs[i] ?? '');
       // A copy, because a slice would keep all of git's output in memory.
       const copy = Buffer.from(patch ?? '');

@@ -126,7 +126,7 @@ test('diff / pages / prepared patches are evicted', () => {
   const counter = countMasking('+first');
   const read = (file: PagedFile) => nextPage([file], {}, { bytes: 500, redact: counter.redact });
   read(added('first.ts', ['first']));
-  for (let index = 0; index < 1_000; index += 1) read(added(`${index}.ts`, ['other']));
+  for (let index = 0; index < 13; index += 1) read(added(`${index}.ts`, ['other '.repeat(2 ** 20 / 6)]));
   read(added('first.ts', ['first']));
   assert.equal(counter.count, 2);
 });

@@ -322,8 +322,8 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { id, facts, ...change } of CASES) {
-  test(`general / facts / ${id}${facts.length === 0 ? ': nothing' : ''}`, () => {
-    const found = findFacts(changeOf(change));
+  test(`general / facts / ${id}${facts.length === 0 ? ': nothing' : ''}`, async () => {
+    const found = await findFacts(changeOf(change));
     assert.deepEqual(
       found.map(({ line, title, kind }) => `${line} ${title}${kind ? ` (${kind})` : ''}`),
       facts,
@@ -332,8 +332,8 @@ for (const { id, facts, ...change } of CASES) {
   });
 }
 
-test('general / facts / of a secret its line tells nothing', () => {
-  const [fact] = findFacts(changeOf({ files: [added('src/a.ts', `const key = "${TOKEN}";`)] }));
+test('general / facts / of a secret its line tells nothing', async () => {
+  const [fact] = await findFacts(changeOf({ files: [added('src/a.ts', `const key = "${TOKEN}";`)] }));
   assert.doesNotMatch(JSON.stringify(fact), /a1B2c3/);
 });
 
@@ -357,8 +357,9 @@ const RELEASED_TITLES = [
   'Words of others become part of a script',
 ];
 
-test('general / facts / each released title is mapped to one that a rule reports today', () => {
-  const current = new Set(CASES.flatMap((change) => findFacts(changeOf(change)).map(({ title }) => title)));
+test('general / facts / each released title is mapped to one that a rule reports today', async () => {
+  const found = await Promise.all(CASES.map((change) => findFacts(changeOf(change))));
+  const current = new Set(found.flat().map(({ title }) => title));
   const unmapped = RELEASED_TITLES.filter((title) => !current.has(withCurrentTitle({ title, detail: '' }).title));
   assert.deepEqual(unmapped, []);
 });
