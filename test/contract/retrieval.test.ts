@@ -10,6 +10,7 @@ import { Grammars } from '../../daemon/adapters/git/retrieval/grammars.ts';
 import { GrammarSyntax } from '../../daemon/adapters/git/retrieval/syntax.ts';
 import type { IndexedFile } from '../../roles/ports/code/retrieval.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
+import { waitFor } from '../support/wait-for.ts';
 
 const FILES = {
   'src/queue.ts': 'export class JobQueue {\n  retryLimit = 3;\n  addJob(name: string) { return name; }\n}\n',
@@ -50,7 +51,7 @@ describe('the index', () => {
     assert.equal(first?.path, 'src/queue.ts');
     assert.match(first.snippets[0]?.text ?? '', /retryLimit = 3/);
     assert.deepEqual(pathsOf(await retrieval.search('o/r', 'retry limit', 5, ['test'])), ['test/queue.test.ts']);
-    assert.deepEqual(await retrieval.search('another/one', 'retry limit', 5), []);
+    await assert.rejects(retrieval.search('another/one', 'retry limit', 5), /has no search index/);
     assert.deepEqual([retrieval.has('o/r'), retrieval.has('another/one')], [true, false]);
   });
 
@@ -88,11 +89,39 @@ describe('the index', () => {
     assert.deepEqual(leftOut, ['b.bin.ts', 'c.ts', 'e.ts']);
     assert.deepEqual(read, ['a.ts', 'b.bin.ts', 'd.ts']);
     assert.deepEqual(await retrieval.update('o/r', filesOf(texts, read)), { read: 0, kept: 2, leftOut });
-    const full = await opened({ indexChars: 20 }).update(
+    const full = await opened({ memoryBytes: 2_000 }).update(
       'o/r',
       filesOf({ 'a.ts': 'const a = 1;', 'b.ts': 'const b = 1;' }),
     );
     assert.deepEqual(full.leftOut, ['b.ts']);
+  });
+
+  test('retrieval / index / all indexes share one bound, and the least recently used one makes room', async () => {
+    const retrieval = opened({ memoryBytes: 250_000 });
+    const files = filesOf({ 'a.ts': 'const retry = 1;\n'.repeat(6_000) });
+    await Promise.all(['o/a', 'o/b'].map((name) => retrieval.update(name, files)));
+    await retrieval.search('o/a', 'retry', 1);
+    assert.deepEqual((await retrieval.update('o/c', files)).leftOut, []);
+    assert.deepEqual(
+      ['o/a', 'o/b', 'o/c'].map((name) => retrieval.has(name)),
+      [true, false, true],
+    );
+  });
+
+  test('retrieval / index / an idle index is dropped', async () => {
+    const retrieval = opened({ idleMs: 5 });
+    await retrieval.update('o/r', filesOf(FILES));
+    await waitFor('the index to be dropped', () => !retrieval.has('o/r'));
+  });
+
+  test('retrieval / index / a failed update keeps an earlier index, and leaves no part of a first one', async () => {
+    const retrieval = opened();
+    const broken = [...filesOf(FILES), { path: 'z.ts', hash: 'z', read: () => Promise.reject(new Error('no clone')) }];
+    await assert.rejects(retrieval.update('o/r', broken), /no clone/);
+    assert.equal(retrieval.has('o/r'), false);
+    await retrieval.update('o/r', filesOf(FILES));
+    await assert.rejects(retrieval.update('o/r', broken), /no clone/);
+    assert.deepEqual(pathsOf(await retrieval.search('o/r', 'worker', 5)), ['src/worker.ts']);
   });
 
   test('retrieval / index / a thousand updates of one file leave no trace of the old ones', async () => {
@@ -124,6 +153,18 @@ async function embeddingServer(axes: readonly string[]) {
 }
 
 describe('embeddings', () => {
+  test('retrieval / embeddings / vectors count towards the bound of all indexes', async (t) => {
+    const server = await embeddingServer(Array.from({ length: 10_000 }, () => 'queue'));
+    t.after(server.close);
+    const embedder = new OpenAiEmbedder({ baseUrl: server.url, model: 'small', timeoutMs: 5_000 });
+    const retrieval = new CodeRetrieval(
+      { memoryBytes: 60_000 },
+      { grammars, embeddings: { embedder, redact: maskSecrets } },
+    );
+    for (const name of ['o/a', 'o/b']) await retrieval.update(name, filesOf({ 'a.ts': 'const queue = 1;' }));
+    assert.deepEqual([retrieval.has('o/a'), retrieval.has('o/b')], [false, true]);
+  });
+
   test('retrieval / embeddings / a file that shares no word is found by its vector; without the server words go on', async () => {
     const server = await embeddingServer(['worker', 'toil']);
     const problems: string[] = [];

@@ -21,6 +21,9 @@ const INDEXING_TIMEOUT_MS = 10 * 60_000;
 const INDEX_TTL_MS = 5 * 60_000;
 /** Pause after a failure before the repository is read again. */
 const RETRY_DELAY_MS = 60_000;
+const STILL_INDEXING: ToolRefusal = {
+  refusal: 'This repository is still being indexed. Continue without the search, or retry later.',
+};
 
 /** One pass over a repository's files, finished or running. */
 interface IndexingRun {
@@ -36,8 +39,6 @@ export class IndexedCodeSearch implements CodeSearch {
   readonly #parts: CodeSearchParts;
   /** Latest indexing run per repository. */
   readonly #runs = new Map<string, IndexingRun>();
-  /** Repositories that have been indexed completely. */
-  readonly #indexed = new Set<string>();
 
   constructor(parts: CodeSearchParts) {
     this.#parts = parts;
@@ -50,18 +51,17 @@ export class IndexedCodeSearch implements CodeSearch {
     signal: AbortSignal,
   ): Promise<readonly SearchHit[] | ToolRefusal> {
     const run = this.#ensureIndexing(target, signal);
-    const refusal = 'This repository is still being indexed. Continue without the search, or retry later.';
     const hits = run.ended.then(() => this.#query(target, question, run));
-    return withTimeout(this.#parts.runtime, SEARCH_TIMEOUT_MS, hits, () => ({ refusal }));
+    return withTimeout(this.#parts.runtime, SEARCH_TIMEOUT_MS, hits, () => STILL_INDEXING);
   }
 
   async #query({ repository }: SourceRef, { query, limit }: SearchQuery, { problem }: IndexingRun) {
+    const { retrieval } = this.#parts;
     // An outdated index is better than none.
-    if (this.#isIndexed(repository)) return this.#parts.retrieval.search(repository, query, limit);
-    return {
-      refusal: `The code of this repository cannot be searched here: ${problem ?? 'it has no index'}.`,
-      isUnreadable: true,
-    };
+    if (retrieval.has(repository)) return retrieval.search(repository, query, limit);
+    // Another index has taken its room already. The next search builds it again.
+    if (problem === undefined) return STILL_INDEXING;
+    return { refusal: `The code of this repository cannot be searched here: ${problem}.`, isUnreadable: true };
   }
 
   /** Returns the latest indexing run if it is recent enough, otherwise starts another. */
@@ -77,7 +77,7 @@ export class IndexedCodeSearch implements CodeSearch {
 
   #isReusable({ startedAt, problem }: IndexingRun, repository: string, now: number): boolean {
     if (problem !== undefined) return now - startedAt < RETRY_DELAY_MS;
-    return now - startedAt < INDEX_TTL_MS && this.#isIndexed(repository);
+    return now - startedAt < INDEX_TTL_MS && this.#parts.retrieval.has(repository);
   }
 
   async #index(
@@ -100,7 +100,6 @@ export class IndexedCodeSearch implements CodeSearch {
           .filter(({ path }) => isReadable(path))
           .map((file) => ({ ...file, read: async () => maskKeys(file.path, await file.read()) })),
       );
-      this.#indexed.add(target.repository);
       runtime.log.info({ repository: target.repository, read, kept }, 'repository indexed');
     } catch (error) {
       run.problem = errorMessage(error);
@@ -111,10 +110,5 @@ export class IndexedCodeSearch implements CodeSearch {
     } finally {
       run.isFinished = true;
     }
-  }
-
-  /** Indexes are evicted when others are used more recently. */
-  #isIndexed(repository: string): boolean {
-    return this.#indexed.has(repository) && this.#parts.retrieval.has(repository);
   }
 }

@@ -6,11 +6,11 @@ export interface Retrieval {
    */
   update(index: string, files: readonly IndexedFile[]): Promise<IndexUpdate>;
   /**
-   * True if the index exists. An index lives in memory, so a caller with the files must build it again after a restart.
+   * True if the index can be searched. It lives in memory, and is dropped when it is idle or others need its room.
    */
   has(index: string): boolean;
   /**
-   * Returns the best hits first; none if the repository is not indexed.
+   * Returns the best hits first. Rejects unless `has` is true at the call.
    * @param among restricts the search to files of these kinds. Absent: all files.
    */
   search(index: string, query: string, limit: number, among?: readonly FileKind[]): Promise<readonly SearchHit[]>;

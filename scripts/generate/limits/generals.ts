@@ -101,6 +101,12 @@ export const GENERAL_LIMITS: Limits = {
     ['Size of a commit', filesAndSize(TREE.files, TREE.treeBytes), 'The commit is not read from a clone.'],
     ['Wait for a fetch', duration(FETCH_WAIT_MS), 'The agent continues without the commit.'],
     ['Files in a search index', `${count(INDEX.files)}, of ${size(INDEX.fileBytes)} each`, 'The rest are not indexed.'],
+    [
+      'Memory of all search indexes of a node, with embeddings',
+      size(INDEX.memoryBytes),
+      'The least recently used index is dropped, and built again when needed. An index takes about twice the size of its files. If one exceeds the limit by itself, its last files get no embeddings or are not indexed.',
+    ],
+    ['Time without a search', duration(INDEX.idleMs), 'The index is dropped.'],
   ],
   'Incoming events and chat notices': [
     ['Lookup of details for a Gitea webhook', duration(GITEA_DEADLINE_MS), 'The event is stored without them.'],

@@ -1,5 +1,8 @@
+import { LRUCache } from 'lru-cache';
 import type { Node } from 'web-tree-sitter';
-import { BoundedMap } from '#lib/bounded-map.ts';
+import { KeyedMutex } from '#lib/keyed-mutex.ts';
+import { sumBy } from '#lib/sum.ts';
+import { flatMapInTurns } from '#lib/turns.ts';
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { FileKind, IndexedFile, IndexUpdate, Retrieval, SearchHit } from '#roles/ports/code/retrieval.ts';
 import type { CodeChunk } from './code-chunk.ts';
@@ -33,31 +36,41 @@ interface RepositoryIndex {
   readonly files: FileIndex;
   readonly vectors: VectorIndex | undefined;
   readonly pieces: Map<string, { readonly hash: string; readonly pieces: readonly CodeChunk[] }>;
-  /** The last update. Updates of one index run one after another. */
-  updated: Promise<unknown>;
 }
 
 /**
  * Searches the files of repositories by words and, if there is an embedder, by vectors. Snippets are whole chunks of
- * code. All indexes are kept in memory.
+ * code. The indexes are kept in memory, within one bound for their sum.
  */
 export class CodeRetrieval implements Retrieval {
   readonly #bounds: RetrievalBounds;
   readonly #parts: RetrievalParts;
-  /** By name, the most recently used last. */
-  readonly #repositories: BoundedMap<string, RepositoryIndex>;
+  /** By name. An index is absent while it is being updated. */
+  readonly #repositories: LRUCache<string, RepositoryIndex>;
+  /** Only one index grows at a time, so that it can take the room of any other. */
+  readonly #updates = new KeyedMutex();
 
   constructor(bounds: Partial<RetrievalBounds>, parts: RetrievalParts) {
     this.#bounds = { ...DEFAULT_BOUNDS, ...bounds };
     this.#parts = parts;
-    this.#repositories = new BoundedMap(this.#bounds.repositories);
+    this.#repositories = new LRUCache({ ttl: this.#bounds.idleMs, ttlAutopurge: true });
   }
 
   update(name: string, files: readonly IndexedFile[]): Promise<IndexUpdate> {
-    const repository = this.#touch(name) ?? this.#open(name);
-    const updated = repository.updated.then(() => this.#update(repository, files));
-    repository.updated = updated.catch(() => undefined);
-    return updated;
+    return this.#updates.run('', async () => {
+      const earlier = this.#repositories.get(name);
+      const repository = earlier ?? this.#create();
+      this.#repositories.delete(name);
+      try {
+        const update = await this.#update(repository, files);
+        this.#repositories.set(name, repository);
+        return update;
+      } catch (error) {
+        // An outdated index is better than none, but half of a first one would pass for the whole.
+        if (earlier !== undefined) this.#repositories.set(name, earlier);
+        throw error;
+      }
+    });
   }
 
   has(name: string): boolean {
@@ -65,31 +78,34 @@ export class CodeRetrieval implements Retrieval {
   }
 
   async search(name: string, query: string, limit: number, kinds?: readonly FileKind[]): Promise<readonly SearchHit[]> {
-    const repository = this.#touch(name);
-    if (repository === undefined) return [];
-    await repository.updated;
+    const repository = this.#repositories.get(name);
+    if (repository === undefined) throw new Error(`${name} has no search index`);
+    // Restarts the timer that drops an idle index.
+    this.#repositories.set(name, repository);
     const ranked = await this.#rank(repository, query, kinds);
     const question = new Set(extractTerms(withoutStopWords(query)));
-    return Promise.all(
-      ranked.slice(0, limit).map(async (path) => {
-        const pieces = await this.#getChunks(repository, path);
-        const lines = (repository.files.text(path) ?? '').split('\n');
-        return { path, snippets: chooseSnippets(lines, pieces, question) };
-      }),
-    );
+    return flatMapInTurns(ranked.slice(0, limit), async (path) => {
+      const pieces = await this.#getChunks(repository, path);
+      const lines = (repository.files.text(path) ?? '').split('\n');
+      return [{ path, snippets: chooseSnippets(lines, pieces, question) }];
+    });
   }
 
-  async #update(
-    { files: index, vectors, pieces }: RepositoryIndex,
-    files: readonly IndexedFile[],
-  ): Promise<IndexUpdate> {
-    const update = await index.update(files);
-    for (const path of [...pieces.keys()].filter((each) => index.text(each) === undefined)) pieces.delete(path);
-    const documents = index
-      .paths()
-      .map((path) => ({ path, hash: index.hash(path) ?? '', text: index.text(path) ?? '' }));
-    await this.#ifAvailable(vectors?.update(documents));
+  async #update(repository: RepositoryIndex, files: readonly IndexedFile[]): Promise<IndexUpdate> {
+    const { files: index, vectors, pieces } = repository;
+    const makeRoom = (moreBytes: number) => this.#makeRoom(measureIndex(repository) + moreBytes);
+    const update = await index.update(files, makeRoom);
+    for (const path of pieces.keys()) if (index.hash(path) === undefined) pieces.delete(path);
+    await this.#ifAvailable(vectors?.update(index, makeRoom));
+    makeRoom(0);
     return update;
+  }
+
+  #makeRoom(bytes: number): boolean {
+    const spare = this.#bounds.memoryBytes - bytes;
+    if (spare < 0) return false;
+    while (sumBy([...this.#repositories.values()], measureIndex) > spare) this.#repositories.pop();
+    return true;
   }
 
   async #rank({ files, vectors }: RepositoryIndex, query: string, kinds?: readonly FileKind[]) {
@@ -121,19 +137,18 @@ export class CodeRetrieval implements Retrieval {
     return chunks;
   }
 
-  #touch(name: string): RepositoryIndex | undefined {
-    const repository = this.#repositories.get(name);
-    if (repository !== undefined) this.#repositories.set(name, repository);
-    return repository;
-  }
-
-  #open(name: string): RepositoryIndex {
+  #create(): RepositoryIndex {
     const { embeddings } = this.#parts;
-    const vectors = embeddings && new VectorIndex(embeddings);
-    const repository = { files: new FileIndex(this.#bounds), vectors, pieces: new Map(), updated: Promise.resolve() };
-    this.#repositories.set(name, repository);
-    return repository;
+    return {
+      files: new FileIndex(this.#bounds),
+      vectors: embeddings && new VectorIndex(embeddings),
+      pieces: new Map(),
+    };
   }
+}
+
+function measureIndex({ files, vectors }: RepositoryIndex): number {
+  return files.bytes + (vectors?.bytes ?? 0);
 }
 
 /** Splits a file along its syntax: into whole functions and classes, or into their parts if they are too long. */

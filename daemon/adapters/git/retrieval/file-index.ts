@@ -1,8 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
 import { getOrCreate } from '#lib/get-or-create.ts';
+import { yieldIfDue } from '#lib/turns.ts';
 import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
 import { classifyFile, isExcludedByName, isExcludedByText } from './file-kinds.ts';
-import type { RetrievalBounds } from './retrieval-bounds.ts';
+import type { MakeRoom, RetrievalBounds } from './retrieval-bounds.ts';
 import { withoutStopWords } from './stop-words.ts';
 import { TermIndex } from './term-index.ts';
 import { extractTerms } from './terms.ts';
@@ -14,14 +14,17 @@ import { extractTerms } from './terms.ts';
  * files.
  */
 const PATH_BOOST = 2;
-/** Files are often read already, and the node must go on answering while it indexes them. */
-const MAX_TURN_MS = 20;
+/** Memory of a file's path, hash, chunks and entries in maps. */
+const FILE_BYTES = 1_000;
+/** Limits the memory that an update takes besides the index. */
+const MAX_KNOWN_IDENTIFIERS = 50_000;
 
 interface StoredFile {
   readonly number: number;
   readonly hash: string;
   readonly kind: FileKind;
-  readonly text: string;
+  /** As UTF-8, which is outside V8's small heap, and half the size of a string with one wide character. */
+  readonly content: Uint8Array;
 }
 
 /** Full-text index of one repository's files, in memory. */
@@ -36,21 +39,25 @@ export class FileIndex {
   readonly #excluded = new Map<string, string>();
   /** Kept during an update. */
   readonly #identifiers = new Map<string, readonly string[]>();
-  #chars = 0;
+  #fileBytes = 0;
   #added = 0;
 
   constructor(bounds: RetrievalBounds) {
     this.#bounds = bounds;
   }
 
-  async update(files: readonly IndexedFile[]): Promise<IndexUpdate> {
+  get bytes(): number {
+    return this.#fileBytes + this.#pathTerms.bytes + this.#textTerms.bytes;
+  }
+
+  async update(files: readonly IndexedFile[], makeRoom: MakeRoom): Promise<IndexUpdate> {
     this.#retainOnly(new Set(files.map(({ path }) => path)));
     const leftOut: string[] = [];
     const counts = { read: 0, kept: 0 };
-    let turnEnd = performance.now() + MAX_TURN_MS;
     for (const file of files) {
-      if (performance.now() > turnEnd) turnEnd = await setImmediate().then(() => performance.now() + MAX_TURN_MS);
-      if (!this.#isExcluded(file) && (await this.#indexFile(file, counts))) continue;
+      await yieldIfDue();
+      if (this.#identifiers.size > MAX_KNOWN_IDENTIFIERS) this.#identifiers.clear();
+      if (!this.#isExcluded(file) && (await this.#indexFile(file, counts, makeRoom))) continue;
       this.#remove(file.path);
       leftOut.push(file.path);
     }
@@ -77,7 +84,8 @@ export class FileIndex {
   }
 
   text(path: string): string | undefined {
-    return this.#files.get(path)?.text;
+    const file = this.#files.get(path);
+    return file && new TextDecoder('utf-8', { ignoreBOM: true }).decode(file.content);
   }
 
   hash(path: string): string | undefined {
@@ -99,7 +107,7 @@ export class FileIndex {
   }
 
   /** Returns whether the file is in the index afterwards. */
-  async #indexFile(file: IndexedFile, counts: { read: number; kept: number }): Promise<boolean> {
+  async #indexFile(file: IndexedFile, counts: { read: number; kept: number }, makeRoom: MakeRoom): Promise<boolean> {
     const { path, hash } = file;
     if (this.#files.get(path)?.hash === hash) {
       counts.kept += 1;
@@ -109,18 +117,18 @@ export class FileIndex {
     counts.read += 1;
     this.#remove(path);
     if (text.length > this.#bounds.fileBytes || isExcludedByText(text)) this.#excluded.set(path, hash);
-    // Not cached as excluded, because the removal of another file may make room.
-    else if (this.#chars + text.length > this.#bounds.indexChars) return false;
-    else this.#add(path, { number: this.#added++, hash, text, kind: classifyFile(path) });
+    // A file that does not fit is not cached as excluded, because the removal of another file may make room.
+    else if (makeRoom(FILE_BYTES + Buffer.byteLength(text))) this.#add(file, text);
     return this.#files.has(path);
   }
 
-  #add(path: string, file: StoredFile): void {
+  #add({ path, hash }: IndexedFile, text: string): void {
+    const file = { number: this.#added++, hash, content: new TextEncoder().encode(text), kind: classifyFile(path) };
     this.#files.set(path, file);
     this.#paths.set(file.number, path);
     this.#pathTerms.add(file.number, extractTerms(path));
-    this.#textTerms.add(file.number, extractTerms(file.text, this.#identifiers));
-    this.#chars += file.text.length;
+    this.#textTerms.add(file.number, extractTerms(text, this.#identifiers));
+    this.#fileBytes += FILE_BYTES + file.content.length;
   }
 
   #remove(path: string): void {
@@ -130,7 +138,7 @@ export class FileIndex {
     this.#textTerms.remove(file.number);
     this.#paths.delete(file.number);
     this.#files.delete(path);
-    this.#chars -= file.text.length;
+    this.#fileBytes -= FILE_BYTES + file.content.length;
   }
 
   #retainOnly(paths: ReadonlySet<string>): void {

@@ -4,15 +4,22 @@ export interface RetrievalBounds {
   readonly files: number;
   /** Size of one file. Larger files are data, or generated without a marker. */
   readonly fileBytes: number;
-  /** UTF-16 units in all files of a repository. */
-  readonly indexChars: number;
-  /** Number of indexes in memory. The least recently used one is dropped, and built again when it is needed. */
-  readonly repositories: number;
+  /** Estimated memory of all indexes together. The least recently used one is dropped, and built again when needed. */
+  readonly memoryBytes: number;
+  /** An index is also dropped after this time without a search. */
+  readonly idleMs: number;
 }
 
 export const DEFAULT_BOUNDS: RetrievalBounds = {
   files: 20_000,
   fileBytes: 262_144,
-  indexChars: 64 * 2 ** 20,
-  repositories: 8,
+  // Leaves room for a review of the largest diff in a Pod of 512 MiB.
+  memoryBytes: 96 * 2 ** 20,
+  idleMs: 60 * 60_000,
 };
+
+/**
+ * Drops other indexes until the index that is being updated can grow by this much.
+ * @returns false if it would exceed the bound by itself
+ */
+export type MakeRoom = (moreBytes: number) => boolean;

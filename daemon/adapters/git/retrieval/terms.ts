@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { stem } from './stem.ts';
 
 /** Letters and digits of any script. `_`, `-`, `/` and other characters separate words. */
@@ -17,7 +16,15 @@ const MAX_IDENTIFIER_CHARS = 40;
 export function extractTerms(text: string, known = new Map<string, readonly string[]>()): string[] {
   const terms: string[] = [];
   for (const identifier of text.match(IDENTIFIER) ?? []) {
-    if (identifier.length <= MAX_IDENTIFIER_CHARS) terms.push(...getOrCreate(known, identifier, splitIdentifier));
+    if (identifier.length > MAX_IDENTIFIER_CHARS) continue;
+    let words = known.get(identifier);
+    if (words === undefined) {
+      // Copied, because a substring keeps the whole text in memory.
+      const copy = Buffer.from(identifier).toString();
+      words = splitIdentifier(copy);
+      known.set(copy, words);
+    }
+    terms.push(...words);
   }
   return terms;
 }

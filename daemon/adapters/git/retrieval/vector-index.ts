@@ -1,7 +1,14 @@
+import { flatMapInTurns } from '#lib/turns.ts';
 import type { Embedder } from './embeddings.ts';
+import type { FileIndex } from './file-index.ts';
+import type { MakeRoom } from './retrieval-bounds.ts';
 
 /** The start of a file shows its topic. The embedder truncates further if its model accepts less. */
 const MAX_EMBEDDED_CHARS = 2_000;
+/** Files whose texts and responses are in memory at once. */
+const BATCH_FILES = 256;
+/** Memory of a vector besides its numbers. */
+const ENTRY_BYTES = 300;
 
 export interface Embeddings {
   readonly embedder: Embedder;
@@ -19,27 +26,37 @@ export class VectorIndex {
   readonly #embedder: Embedder;
   readonly #redact: Embeddings['redact'];
   readonly #vectors = new Map<string, StoredVector>();
+  /** Unknown until the first response. */
+  #vectorBytes = 0;
 
   constructor({ embedder, redact }: Embeddings) {
     this.#embedder = embedder;
     this.#redact = redact;
   }
 
-  /** @throws MeshError `embeddings-unavailable`; earlier vectors are kept */
-  async update(
-    files: readonly { readonly path: string; readonly hash: string; readonly text: string }[],
-  ): Promise<void> {
-    const paths = new Set(files.map(({ path }) => path));
-    for (const path of [...this.#vectors.keys()].filter((each) => !paths.has(each))) this.#vectors.delete(path);
-    const changed = files.filter(({ path, hash }) => this.#vectors.get(path)?.hash !== hash);
-    // Redacted before truncation, because half a secret would not be recognised.
-    const inputs = changed.map(
-      ({ path, text }) => `${this.#redact(path)}\n${this.#redact(text).slice(0, MAX_EMBEDDED_CHARS)}`,
-    );
-    const vectors = await this.#embedder.embed(inputs);
-    for (const [index, { path, hash }] of changed.entries()) {
-      const vector = vectors[index];
-      if (vector !== undefined) this.#vectors.set(path, { hash, vector });
+  get bytes(): number {
+    return this.#vectors.size * this.#vectorBytes;
+  }
+
+  /**
+   * Files whose vectors do not fit are found by their words only.
+   * @throws MeshError `embeddings-unavailable`; earlier vectors are kept
+   */
+  async update(files: FileIndex, makeRoom: MakeRoom): Promise<void> {
+    for (const path of this.#vectors.keys()) if (files.hash(path) === undefined) this.#vectors.delete(path);
+    const changed = files.paths().filter((path) => this.#vectors.get(path)?.hash !== files.hash(path));
+    while (changed.length > 0) {
+      const batch = changed.splice(0, BATCH_FILES);
+      if (!makeRoom(batch.filter((path) => !this.#vectors.has(path)).length * this.#vectorBytes)) return;
+      // Redacted before truncation, because half a secret would not be recognised.
+      const inputs = await flatMapInTurns(batch, (path) => [
+        `${this.#redact(path)}\n${this.#redact(files.text(path) ?? '').slice(0, MAX_EMBEDDED_CHARS)}`,
+      ]);
+      for (const [index, vector] of (await this.#embedder.embed(inputs)).entries()) {
+        const path = batch[index] ?? '';
+        this.#vectors.set(path, { hash: files.hash(path) ?? '', vector });
+        this.#vectorBytes = ENTRY_BYTES + vector.byteLength;
+      }
     }
   }
 

@@ -114,3 +114,14 @@ test('general / code search / an evicted index is rebuilt at once', async () => 
   assert.deepEqual(await again, ['a.ts']);
   assert.equal(readings.length, 2);
 });
+
+test('general / code search / an index that is evicted before its first search asks for a retry', async (t) => {
+  const { indexes, ask, reads } = searching();
+  t.mock.method(indexes, 'set', () => indexes, { times: 1 });
+  const first = ask('a');
+  await reads('a.ts');
+  assert.match(String(await first), /retry later/);
+  const again = ask('a');
+  await reads('a.ts');
+  assert.deepEqual(await again, ['a.ts']);
+});
