@@ -26,6 +26,10 @@ const COLUMNS: readonly Column<PullReport>[] = [
   { title: 'masked', value: ({ masked }) => masked.length },
   ...SPENDING,
 ];
+const WARM_CASES = [
+  { key: 'warm', title: 'soon after another review' },
+  { key: 'push', title: 'a push of four lines' },
+] as const;
 const MAX_LISTED_LINES = 20;
 
 export function reviewsSection(report: ReviewsReport): string {
@@ -37,6 +41,10 @@ export function reviewsSection(report: ReviewsReport): string {
   ];
   const rows = [
     row('mindmesh', pulls),
+    ...WARM_CASES.flatMap(({ key, title }) => {
+      const spendings = pulls.flatMap((pull) => pull[key] ?? []);
+      return spendings.length === 0 ? [] : [row(`mindmesh, ${title}`, spendings)];
+    }),
     ...(prAgent ? [row(`PR-Agent ${prAgent.version}, \`review\` and \`improve\``, prAgent.pulls)] : []),
   ];
   const from = origins.length === 0 ? '' : ` of ${origins.map((origin) => `\`${origin}\``).join(', ')}`;
@@ -92,6 +100,12 @@ export function describePull(pull: PullReport): string {
   };
   return [
     COLUMNS.map(({ title, value }) => `${title}: ${number(value(pull))}`).join('; '),
+    ...WARM_CASES.flatMap(({ key, title }) => {
+      const spending = pull[key];
+      return spending
+        ? `${title}: ${SPENDING.map((each) => `${each.title}: ${number(each.value(spending))}`).join('; ')}`
+        : [];
+    }),
     ...(pull.unansweredCalls > 0 ? [`calls refused or cut off: ${pull.unansweredCalls}`] : []),
     ...Object.entries(lists).flatMap(([title, items]) => (items.length === 0 ? [] : `${title}: ${items.join(', ')}`)),
   ]

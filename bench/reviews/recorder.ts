@@ -3,11 +3,12 @@ import { createServer, request as httpRequest, type IncomingMessage, type Server
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { type ModelReply, parseModelReply } from './model-reply.ts';
-import { joinMessages, parseModelRequest } from './model-request.ts';
+import { joinMessages, type ModelRequest, parseModelRequest } from './model-request.ts';
 
 /** One request to a model, and what came back. */
 export interface ModelCall extends ModelReply {
   readonly model: string;
+  readonly request: ModelRequest;
   /** The text of all messages. */
   readonly prompt: string;
   /** When the whole request had arrived, by `performance.now()`. */
@@ -62,7 +63,8 @@ export async function startRecorder(baseUrl: string): Promise<Recorder> {
     upstream.destroy();
     if (asked === undefined) return;
     const reply = parseModelReply(Buffer.concat(chunks).toString());
-    calls.push({ model: asked.model, prompt: joinMessages(asked.messages), askedAt, status, ...reply });
+    const prompt = joinMessages(asked.messages);
+    calls.push({ model: asked.model, request: asked, prompt, askedAt, status, ...reply });
   }
 
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -13,6 +13,10 @@ export interface PullReport extends Coverage, Spending {
   readonly unansweredCalls: number;
   /** Name of each check → its conclusion. */
   readonly checks: Readonly<Record<string, string>>;
+  /** The same calls, if the cache still has the earlier reviews of the repository. Absent for its first one. */
+  readonly warm?: Spending;
+  /** The review of a small push right after this one. Absent with a model server. */
+  readonly push?: Spending;
 }
 
 export interface ReviewsReport {

@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
+import { getOrCreate } from '../../lib/get-or-create.ts';
 import { type GitHubLab, startGitHubLab } from '../../test/support/github-lab/lab.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 import type { BenchOptions } from '../options.ts';
@@ -11,6 +12,7 @@ import { CODE_REVIEWER, coverageOf, findGeneral } from './coverage.ts';
 import { timeFirstRequests } from './first-request.ts';
 import { InputError } from './input-error.ts';
 import { findPrAgent, measurePrAgent } from './pr-agent.ts';
+import { PromptCache } from './prompt-cache.ts';
 import { parsePullList } from './pull-list.ts';
 import { readPullPage } from './pull-page.ts';
 import { isAnswered, type Recorder, startRecorder } from './recorder.ts';
@@ -18,7 +20,7 @@ import type { PullReport, ReviewsReport } from './report.ts';
 import { NODE, prepareReviewNode } from './review-node.ts';
 import { answerGeneral } from './scripted-answers.ts';
 import { startScriptedModel } from './scripted-model.ts';
-import { sumSpending } from './spending.ts';
+import { replaySpending, type Spending, sumSpending } from './spending.ts';
 import { HEAD_BRANCH, type LocatedPull, locatePull, type StagedPull, stagePull } from './staging.ts';
 
 type Options = Pick<BenchOptions, 'repos' | 'reviews' | 'minutes' | 'tell'>;
@@ -33,11 +35,14 @@ interface Stage {
 interface Parts extends Stage {
   readonly client: OperatorClient;
   readonly recorder: Recorder;
+  /** By the position of a repository, a cache that keeps all of its reviews. */
+  readonly warmCaches: Map<number, PromptCache>;
 }
 
 const DEFAULT_MINUTES = 15;
 /** A summary is written shortly after its event has settled, and nothing tells whether one is due. */
 const QUIET_MS = 3_000;
+const PUSHED_LINES = ['first', 'second', 'third', 'fourth'].map((word) => `// The ${word} line of a small push.`);
 
 /** Records what a node, and PR-Agent if it is given, ask a model about each pull request. @throws InputError */
 export async function runReviews(options: Options): Promise<ReviewsReport> {
@@ -108,7 +113,7 @@ async function reviewAll(
   await mesh.waitUntilReady();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
 
-  const parts = { ...stage, client: mesh.client(NODE), recorder };
+  const parts = { ...stage, client: mesh.client(NODE), recorder, warmCaches: new Map() };
   const reports: PullReport[] = [];
   for (const [i, pull] of pulls.entries()) {
     signal.throwIfAborted();
@@ -147,20 +152,24 @@ function repositoryOf(index: number): string {
 }
 
 async function review(pull: StagedPull, repository: string, options: Options, parts: Parts): Promise<PullReport> {
-  const { lab, recorder } = parts;
+  const { lab, recorder, warmCaches } = parts;
   const { base, head, absent } = pull;
   const changes = await changedLines(lab.bare(repository), base, head);
   const author = lab.as('alice', repository);
   const number = await author.openPull({ head: HEAD_BRANCH, title: pull.title });
-  const outcome = await outcomeOf(repository, options, parts);
-  const settledAt = performance.now();
-  const isQuiet = () => performance.now() - Math.max(settledAt, parts.requestedAt()) > QUIET_MS;
-  await waitFor('the node to end its writing', isQuiet, 120_000);
+  const outcome = await outcomeOf('pr_created', repository, options, parts);
   const page = await readPullPage(author, number, head);
   const calls = recorder.take();
   const answered = calls.filter(isAnswered).map(({ prompt }) => prompt);
   const ofReviewer = answered.filter((prompt) => findGeneral(prompt) === CODE_REVIEWER);
   const first = coverageOf(changes, ofReviewer.slice(0, 1));
+  const isFirst = !warmCaches.has(pull.repoIndex);
+  const warmCache = getOrCreate(warmCaches, pull.repoIndex, () => new PromptCache());
+  const warm = replaySpending(calls.filter(isAnswered), warmCache);
+  const isScripted = options.reviews.modelUrl === undefined;
+  // The routes of `--generals` review no pushes.
+  const hasDefaultRoutes = options.reviews.generals === undefined;
+  const path = changes.find(({ exclusion, lines }) => !exclusion && lines.some(({ sign }) => sign === '+'))?.path;
   const report: PullReport = {
     name: pull.name,
     ...coverageOf(changes, ofReviewer),
@@ -173,26 +182,46 @@ async function review(pull: StagedPull, repository: string, options: Options, pa
     ...sumSpending(calls),
     unansweredCalls: calls.length - answered.length,
     checks: Object.fromEntries(page.checks.map(({ name, conclusion }) => [name, conclusion])),
+    warm: isScripted && !isFirst ? warm : undefined,
+    push:
+      isScripted && path !== undefined && hasDefaultRoutes
+        ? await reviewPush(path, repository, options, parts)
+        : undefined,
   };
-  if (options.reviews.modelUrl !== undefined) options.tell(`${describeCalls(calls)}\n${describePage(page)}`);
+  if (!isScripted) options.tell(`${describeCalls(calls)}\n${describePage(page)}`);
   options.tell(describePull(report));
   return report;
 }
 
-/** Waits until the generals have answered. */
-async function outcomeOf(repository: string, { minutes }: Options, { client }: Parts): Promise<string> {
+/** Appends some lines to a file of the pull request. */
+async function reviewPush(path: string, repository: string, options: Options, parts: Parts): Promise<Spending> {
+  const { lab, recorder } = parts;
+  const text = await lab.bare(repository).text(['show', `refs/heads/${HEAD_BRANCH}:${path}`]);
+  const files = { [path]: [text, ...PUSHED_LINES, ''].join('\n') };
+  await lab.as('alice', repository).push({ branch: HEAD_BRANCH, files });
+  await outcomeOf('pr_updated', repository, options, parts);
+  return sumSpending(recorder.take());
+}
+
+/** Waits until the generals have answered, and the node has written their results. */
+async function outcomeOf(kind: string, repository: string, { minutes }: Options, parts: Parts): Promise<string> {
+  const { client } = parts;
   const deadline = performance.now() + (Number.isFinite(minutes) ? minutes : DEFAULT_MINUTES) * 60_000;
   const { eventId } = await waitFor(
     'the event of the pull request',
     async () => {
       const events = await client.events({ limit: 100 });
-      return events.find((event) => event.kind === 'pr_created' && event.repository === repository);
+      return events.find((event) => event.kind === kind && event.repository === repository);
     },
     120_000,
   );
   const ask = async () =>
     (await client.explain(eventId)).settled?.outcome ?? (performance.now() > deadline ? 'open' : undefined);
-  return waitFor('the end of the review', ask, deadline - performance.now() + 60_000);
+  const outcome = await waitFor('the end of the review', ask, deadline - performance.now() + 60_000);
+  const settledAt = performance.now();
+  const isQuiet = () => performance.now() - Math.max(settledAt, parts.requestedAt()) > QUIET_MS;
+  await waitFor('the node to end its writing', isQuiet, 120_000);
+  return outcome;
 }
 
 function failuresOf({ name, missing, lines, outcome }: PullReport): string[] {

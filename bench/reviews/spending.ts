@@ -1,6 +1,7 @@
 import { CATALOG } from '../../roles/models/catalog.ts';
 import { computeCost } from '../../roles/models/cost.ts';
 import { lookUpModel } from '../../roles/models/known-model.ts';
+import type { PromptCache } from './prompt-cache.ts';
 import type { ModelCall } from './recorder.ts';
 
 /** What a reviewer asks of models for one pull request. */
@@ -11,6 +12,17 @@ export interface Spending {
   readonly cachedTokens: number;
   /** At the prices of the catalog; a model that is not in it costs nothing. */
   readonly inputCostUsd: number;
+}
+
+/** Prices the calls as if they had been sent to this cache, one after the other. */
+export function replaySpending(calls: readonly ModelCall[], cache: PromptCache): Spending {
+  return sumSpending(
+    calls.map(({ model, request, tokens }) => {
+      const { commit, ...input } = cache.lookUp(request);
+      commit();
+      return { model, tokens: { ...tokens, ...input } };
+    }),
+  );
 }
 
 export function sumSpending(calls: readonly Pick<ModelCall, 'model' | 'tokens'>[]): Spending {

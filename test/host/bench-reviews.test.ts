@@ -51,6 +51,8 @@ describe('the bench of reviews, with a small repository', { timeout: 400_000 }, 
     assert.equal(large?.lines, LARGE_LINES);
     assert.deepEqual([small?.missing, large.missing], [[], []]);
     assert.ok(large.calls > 1 && large.inputTokens > 24_000 && large.inputCostUsd > 0);
+    assert.equal(small?.warm, undefined);
+    assert.ok(large.warm && large.warm.cachedTokens > large.cachedTokens, 'it reads what the first review wrote');
     assert.ok(large.firstPromptLines > 0 && large.firstPromptLines < LARGE_LINES);
   });
 
