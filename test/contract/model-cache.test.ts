@@ -35,10 +35,11 @@ for (const server of SERVERS) {
   test(`prompt cache / ${server.id} / the shared prefix ends in the way that the protocol needs`, async () => {
     const { path, body } = (await ask(server)).at(-1) ?? assert.fail();
     const text = JSON.stringify(body);
-    if (path.endsWith('/responses')) assert.match(text, /"The diff\.","prompt_cache_breakpoint":\{"mode":"explicit"\}/);
+    if (path.endsWith('/responses') || String(body.model).startsWith('gpt-'))
+      assert.match(text, /"The diff\.","prompt_cache_breakpoint":\{"mode":"explicit"\}/);
     else if (path.endsWith('/messages') || String(body.model).includes('claude'))
       assert.match(text, /"The diff\.","cache_control"/);
-    else
+    if (path.endsWith('/chat/completions') && !String(body.model).includes('claude'))
       assert.deepEqual(
         listOf(body.messages).map(({ role }) => role),
         ['system', 'user'],

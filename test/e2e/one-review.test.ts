@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { LLMock } from '@copilotkit/aimock';
+import { getTextContent, LLMock } from '@copilotkit/aimock';
 import type { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { APP } from '../support/github-lab/accounts.ts';
@@ -74,7 +74,7 @@ describe('three generals and one review', () => {
     });
     model.on({ userMessage: /./ }, ({ messages }) => {
       const [system, user] = ['system', 'user'].map((role) =>
-        String(messages.find((each) => each.role === role)?.content),
+        getTextContent(messages.find((each) => each.role === role)?.content ?? null),
       );
       return { content: JSON.stringify(answerTo(`${system}\n${user}`)) };
     });

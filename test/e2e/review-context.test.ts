@@ -63,7 +63,8 @@ describe('what the reviewers of a pull request are told', () => {
     await alice.push({ branch: 'average', files });
     await alice.openPull({ head: 'average', title: 'Average the total', body: `Fixes #${issue}, like #999.` });
     await waitFor('five requests', () => model.requests.length >= REVIEWERS.length);
-    shared = String(listOf(listOf(model.requests[0]?.body.input)[1]?.content)[0]?.text);
+    const messages = listOf(model.requests[0]?.body.input).slice(1, -1);
+    shared = messages.map(({ content }) => listOf(content)[0]?.text).join('\n');
   });
   after(async () => {
     await stop?.();
@@ -76,10 +77,10 @@ describe('what the reviewers of a pull request are told', () => {
   it('e2e / review context / all requests are the same up to what makes the general', () => {
     const inputs = model.requests.map(({ body }) => listOf(body.input));
     const prefixes = model.requests.map(({ body }, i) =>
-      JSON.stringify([body.tools, body.text, inputs[i]?.slice(0, 2)]),
+      JSON.stringify([body.tools, body.text, inputs[i]?.slice(0, -1)]),
     );
     assert.equal(new Set(prefixes).size, 1);
-    const names = inputs.map((input) => /^You are ([\w-]+)-general/.exec(String(input[2]?.content))?.[1]);
+    const names = inputs.map((input) => /^You are ([\w-]+)-general/.exec(String(input.at(-1)?.content))?.[1]);
     assert.deepEqual(names.sort(), REVIEWERS.toSorted());
   });
 

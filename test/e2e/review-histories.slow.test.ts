@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { LLMock } from '@copilotkit/aimock';
+import { getTextContent, LLMock } from '@copilotkit/aimock';
 import { scriptCheck } from '../fakes/findings-check.ts';
 import { filler, flaw, flawReview } from '../fakes/flaw-finder.ts';
 import { type GitHubLab, startGitHubLab } from '../support/github-lab/lab.ts';
@@ -23,7 +23,7 @@ describe('histories of a pull request', () => {
   before(async () => {
     scriptCheck(model);
     model.on({ userMessage: /./ }, ({ messages }) => {
-      prompts.push(String(messages.find(({ role }) => role === 'user')?.content));
+      prompts.push(getTextContent(messages.find(({ role }) => role === 'user')?.content ?? null) ?? '');
       return { content: JSON.stringify(reword(flawReview(prompts.at(-1) ?? ''))) };
     });
     await model.start();

@@ -111,18 +111,27 @@ export function withCallees(briefing: Briefing, callees: readonly Callee[]): Bri
   return { ...briefing, documents: [...briefing.documents, ...describeCallees(callees)] };
 }
 
-export function formatBriefing({ documents, hints, language }: Briefing, maxChars = MAX_BRIEFING_CHARS): string {
+export function formatBriefing(briefing: Briefing, maxChars = MAX_BRIEFING_CHARS): string {
+  const { stable, rest } = splitBriefing(briefing, maxChars);
+  return [...stable, rest].filter(Boolean).join('\n\n');
+}
+
+/** `stable` has the texts that reviews of other changes get too, the most widely shared first. */
+export function splitBriefing(
+  { documents, hints, language }: Briefing,
+  maxChars: number,
+): { readonly stable: readonly string[]; readonly rest: string } {
   const limit = Math.min(maxChars, MAX_BRIEFING_CHARS);
-  const fenced = formatDocuments(documents, limit);
+  const format = (by?: BriefingDocument['sharedBy']) =>
+    formatDocuments(documents, limit, ({ sharedBy }) => sharedBy === by);
   // Language hints are dropped first: repository-specific documents matter more.
   const hintText = hints.join('\n');
-  return [
-    fenced.length + hintText.length <= limit ? hintText : '',
-    fenced,
+  const rest = [
+    formatDocuments(documents, limit).length + hintText.length <= limit ? hintText : '',
+    format(),
     language === undefined ? '' : `Write everything that people will read in this language: ${language}.`,
-  ]
-    .filter((block) => block !== '')
-    .join('\n\n');
+  ];
+  return { stable: [format('repository'), format('paths')].filter(Boolean), rest: rest.filter(Boolean).join('\n\n') };
 }
 
 /** Names whose requests `formatBriefing` shows at the same limit, and describes what it omits. */

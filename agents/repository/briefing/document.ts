@@ -9,6 +9,8 @@ import { fenceUntrusted } from '../../context/prompts/fence.ts';
 export interface BriefingDocument extends PromptDocument {
   /** Set if the author is untrusted. */
   readonly isByStranger?: boolean;
+  /** The changes that get the same text: all in the repository, or those of the same paths. Absent: only this one. */
+  readonly sharedBy?: 'repository' | 'paths';
 }
 
 export interface LoadedDocuments {
@@ -26,14 +28,21 @@ const FRAME_CHARS = 120;
  * Fences documents within a size limit. Long ones are truncated first; if that is not enough, the last ones are
  * omitted. The text reports both to the model.
  * @param documents the most important first
+ * @param isSelected returns only these, in the size that they have among all
  */
-export function formatDocuments(documents: readonly BriefingDocument[], maxChars: number): string {
+export function formatDocuments(
+  documents: readonly BriefingDocument[],
+  maxChars: number,
+  isSelected: (document: BriefingDocument) => boolean = () => true,
+): string {
   const { kept, limit } = fitDocuments(documents, maxChars);
-  const blocks = kept.map(({ heading, label, text, shorten = truncateAtLine }, i) => {
+  const shown = kept.filter(isSelected);
+  const blocks = shown.map(({ heading, label, text, shorten = truncateAtLine }, i) => {
     const fenced = fenceUntrusted(label, shorten(text, limit));
-    return heading === kept[i - 1]?.heading ? fenced : `${heading}\n${fenced}`;
+    return heading === shown[i - 1]?.heading ? fenced : `${heading}\n${fenced}`;
   });
-  const omitted = [...new Set(documents.slice(kept.length).map(({ label }) => label.toLowerCase()))];
+  const dropped = documents.slice(kept.length).filter(isSelected);
+  const omitted = [...new Set(dropped.map(({ label }) => label.toLowerCase()))];
   return [...blocks, ...(omitted.length === 0 ? [] : [`Omitted to fit the prompt: some ${omitted.join(', ')}.`])].join(
     '\n\n',
   );

@@ -9,7 +9,7 @@ import { createReadableFilter } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
 import { formatShortList } from '../diff/page-text.ts';
-import type { LoadedDocuments } from './document.ts';
+import type { BriefingDocument, LoadedDocuments } from './document.ts';
 import { excerptGuideline } from './excerpt.ts';
 import { type RuleSource, readReviewRules } from './review-rules.ts';
 import { type RuleFiles, readRuleFiles } from './rule-files.ts';
@@ -56,24 +56,30 @@ export async function loadGuidelines(
   const paths = existing.filter((path) => path === guide || !ROOT_GUIDES.includes(path));
   const { files, unread } = await readRuleFiles(paths, read, isReadable);
   const clean = (text: string) => redact(cleanPlain(text).value);
-  const shown = files.map(({ name, text }) => {
+  const general = listCandidates([''], [...AGENT_FILES, ...HIDDEN_AGENT_FILES]);
+  const shown = files.map(({ name, origin, text }) => {
     const isGuide = name.endsWith(CONTRIBUTING_FILE);
     const maxChars = isGuide ? MAX_GUIDE_CHARS : MAX_AGENT_CHARS;
     const whole = clean(text);
     // A guide is written for people, so nobody would shorten it for a model.
     const caveats = !isGuide && whole.length > maxChars ? [`Only ${maxChars} characters of ${name} were read.`] : [];
-    return { text: `${clean(`=== ${name}${describeScope(name)}`)}\n${excerptGuideline(whole, maxChars)}`, caveats };
+    const excerpt = `${clean(`=== ${name}${describeScope(name)}`)}\n${excerptGuideline(whole, maxChars)}`;
+    return { document: toDocument(HEADING, excerpt, general.includes(origin)), caveats };
   });
   const rules = reader === 'reviewer' ? await loadReviewRules(changed, base, files, toolContext, forge) : undefined;
   const notes = [...Map.groupBy([...unread, ...(rules?.unread ?? [])], ({ reason }) => reason)].map(([reason, all]) => {
     const names = all.map(({ name }) => name);
     return `Repository guidelines that were not read, because ${reason}: ${formatShortList(names)}.`;
   });
-  const texts = [...shown.map(({ text }) => text), ...(notes.length === 0 ? [] : [clean(notes.join('\n'))])];
+  const noted = notes.length === 0 ? [] : [toDocument(HEADING, clean(notes.join('\n')), false)];
   return {
-    documents: [...texts.map((text) => ({ heading: HEADING, label: 'RULES', text })), ...(rules?.documents ?? [])],
+    documents: [...shown.map(({ document }) => document), ...noted, ...(rules?.documents ?? [])],
     caveats: [...notes, ...shown.flatMap(({ caveats }) => caveats), ...(rules?.caveats ?? [])].map(clean),
   };
+}
+
+function toDocument(heading: string, text: string, isGeneral: boolean): BriefingDocument {
+  return { heading, label: 'RULES', text, sharedBy: isGeneral ? 'repository' : 'paths' };
 }
 
 function describeScope(path: string): string {
@@ -89,7 +95,10 @@ async function openSource(ref: string, { repository, signal }: ToolContext, forg
   return { ref, read, tree: await unlessRefused(bypassGate(forge).paths({ repository, ref }, signal), signal) };
 }
 
-/** Returns the rules for other reviewers as one document, so that many of them do not displace the rest of a briefing. */
+/**
+ * Returns the rules for other reviewers as at most two documents, for some paths and for all, so that many of them do
+ * not displace the rest of a briefing.
+ */
 async function loadReviewRules(
   changed: readonly string[],
   base: RuleSource,
@@ -103,18 +112,20 @@ async function loadReviewRules(
   const clean = (text: string) => redact(cleanPlain(text).value);
   const unread = [...rules.unread];
   const caveats: string[] = [];
-  let text = '';
+  const texts = new Map<boolean, string>();
   for (const file of rules.files.filter((each) => !known.some(({ text }) => text === each.text))) {
     const whole = clean(file.text);
-    const longer = `${text}\n\n=== ${clean(file.name)}\n${excerptGuideline(whole, MAX_AGENT_CHARS)}`.trim();
-    if (longer.length > MAX_REVIEW_RULE_CHARS) {
+    const isGeneral = rules.general.includes(file.origin);
+    const section = `=== ${clean(file.name)}\n${excerptGuideline(whole, MAX_AGENT_CHARS)}`.trim();
+    if ([...texts.values(), section].join('\n\n').length > MAX_REVIEW_RULE_CHARS) {
       unread.push({ name: file.name, reason: `the limit is ${MAX_REVIEW_RULE_CHARS} characters` });
       continue;
     }
-    text = longer;
+    texts.set(isGeneral, `${texts.get(isGeneral) ?? ''}\n\n${section}`.trim());
     if (whole.length > MAX_AGENT_CHARS) caveats.push(`Only ${MAX_AGENT_CHARS} characters of ${file.name} were read.`);
   }
-  return { documents: text === '' ? [] : [{ heading: REVIEW_HEADING, label: 'RULES', text }], caveats, unread };
+  const documents = [...texts].map(([isGeneral, text]) => toDocument(REVIEW_HEADING, text, isGeneral));
+  return { documents, caveats, unread };
 }
 
 /** Files for agents come before guides for people; within each, those that cover most of the change come first. */

@@ -18,6 +18,7 @@ export function selectInstructions(
     .map(({ paths, text }) => ({
       heading: HEADING,
       label: 'INSTRUCTIONS',
+      sharedBy: paths.length === 0 ? 'repository' : 'paths',
       text: redact(cleanPlain(`=== ${paths.join(' ') || 'all files'}\n${text}`).value),
     }));
 }

@@ -25,5 +25,5 @@ export function selectLessons(
     .map(({ paths, text }) => `- ${paths.join(' ') || 'all files'}: ${text}`);
   const omitted = matching.length - kept.size;
   const text = [...lines, ...(omitted > 0 ? [`[${omitted} more omitted.]`] : [])].join('\n');
-  return [{ heading: HEADING, label: 'LESSONS', text: redact(text) }];
+  return [{ heading: HEADING, label: 'LESSONS', text: redact(text), sharedBy: 'paths' }];
 }

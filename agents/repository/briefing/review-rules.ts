@@ -46,7 +46,7 @@ export async function readReviewRules(
   source: RuleSource,
   isReadable: (path: string) => boolean,
   toolContext: ToolContext,
-): Promise<RuleFiles> {
+): Promise<RuleFiles & { readonly general: readonly string[] }> {
   const all = listCandidates(changed, source.tree);
   const examined = all.slice(0, MAX_EXAMINED_RULES);
   const read = await prefetch(examined.map(({ path }) => path).filter(isReadable), source, toolContext);
@@ -64,6 +64,8 @@ export async function readReviewRules(
       ...file,
       name: `${file.name} (for ${scopes.get(file.origin)})`,
     })),
+    // The origins of the files that apply to every change.
+    general: applying.filter(({ isEverywhere }) => isEverywhere).map(({ name }) => name),
     unread: [
       ...unread,
       ...rules.filter((rule) => rule?.reason !== undefined),
@@ -139,5 +141,6 @@ async function examine(
   if (!changed.some(applies)) return undefined;
   const isGeneral = patterns.every((each) => each === ALL_FILES || each === '**/*');
   const scope = `${isGeneral ? 'all files' : patterns.join(', ')}${directory && ` in ${directory}`}`;
-  return { name, body, scope, rank: [REVIEW_FILE.test(name), !isGeneral || directory !== '', true].indexOf(true) };
+  const isEverywhere = isGeneral && directory === '';
+  return { name, body, scope, isEverywhere, rank: [REVIEW_FILE.test(name), !isEverywhere, true].indexOf(true) };
 }

@@ -59,7 +59,7 @@ export async function analyse(before: AnalysisState, step: StepContext, model: M
   const transcript = scope === undefined ? started : withNarrowing(started, scope);
   const agent = {
     form: getAnswerForm(step.manifest, {
-      settles: hasOpenRemarks(transcript),
+      settles: transcript.reviewing !== undefined,
       hasTeam: step.task.team !== undefined,
       namesChange: isInvestigation(step.task),
       proposes: isProposing(step.manifest, step.task.event),
@@ -130,8 +130,10 @@ async function continueAfter(
     change,
     proposal,
     obsolete,
-    ...answer
+    settled,
+    ...fields
   } = redactJson(turn.answer, step.toolContext.redact) as ModelAnswer;
+  const answer = hasOpenRemarks(transcript) ? { ...fields, settled } : fields;
   if (scope === undefined || page === undefined) {
     const proposing = proposal ? { proposed: proposal } : obsolete && { withdraws: true };
     const analysis = markUnchecked({ ...toAnalysisWithoutDiff(answer, turn, isReview), ...proposing }, turn, step);

@@ -42,7 +42,9 @@ const ReviewAnswerSchema = BaseAnswerSchema.extend({
   rollout: AnswerSchema.shape.rollout.catch(undefined).describe('Deployment agent only: how the change can go out.'),
 });
 /** Servers that do not enforce the schema let the model omit an empty list. */
-const SettledSchema = z.preprocess((ids) => ids ?? [], z.array(z.string()));
+const SettledSchema = z
+  .preprocess((ids) => ids ?? [], z.array(z.string()))
+  .describe('The ids of your open remarks that are fixed. Empty if you were shown none.');
 /** A request that cannot be read makes the answer invalid: without it, the check would not wait for the specialist. */
 const SpecialistsSchema = z
   .preprocess(toRequests, z.array(z.object({ general: z.string(), reason: z.string().catch('') })))
@@ -59,7 +61,7 @@ const ObsoleteSchema = z
 const FORMS = new WeakMap<Manifest, Map<string, OutputFormat<ModelAnswer>>>();
 
 interface FormOptions {
-  /** Whether the general has open remarks to settle. */
+  /** Whether a pull request is reviewed. Its first review has nothing to settle, but shares the cache of later ones. */
   readonly settles?: boolean;
   /** Whether findings are about lines. Default: true. */
   readonly hasLines?: boolean;

@@ -9,6 +9,7 @@ import {
   formatBriefing,
   listCaveats,
   loadBriefing,
+  splitBriefing,
   withCallees,
 } from '../../repository/briefing/briefing.ts';
 import { fitCallees, selectCallees } from '../../repository/briefing/called-functions.ts';
@@ -54,7 +55,9 @@ interface Room {
   readonly canWrite: boolean;
 }
 
-interface PresentedChange {
+export interface PresentedChange {
+  /** The parts of the briefing that reviews of other changes get too. `text` has the rest. */
+  readonly stable: readonly string[];
   readonly text: string;
   readonly page: DiffPage;
   readonly caveats: readonly string[];
@@ -97,8 +100,10 @@ export async function presentChange(
   const diff = formatDiff(scope, shown, transcript, step);
   const callees = selectCallees(loaded.callees, shown.files);
   const briefing = withCallees({ ...loaded, documents }, callees);
+  const { stable, rest: own } = splitBriefing(briefing, maxChars);
   return {
-    text: [formatBriefing(briefing, maxChars), omitted, diff].filter(Boolean).join('\n\n'),
+    stable,
+    text: [own, omitted, diff].filter(Boolean).join('\n\n'),
     page,
     caveats: [...describeNarrowing(scope, step.manifest.title), ...listCaveats(briefing, maxChars)],
     places: [...callees.map(({ place }) => place), ...loaded.callerPlaces],

@@ -17,7 +17,7 @@ import { listMcpServers } from '../../runtime/tools/node/mcp-calls.ts';
 import { loadMcpSpecs } from '../../runtime/tools/node/mcp-specs.ts';
 import { listLogTools } from '../../runtime/tools/search-log.ts';
 import { toToolSpecs } from '../../runtime/tools/tools.ts';
-import { presentChange } from './change-text.ts';
+import { type PresentedChange, presentChange } from './change-text.ts';
 import type { NarrowedScope } from './narrowing.ts';
 import type { AnalysisState } from './state.ts';
 
@@ -81,7 +81,7 @@ export async function buildPrompt(
   const earlier = [documents, formatRequest(step), formatEarlier(transcript, step), place, directory]
     .filter(Boolean)
     .join('\n\n');
-  const fixed = arrangeMessages(prompts, small, earlier);
+  const fixed = arrangeMessages(prompts, { text: small }, earlier);
   const affordable = remainingBudget(transcript, step) - countPromptTokens(fixed, tools);
   const tokens = Math.min(spareTokens(fixed), affordable) - PAGE_FRAME_TOKENS;
   const stretched = spareTokens(fixed) * (tools.length > 0 ? MAX_STRETCH : 1);
@@ -91,7 +91,7 @@ export async function buildPrompt(
   );
   const change = scope && (await presentChange(scope, transcript, { tokens, mostTokens, canWrite }, step));
   return {
-    messages: arrangeMessages(prompts, change?.text ?? small, earlier),
+    messages: arrangeMessages(prompts, change ?? { text: small }, earlier),
     page: change?.page,
     caveats: [
       ...caveats,
@@ -110,13 +110,24 @@ function formatSmallDiff({ files, isCut }: ReviewScope, maxTokens: number, { too
   return hasText && !isCut && unread.length === 0 ? text : '';
 }
 
-/** @param earlier what only this general gets, such as its earlier answers, which is never part of the shared prefix */
-function arrangeMessages({ system, user, task }: ReviewPrompts, change: string, earlier: string): readonly Message[] {
+/**
+ * Providers cache only the start of a prompt. So what all reviews share comes first, then what the reviewers of this
+ * change share. Guidelines are untrusted, and are never part of the system message.
+ * @param earlier what only this general gets, such as its earlier answers, which is never part of the shared prefix
+ */
+function arrangeMessages(
+  { system, user, task }: ReviewPrompts,
+  { stable, text: change }: Pick<PresentedChange, 'text'> & Partial<PresentedChange>,
+  earlier: string,
+): readonly Message[] {
   const join = (...texts: readonly string[]) => texts.filter((text) => text !== '').join('\n\n');
-  const first = { role: 'system', text: system } as const;
-  if (task === undefined) return [first, { role: 'user', text: join(user, earlier, change) }];
+  const first: readonly Message[] = [
+    { role: 'system', text: system, ...(stable && { isStable: true }) },
+    ...(stable ?? []).map((text) => ({ role: 'user', text, isStable: true }) as const),
+  ];
+  if (task === undefined) return [...first, { role: 'user', text: join(user, earlier, change) }];
   return [
-    first,
+    ...first,
     { role: 'user', text: join(user, change), isShared: true },
     { role: 'user', text: join(task, earlier) },
   ];

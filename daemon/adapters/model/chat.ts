@@ -1,12 +1,17 @@
-import type { ChatCompletionCreateParamsBase, ChatCompletionFunctionTool } from 'openai/resources/chat/completions';
+import type {
+  ChatCompletionCreateParamsBase,
+  ChatCompletionFunctionTool,
+  ChatCompletionMessageParam,
+  ChatCompletionUserMessageParam,
+} from 'openai/resources/chat/completions';
 import * as z from 'zod';
 import { asList, asObject } from '#lib/json.ts';
-import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
+import type { OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
 import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
 import { buildCacheOptions, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
 import { needsCacheMarks, toMarkedMessages } from './caching/chat-marks.ts';
-import { readChatMessage, toMessageParam } from './chat-message.ts';
+import { readChatMessage } from './chat-message.ts';
 import { ChatAssembler } from './chat-stream.ts';
 import { findChatRefusal } from './errors/policy-refusals.ts';
 import { readOutput } from './model-output.ts';
@@ -33,14 +38,13 @@ function buildBody(asked: ModelCall, terms: RequestTerms): Record<string, unknow
   const hasCompatTools = !terms.isOwnServer && (original.tools ?? []).length > 0;
   const call = without.has('form') || hasCompatTools ? withSchemaInPrompt(original) : original;
   const hasForm = !without.has('form') && !(hasCompatTools && canCallTools(original));
-  const { model, maxTokens, temperature, messages, tools = [], toolChoice, form } = call;
+  const { model, maxTokens, temperature, tools = [], toolChoice, form } = call;
   const effort = without.has('effort') ? (without.has('no effort') ? undefined : 'none') : call.effort;
   const cache = planCache(call, terms);
+  const messages = toMarkedMessages(call, cache, terms);
   return {
     model,
-    messages: needsCacheMarks(call, terms)
-      ? toMarkedMessages(messages, cache, terms)
-      : alternateRoles(messages).map((message) => toMessageParam(message, without.has('reasoning'))),
+    messages: needsCacheMarks(call, terms) ? messages : alternateRoles(messages),
     ...buildCacheOptions(call, cache),
     ...(tools.length > 0 && {
       tools: tools.map(toToolParam),
@@ -72,15 +76,24 @@ function canCallTools({ toolChoice, messages }: ModelCall): boolean {
  * The chat templates of Mistral and Gemma refuse a user message after another one, or after a tool result. It is not
  * appended to the result, because the model must not learn to obey text there.
  */
-function alternateRoles(messages: readonly Message[]): readonly Message[] {
-  const ordered: Message[] = [];
+function alternateRoles(messages: readonly ChatCompletionMessageParam[]): ChatCompletionMessageParam[] {
+  const ordered: ChatCompletionMessageParam[] = [];
   for (const message of messages) {
     const last = message.role === 'user' ? ordered.at(-1) : undefined;
-    if (last?.role === 'tool') ordered.push({ role: 'assistant', text: 'I have read the results.' });
-    if (last?.role === 'user') ordered.splice(-1, 1, { role: 'user', text: `${last.text}\n\n${message.text}` });
+    if (last?.role === 'tool') ordered.push({ role: 'assistant', content: 'I have read the results.' });
+    if (last?.role === 'user' && message.role === 'user')
+      ordered.splice(-1, 1, { role: 'user', content: joinContent(last.content, message.content) });
     else ordered.push(message);
   }
   return ordered;
+}
+
+type UserContent = ChatCompletionUserMessageParam['content'];
+
+/** A part with a breakpoint stays a part of its own. */
+function joinContent(first: UserContent, second: UserContent): UserContent {
+  if (typeof first === 'string' && typeof second === 'string') return `${first}\n\n${second}`;
+  return [first, '\n\n', second].flatMap((each) => (typeof each === 'string' ? { type: 'text', text: each } : each));
 }
 
 function toToolParam({ name, description, parameters }: ToolSpec): ChatCompletionFunctionTool {

@@ -3,7 +3,13 @@ import { asObject, parseJson } from '#lib/json.ts';
 import type { Message, ToolSpec } from '#roles/ports/models/model.ts';
 import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
-import { CACHE_MARK, planCache, withCachedToolChoice } from './caching/cache-plan.ts';
+import {
+  CACHE_MARK,
+  listMarkedMessages,
+  MAX_CACHE_MARKS,
+  planCache,
+  withCachedToolChoice,
+} from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findMessagesRefusal } from './errors/policy-refusals.ts';
 import { MessagesAssembler } from './messages-stream.ts';
@@ -31,13 +37,14 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   const call = withCachedToolChoice(without.has('form') ? withSchemaInPrompt(original) : original, terms);
   const { model, maxTokens, temperature, effort, messages, tools = [], toolChoice = 'auto', form } = call;
   const cache = planCache(call, terms);
-  const mark = cache.instructions ? CACHE_MARK : {};
+  const marked = listMarkedMessages(messages, cache);
+  const markIf = (isMarked: boolean) => (isMarked ? CACHE_MARK : {});
   const system = messages.flatMap(({ role, text }) =>
     role === 'system' && text !== '' ? [{ type: 'text', text }] : [],
   );
   const turns = messages
     .filter(({ role }) => role !== 'system')
-    .map((each) => toTurn(each, without.has('reasoning'), cache.shared ? CACHE_MARK : {}));
+    .map((each) => toTurn(each, without.has('reasoning'), markIf(marked.includes(each))));
   const output = {
     ...(form && !without.has('form') && { format: { type: 'json_schema', schema: toAnthropicSchema(form.schema) } }),
     ...(effort !== undefined && !without.has('effort') && { effort }),
@@ -45,14 +52,14 @@ function buildBody(original: ModelCall, terms: RequestTerms): Record<string, unk
   return {
     model,
     max_tokens: maxTokens,
-    ...(system.length > 0 && { system: markLast(system, mark) }),
+    ...(system.length > 0 && { system: markLast(system, markIf(marked[0]?.role === 'system')) }),
     messages: mergeTurns(turns).map((turn, position, all) => {
       return cache.conversation && position === all.length - 1
-        ? { ...turn, content: markLast(turn.content, mark) }
+        ? { ...turn, content: markLast(turn.content, CACHE_MARK) }
         : turn;
     }),
     ...(tools.length > 0 && {
-      tools: markLast(tools.map(toToolParam), mark),
+      tools: markLast(tools.map(toToolParam), markIf(cache.instructions && marked.length < MAX_CACHE_MARKS)),
       ...(!without.has('choice') && { tool_choice: { type: toolChoice === 'required' ? 'any' : toolChoice } }),
     }),
     ...(Object.keys(output).length > 0 && { output_config: output }),
@@ -70,10 +77,7 @@ function toTurn(message: Message, omitsReasoning: boolean, mark: Block): Turn {
     const result = { type: 'tool_result', tool_use_id: message.callId, content: message.text };
     return { role: 'user', content: [result] };
   }
-  if (message.role !== 'assistant') {
-    const isShared = message.role === 'user' && message.isShared === true;
-    return { role: 'user', content: [{ type: 'text', text: message.text, ...(isShared && mark) }] };
-  }
+  if (message.role !== 'assistant') return { role: 'user', content: [{ type: 'text', text: message.text, ...mark }] };
   const { text, calls = [], reasoning } = message;
   if (reasoning !== undefined && !omitsReasoning && !isChatReasoning(reasoning.items)) {
     return { role: 'assistant', content: reasoning.items.map(asObject).map(withObjectInput) };

@@ -4,7 +4,7 @@ import { asList, asObject, type JsonObject } from '#lib/json.ts';
 import type { Message, OutputFormat, ToolSpec } from '#roles/ports/models/model.ts';
 import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import { parseTokenUsage } from '#roles/ports/models/token-usage.ts';
-import { buildCacheOptions, type CachePlan, planCache } from './caching/cache-plan.ts';
+import { BREAKPOINT, buildCacheOptions, type CachePlan, isBreakpoint, planCache } from './caching/cache-plan.ts';
 import { isChatReasoning } from './chat-message.ts';
 import { findResponsesRefusal } from './errors/policy-refusals.ts';
 import { ensureObjectArguments, normalizeToolCalls, readOutput } from './model-output.ts';
@@ -73,10 +73,8 @@ function toItems(message: Message, cache: CachePlan, without: RequestTerms['with
   if (message.role === 'tool') {
     return [{ type: 'function_call_output', call_id: message.callId, output: message.text }];
   }
-  // From GPT-5.6 on, a prefix is cached only up to a breakpoint: https://developers.openai.com/api/docs/guides/prompt-caching
-  if (message.role === 'user' && message.isShared === true && cache.shared) {
-    const part = { type: 'input_text', text: message.text, prompt_cache_breakpoint: { mode: 'explicit' } } as const;
-    return [{ role: 'user', content: [part] }];
+  if (isBreakpoint(message, cache)) {
+    return [{ role: message.role, content: [{ type: 'input_text', text: message.text, ...BREAKPOINT }] }];
   }
   if (message.role !== 'assistant') return [{ role: message.role, content: message.text }];
   const { text, calls = [], reasoning } = message;

@@ -22,5 +22,5 @@ function addSchema(messages: readonly Message[], { schema, follows }: OutputForm
   }
   const [first, ...others] = messages;
   if (first?.role !== 'system') return [{ role: 'system', text: `Answer ${instruction}` }, ...messages];
-  return [{ role: 'system', text: `${first.text}\n\nAnswer ${instruction}` }, ...others];
+  return [{ ...first, text: `${first.text}\n\nAnswer ${instruction}` }, ...others];
 }

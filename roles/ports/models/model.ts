@@ -15,10 +15,12 @@ export interface ToolCall {
 }
 
 export type Message =
-  | { readonly role: 'system'; readonly text: string }
+  | { readonly role: 'system'; readonly text: string; readonly isStable?: true }
   | {
       readonly role: 'user';
       readonly text: string;
+      /** Tasks about other events are the same up to the end of this message, so a provider should always cache them. */
+      readonly isStable?: true;
       /** Other conversations are the same up to the end of this message, so a provider should cache them. */
       readonly isShared?: true;
       /** Asks to correct an unusable answer. */

@@ -1,4 +1,4 @@
-import type { LLMock } from '@copilotkit/aimock';
+import { type ChatCompletionRequest, getTextContent, type LLMock } from '@copilotkit/aimock';
 import { CHECK_PROMPT } from '../../fakes/findings-check.ts';
 import { ENDED, FIRING } from './incidents.ts';
 import { DEFECTS, PULLS, type Pull, pathOf, UNREVIEWED } from './pulls.ts';
@@ -8,10 +8,6 @@ export const ASKED = 'Did a change of today touch the checkout?';
 
 const SILENT = { findings: [], recommendations: [], confidence: 0.9 };
 const USAGE = { prompt_tokens: 9_400, completion_tokens: 350, total_tokens: 9_750 };
-
-interface Request {
-  readonly messages: readonly { readonly role: string; readonly content?: unknown }[];
-}
 
 /** Adds reviews, a conversation and investigations to the answers of the story. */
 export function scriptWeek(model: LLMock): void {
@@ -23,8 +19,8 @@ export function scriptWeek(model: LLMock): void {
 
 const say = (value: object) => ({ content: JSON.stringify(value), usage: USAGE });
 
-function answer({ messages }: Request) {
-  const prompt = messages.map(({ content }) => String(content)).join('\n');
+function answer({ messages }: ChatCompletionRequest) {
+  const prompt = messages.map(({ content }) => getTextContent(content)).join('\n');
   if (CHECK_PROMPT.test(prompt)) return undefined;
   if (prompt.includes('<<<THREAD'))
     return say({ reply: 'Then it is exact.', isRemarkWrong: true, lesson: { quote: LESSON, paths: ['src'] } });

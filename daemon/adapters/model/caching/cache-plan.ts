@@ -1,3 +1,4 @@
+import type { Message } from '#roles/ports/models/model.ts';
 import type { ModelCall } from '#roles/ports/models/model-provider.ts';
 import type { RequestTerms } from '../protocol.ts';
 
@@ -6,7 +7,7 @@ import type { RequestTerms } from '../protocol.ts';
  * quarter more than plain input and a read a tenth or less, so only what is likely to be sent again is written.
  */
 export interface CachePlan {
-  /** The tools and the system prompt, which all tasks of a general have in common. */
+  /** The tools, the system prompt and the stable messages, which many tasks of a general have in common. */
   readonly instructions: boolean;
   /** Everything up to the end of the shared message. */
   readonly shared: boolean;
@@ -21,6 +22,12 @@ export function planCache({ tools = [], toolChoice, isSingleUse }: ModelCall, { 
   return { instructions, shared, conversation: shared && tools.length > 0 && toolChoice !== 'none' };
 }
 
+/** Whether the message ends a prefix that is to be cached for other conversations. */
+export function isBreakpoint(message: Message, { instructions, shared }: CachePlan): boolean {
+  if (message.role !== 'system' && message.role !== 'user') return false;
+  return message.isStable === true ? instructions : shared && 'isShared' in message && message.isShared === true;
+}
+
 /**
  * Claude's cached conversation is valid for one `tool_choice` and one response format. So a turn that must answer is
  * sent like the turns before it: its prompt already forbids tools. Only a retry enforces that.
@@ -32,8 +39,21 @@ export function withCachedToolChoice(call: ModelCall, { without }: RequestTerms)
 
 /** Claude caches a prompt only up to a block with this mark, for five minutes. */
 export const CACHE_MARK = { cache_control: { type: 'ephemeral' } } as const;
+export const MAX_CACHE_MARKS = 4;
 
-const GPT_WITH_PAID_WRITES = /\bgpt-(5\.[6-9]|[6-9])/i;
+/** Returns the messages that get a mark. Over the limit the first has none, because each later prefix includes it. */
+export function listMarkedMessages(messages: readonly Message[], plan: CachePlan): readonly Message[] {
+  const system = plan.instructions && messages.findLast(({ role }) => role === 'system');
+  const last = plan.conversation && messages.at(-1);
+  return messages
+    .filter((each) => each === system || each === last || isBreakpoint(each, plan))
+    .slice(-MAX_CACHE_MARKS);
+}
+
+/** From GPT-5.6 on, a prefix is cached only up to a part with this mark, or up to the end of the prompt. */
+export const BREAKPOINT = { prompt_cache_breakpoint: { mode: 'explicit' } } as const;
+
+export const GPT_WITH_PAID_WRITES = /\bgpt-(5\.[6-9]|[6-9])/i;
 
 /**
  * Returns the parameter that stops OpenAI from writing the whole prompt to its cache. It also stops OpenAI from reading

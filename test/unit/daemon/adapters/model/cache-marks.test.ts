@@ -29,6 +29,15 @@ const SECOND: ModelCall = {
   ],
 };
 
+const REVIEW: ModelCall = {
+  ...FIRST,
+  messages: [
+    { role: 'system', text: 'conduct', isStable: true },
+    { role: 'user', text: 'rules', isStable: true },
+    ...FIRST.messages.slice(1),
+  ],
+};
+
 const bodyOf = (protocol: ProtocolName, call: ModelCall) =>
   PROTOCOLS[protocol].body(call, { without: new Set(), isOwnServer: false });
 
@@ -45,6 +54,12 @@ const CLAUDE_MARKS: Readonly<Record<string, readonly [ModelCall, string[]]>> = {
   'a retry of the last turn': [{ ...SECOND, toolChoice: 'none', isRetry: true }, ['conduct', 'diff']],
   'a turn without tools': [{ ...FIRST, tools: [] }, ['conduct', 'diff']],
   'a prompt that is unlikely to be sent again': [{ ...FIRST, isSingleUse: true }, ['conduct']],
+  'a review with guidelines': [REVIEW, ['conduct', 'rules', 'diff', 'task']],
+  'a review that is unlikely to be sent again': [{ ...REVIEW, isSingleUse: true }, ['conduct', 'rules']],
+  'more prefixes than marks': [
+    { ...REVIEW, messages: REVIEW.messages.toSpliced(2, 0, { role: 'user', text: 'nested', isStable: true }) },
+    ['rules', 'nested', 'diff', 'task'],
+  ],
 };
 for (const [id, [call, marked]] of Object.entries(CLAUDE_MARKS)) {
   test(`model / cache marks / Claude has the same marks directly and behind a gateway: ${id}`, () => {
@@ -62,7 +77,7 @@ test('model / cache marks / a turn that must answer reads Claude’s cached conv
 });
 
 test('model / cache marks / in chat completions, only names of Claude get marks', () => {
-  const isMarked = (model: string) => listMarked(bodyOf('chat', { ...FIRST, model })).length > 0;
+  const isMarked = (model: string) => JSON.stringify(bodyOf('chat', { ...FIRST, model })).includes('cache_control');
   assert.deepEqual(['eu.anthropic.claude-opus-5-5', 'team-sonnet'].map(isMarked), [true, true]);
   assert.deepEqual(['gpt-6-luna', 'octopus-v2', 'mistral-large-latest'].map(isMarked), [false, false, false]);
 });
@@ -86,6 +101,12 @@ test('model / cache marks / from GPT-5.6 on, a prompt that no turn follows is no
     calls.map((call) => listMarked(bodyOf('responses', call))),
     [['diff'], [], ['diff'], ['diff'], ['diff']],
   );
+});
+
+test('model / cache marks / from GPT-5.6 on, what all reviews share is written even if the diff is not', () => {
+  const call = { ...REVIEW, model: 'gpt-6-luna', isSingleUse: true };
+  for (const protocol of ['chat', 'responses'] as const)
+    assert.deepEqual(listMarked(bodyOf(protocol, call)), ['conduct', 'rules']);
 });
 
 const REJECTED = [
