@@ -1,6 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import type { Runtime } from '#roles/ports/runtime.ts';
+import { collectGarbage } from '../adapters/runtime/garbage.ts';
 
 /**
  * Heap growth in percent that triggers the next full garbage collection. V8 picks only a few percent for a program that
@@ -33,11 +33,8 @@ export function releaseMemoryWhenIdle(runtime: Pick<Runtime, 'after'>): void {
   runtime.after(IDLE_POLL_MS, () => {
     if (performance.eventLoopUtilization(before).utilization > MAX_IDLE_UTILIZATION)
       return releaseMemoryWhenIdle(runtime);
-    setFlagsFromString('--expose-gc');
-    const collect: (options: object) => void = runInNewContext('gc');
-    setFlagsFromString('--no-expose-gc');
     setFlagsFromString('--bytecode-old-age=1');
-    collect({ type: 'major', flavor: 'last-resort' });
+    collectGarbage('last-resort');
     setFlagsFromString(`--bytecode-old-age=${DEFAULT_BYTECODE_OLD_AGE}`);
   });
 }

@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { StringDecoder } from 'node:string_decoder';
 import { isObject, type JsonObject } from '#lib/json.ts';
 import { computeBlobName } from '#protocols/blob-name.ts';
 import { type ErrorCode, errorMessage, type Facts, MeshError } from '#protocols/errors.ts';
@@ -15,6 +16,8 @@ type EventDelivery = Extract<Delivery, { status: 'event' }>;
 
 /** A parser's message is truncated to this length, because it quotes the body. */
 const MAX_PROBLEM_CHARACTERS = 160;
+/** `Buffer.toString` and `TextDecoder` first copy a body that is in shared memory. */
+const UTF8 = new StringDecoder('utf8');
 
 /**
  * Turns a request into a delivery: verifies its signature, and only then reads it. Pure and synchronous, with plain
@@ -60,7 +63,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
       status: 'event',
       mac: dedupKey,
       ...act,
-      ...(alerts && { alerts, notification: new Uint8Array(request.body) }),
+      ...(alerts && { alerts, notification: request.body }),
       ...(partial && { partial }),
     };
   } catch (error) {
@@ -72,9 +75,7 @@ function normalize(request: DeliveryRequest, options: DeliveryOptions, verified:
 /** Keeps the full body of a truncated event, so that the missing parts can be read there. */
 export function attachFullBody(event: MeshEvent, body: Uint8Array): Pick<EventDelivery, 'event' | 'whole'> {
   if (event.data.truncated === undefined) return { event };
-  // Copied, because the body's buffer may be reused.
-  const whole = new Uint8Array(body);
-  return { event: { ...event, dataref: computeBlobName(whole) }, whole };
+  return { event: { ...event, dataref: computeBlobName(body) }, whole: body };
 }
 
 /** Returns the parsed object, or the reason why the body is invalid. */
@@ -82,7 +83,7 @@ function readBody(body: Uint8Array): JsonObject | string {
   // A decoder would silently replace invalid UTF-8, and the text read would differ from the text signed.
   if (!isUtf8(body)) return 'invalid UTF-8';
   try {
-    const json: unknown = JSON.parse(Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString('utf8'));
+    const json: unknown = JSON.parse(UTF8.end(body));
     return isObject(json) ? json : 'expected an object';
   } catch (error) {
     return errorMessage(error).slice(0, MAX_PROBLEM_CHARACTERS);

@@ -66,6 +66,20 @@ test('http / reader / the thread makes of every example what the main thread mak
   }
 });
 
+test('http / reader / the body of a truncated event stays intact while the thread reads further requests', async (t) => {
+  const { reader } = build(t, READER, prepareDelivery);
+  const requests = ['a', 'b', 'c'].map((letter) =>
+    requestOf(JSON.stringify({ action: 'opened', issue: { number: 1, body: letter.repeat(400_000) } }), 'issues'),
+  );
+  await reader.read(requestOf(LARGE));
+  const deliveries: Delivery[] = [];
+  for (const request of requests) deliveries.push(await reader.read(request));
+  for (const [i, delivery] of deliveries.entries()) {
+    assert.ok(delivery.status === 'event' && delivery.whole !== undefined);
+    assert.equal(Buffer.compare(delivery.whole, requests[i]?.body ?? Buffer.alloc(0)), 0);
+  }
+});
+
 test('http / reader / few small requests need no thread', async (t) => {
   const { reader, runtime } = build(t, MORTAL, inMain);
   for (let i = 0; i < 500; i++) {

@@ -472,3 +472,14 @@ test('http / webhook / large bodies are queued until earlier ones are stored, an
   journal.sync();
   assert.deepEqual([(await second).status, front.bufferedBytes], [202, 0]);
 });
+
+test('http / webhook / a large body without Content-Length holds only its own size once it has arrived', async (t) => {
+  const { url, aggregator, journal } = await serve(t, { held: true });
+  const responses = ['a', 'b', 'c'].map((id) => {
+    const body = JSON.stringify({ ...Object(ISSUE.payload), pad: id.repeat(MIB) });
+    return post(url, body, { 'x-github-delivery': id, 'transfer-encoding': 'chunked' });
+  });
+  await waitFor('all three bodies', () => aggregator.waiting.disk === 3);
+  journal.sync();
+  for (const { status } of await Promise.all(responses)) assert.equal(status, 202);
+});

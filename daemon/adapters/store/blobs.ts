@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { BatchOperation } from 'level';
 import * as z from 'zod';
 import { BlobKindSchema, type BlobName, BlobNameSchema, countParts, splitBlob } from '#protocols/blob.ts';
 import { computeBlobName } from '#protocols/blob-name.ts';
@@ -8,6 +9,7 @@ import type { MeshError } from '#protocols/errors.ts';
 import { EventIdSchema } from '#protocols/ids.ts';
 import type { BlobMetadata, BlobPart, BlobStore } from '#roles/ports/store/blobs.ts';
 import type { WriteWatch } from '#roles/ports/store/disk.ts';
+import { reportDiscarded } from '../runtime/garbage.ts';
 import { toReadError, toWriteError } from './failures.ts';
 import { type FileBackedDatabase, isFileBacked, listTableFiles } from './files/live-files.ts';
 import type { PendingReads } from './pending-reads.ts';
@@ -24,7 +26,7 @@ const NoteSchema = z.object({
   kind: BlobKindSchema.optional(),
 });
 
-type Batch = ReturnType<Database['batch']>;
+type Operation = BatchOperation<Database, string, unknown>;
 
 export interface LevelBlobsParts {
   readonly db: Database;
@@ -46,14 +48,14 @@ export class LevelBlobs implements BlobStore {
   }
 
   async put(name: BlobName, bytes: Uint8Array, note: BlobMetadata): Promise<void> {
-    const { db, sublevels } = this.#parts;
+    const { sublevels } = this.#parts;
     const existing = sublevels.blobNotes.getSync(name);
     if (existing !== undefined && NoteSchema.parse(existing).eventId === note.eventId) return;
-    const batch = db.batch();
-    for (const [i, part] of existing === undefined ? splitBlob(bytes).entries() : []) {
-      batch.put(partKey(name, i), Buffer.from(part), { sublevel: sublevels.blobs });
-    }
-    await this.#write(batch.put<string, unknown>(name, note, { sublevel: sublevels.blobNotes }));
+    const parts = (existing === undefined ? splitBlob(bytes) : []).map(
+      (value, i): Operation => ({ type: 'put', key: partKey(name, i), value, sublevel: sublevels.blobs }),
+    );
+    await this.#write([...parts, { type: 'put', key: name, value: note, sublevel: sublevels.blobNotes }]);
+    reportDiscarded(bytes.length);
   }
 
   async get(name: BlobName): Promise<Uint8Array | undefined> {
@@ -62,6 +64,7 @@ export class LevelBlobs implements BlobStore {
         .values({ gte: partKey(name, 0), lt: prefixUpperBound(`${name}/`) })
         .all();
       const body = Buffer.concat(parts);
+      reportDiscarded(body.length);
       return parts.length > 0 && computeBlobName(body) === name ? body : undefined;
     });
   }
@@ -82,11 +85,11 @@ export class LevelBlobs implements BlobStore {
   }
 
   async remove(names: readonly BlobName[]): Promise<void> {
-    const { db, sublevels } = this.#parts;
-    const batch = db.batch();
+    const { sublevels } = this.#parts;
+    const batch: Operation[] = [];
     for (const name of names) {
-      batch.del(name, { sublevel: sublevels.blobNotes });
-      for (const key of await this.#partKeys(name)) batch.del(key, { sublevel: sublevels.blobs });
+      batch.push({ type: 'del', key: name, sublevel: sublevels.blobNotes });
+      for (const key of await this.#partKeys(name)) batch.push({ type: 'del', key, sublevel: sublevels.blobs });
     }
     await this.#write(batch);
   }
@@ -115,11 +118,8 @@ export class LevelBlobs implements BlobStore {
   }
 
   async #compact(files: FileBackedDatabase, keys: readonly string[]): Promise<void> {
-    const { db } = this.#parts;
     const { blobs } = this.#parts.sublevels;
-    const batch = db.batch();
-    for (const key of keys) batch.del(key, { sublevel: blobs });
-    await this.#write(batch);
+    await this.#write(keys.map((key) => ({ type: 'del', key, sublevel: blobs })));
     for (const key of keys) {
       const row = blobs.prefixKey(key, 'utf8', false);
       await files.compactRange(row, row);
@@ -139,9 +139,10 @@ export class LevelBlobs implements BlobStore {
     }
   }
 
-  async #write(batch: Batch): Promise<void> {
+  /** Takes an array, because LevelDB's copy of a chained batch is freed only by a garbage collection. */
+  async #write(batch: Operation[]): Promise<void> {
     try {
-      const written = batch.write({ sync: true });
+      const written = this.#parts.db.batch(batch, { sync: true });
       await (this.#parts.stalls?.track(written) ?? written);
     } catch (error) {
       const failure = toWriteError(error, this.#dir);

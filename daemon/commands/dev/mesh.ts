@@ -69,8 +69,7 @@ export class DevMesh {
   }
 
   /** @param env additional variables for this process only */
-  start(name: string, env: Readonly<Record<string, string>> = {}): Child {
-    const { launcher } = this.#options;
+  start(name: string, env: Readonly<Record<string, string>> = {}, launcher = this.#options.launcher): Child {
     const { dir, dashboardPort } = this.node(name);
     const files = nodeFilePaths(dir);
     // Tests let every release write data in such a mesh. One without a dashboard ignores a variable, but rejects a key.

@@ -52,6 +52,8 @@ const DIFFS = 'roles/text/diff/';
 const CUT = 'roles/text/markdown/clip-markdown.ts';
 /** A workspace masks the values of key files itself, so that no caller of a command can forget that. */
 const KEYS = 'roles/text/secrets/mask-keys.ts';
+/** For code that handles large bodies. */
+const GARBAGE = 'daemon/adapters/runtime/garbage.ts';
 const GIT = [...ADAPTER, DIFFS, KEYS, 'roles/policy/failure.ts'];
 const COMPOSITION = {
   imports: ['protocols/', 'roles/', 'agents/', 'operator/', 'daemon/'],
@@ -196,7 +198,8 @@ export const LAYER_RULES: LayerRules = {
       path: 'daemon/adapters/runtime/log.ts',
       imports: [...ADAPTER, FILTER, 'daemon/adapters/runtime/log-line.ts'].filter((path) => path !== OWN),
     },
-    { path: 'daemon/web/http/', imports: [...ADAPTER, FILTER] },
+    { path: 'daemon/web/http/', imports: [...ADAPTER, FILTER, GARBAGE] },
+    { path: 'daemon/adapters/store/', imports: [...ADAPTER, GARBAGE] },
     // What makes a credential valid is a pure decision.
     { path: 'daemon/adapters/credentials/', imports: [...ADAPTER, 'roles/policy/credential.ts'] },
     { path: 'daemon/adapters/orgs/', imports: [...ADAPTER, 'roles/policy/orgs/', FILTER] },
@@ -211,7 +214,7 @@ export const LAYER_RULES: LayerRules = {
   ],
   common: ['lib/'],
   pure: ['lib/', 'protocols/', 'roles/', 'agents/', 'operator/'],
-  pureBuiltins: ['node:buffer', 'node:crypto'],
+  pureBuiltins: ['node:buffer', 'node:crypto', 'node:string_decoder'],
   homes: {
     '@a2a-js/sdk': ['daemon/adapters/endpoints/', 'daemon/web/http/'],
     '@discordjs/rest': ['daemon/adapters/chat/discord/'],

@@ -9,6 +9,8 @@ import { LINK_TTL_MS } from '../../../daemon/web/http/auth/sign-ins.ts';
 import { HTTP_LIMITS, MAX_HEADER_BYTES } from '../../../daemon/web/http/node-server.ts';
 import { MAX_REQUEST_BODY_BYTES } from '../../../daemon/web/http/problems.ts';
 import { MAX_BACKLOG_BYTES } from '../../../daemon/web/http/routes/event-stream.ts';
+import { ALL_BODIES_BYTES, LARGE_BODIES_BYTES } from '../../../daemon/web/http/webhooks/front.ts';
+import { LARGE_BODY_BYTES } from '../../../daemon/web/http/webhooks/read-body.ts';
 import { ID_PAGE_ROWS } from '../../../operator/queries.ts';
 import { MAX_STEPS } from '../../../operator/results/subject-view.ts';
 import { DISTRIBUTE_LIMITS } from '../../../protocols/api/mindos.ts';
@@ -25,6 +27,18 @@ export const INTERFACE_LIMITS: Limits = {
       'The node serves browsers, and may accept a sign-in that was revoked while it was down.',
     ],
     ['Events in a timeline', count(MAX_STEPS), 'Older events are omitted. Findings and cost stay complete.'],
+  ],
+  Webhooks: [
+    [
+      'Memory for the bodies of all webhooks in progress',
+      `${size(ALL_BODIES_BYTES)}, or twice \`ingest.maxBodyBytes\` if larger`,
+      'The webhook gets 503.',
+    ],
+    [
+      `Part of that memory for bodies above ${size(LARGE_BODY_BYTES)}`,
+      `${size(LARGE_BODIES_BYTES)}, or \`ingest.maxBodyBytes\` if larger`,
+      'The sender waits for up to `ingest.readDeadline`, and then gets 503. A body without `Content-Length` counts as `ingest.maxBodyBytes` until it has arrived.',
+    ],
   ],
   'HTTP API': [
     ['Request body, except webhooks', size(MAX_REQUEST_BODY_BYTES), 'The request fails with `body-too-large`.'],

@@ -10,15 +10,19 @@ let issues = 0;
 /** Returns the signed webhook of a new issue. */
 export function signIssue(mesh: DevMesh, text = 'It does not start.') {
   const issue = { number: ++issues, title: 'Broken', body: text, user: { login: 'ann' } };
-  const body = JSON.stringify({ action: 'opened', issue, repository: { full_name: 'acme/app' } });
+  return signWebhook(mesh, 'issues', { action: 'opened', issue });
+}
+
+export function signWebhook(mesh: DevMesh, event: string, payload: object, node = 'aggregator') {
+  const body = JSON.stringify({ ...payload, repository: { full_name: 'acme/app' } });
   const delivery = nextUuid();
-  const headers = {
+  const headers: Record<string, string> = {
     'content-type': 'application/json',
-    'x-github-event': 'issues',
+    'x-github-event': event,
     'x-github-delivery': delivery,
     'x-hub-signature-256': signatureOf(mesh.secret, body),
   };
-  return { url: `${mesh.url('aggregator')}/webhook/github`, delivery, headers, body: Buffer.from(body) };
+  return { url: `${mesh.url(node)}/webhook/github`, delivery, headers, body: Buffer.from(body) };
 }
 
 /** Resolves to the status of the response. */

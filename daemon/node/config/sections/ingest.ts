@@ -64,7 +64,9 @@ const schema = z
     gitlens: senderSchema('scripts that report events in the GitLens format', '/webhook/gitlens'),
     poll: pollSchema,
     maxBodyBytes: size('25MiB').describe('Maximum body size, enforced while reading. GitHub sends at most 25 MB.'),
-    readDeadline: duration('10s').describe('Timeout for reading the request body.'),
+    readDeadline: duration('10s').describe(
+      'Timeout for reading the request body. A large body may first wait equally long for memory.',
+    ),
     rate: z
       .strictObject({
         perSource: z

@@ -26,7 +26,7 @@ export interface WebhookOptions {
   /** Path → source. A path without a secret is omitted, and returns 404 (T8). */
   readonly paths: Readonly<Record<string, Source>>;
   readonly body: BodyLimits;
-  /** Bytes of all bodies in progress; above it senders get 503. Default: 256 MiB. */
+  /** Bytes of all bodies in progress; above it senders get 503. Default: `ALL_BODIES_BYTES`. */
   readonly budgetBytes?: number;
   /** CIDR blocks of proxies whose X-Forwarded-For is trusted. Default: none. */
   readonly proxies?: readonly string[];
@@ -42,9 +42,10 @@ export interface WebhookParts {
   readonly meter: Meter;
 }
 
-const DEFAULT_BUDGET_BYTES = 256 * 1024 * 1024;
+/** All bodies in progress, including the large ones. */
+export const ALL_BODIES_BYTES = 128 * 1024 * 1024;
 /** Large bodies that are processed at once. With their copies and garbage, they must fit into a Pod of 512 MiB. */
-const LARGE_BODIES_BYTES = 32 * 1024 * 1024;
+export const LARGE_BODIES_BYTES = 32 * 1024 * 1024;
 /**
  * How long a rejected sender may take to read the response. Closing a socket with unread bytes would discard the
  * response.
@@ -73,16 +74,15 @@ export class WebhookFront {
   readonly #resolveSender: SenderResolver;
   readonly deliveries: RefusedDeliveries;
 
-  constructor({ paths, body, budgetBytes = DEFAULT_BUDGET_BYTES, proxies = [] }: WebhookOptions, parts: WebhookParts) {
+  constructor({ paths, body, budgetBytes, proxies = [] }: WebhookOptions, parts: WebhookParts) {
     this.#parts = parts;
     this.#resolveSender = createSenderResolver(proxies);
     this.#endpoints = new Map(Object.entries(paths).map(([path, source]) => [path, createEndpoint(path, source)]));
     this.#body = {
       maxBytes: body.maxBytes,
       deadlines: new Deadlines(body.deadlineMs, parts.runtime),
-      budget: new BodyBudget(budgetBytes),
-      // The other half of the deadline is for reading.
-      large: new BodyMemoryPool({ bytes: Math.max(LARGE_BODIES_BYTES, body.maxBytes), waitMs: body.deadlineMs / 2 }),
+      budget: new BodyBudget(budgetBytes ?? Math.max(ALL_BODIES_BYTES, 2 * body.maxBytes)),
+      large: new BodyMemoryPool({ bytes: Math.max(LARGE_BODIES_BYTES, body.maxBytes), waitMs: body.deadlineMs }),
     };
     this.#refusals = new RefusalLog(parts.runtime);
     this.deliveries = new RefusedDeliveries(() => parts.runtime.monotonic());

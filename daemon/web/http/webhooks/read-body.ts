@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { asMeshError, MeshError } from '#protocols/errors.ts';
+import { reportDiscarded } from '../../../adapters/runtime/garbage.ts';
 import type { BodyMemoryPool } from '../body-memory-pool.ts';
 import type { Deadlines } from './deadlines.ts';
 
@@ -33,7 +34,7 @@ export class BodyBudget {
 /** Limits for all bodies. */
 export interface BodyRules {
   readonly maxBytes: number;
-  /** Milliseconds from the call to the last byte. */
+  /** Milliseconds from the call to the last byte. For a large body, they count from the end of its wait for memory. */
   readonly deadlines: Deadlines;
   readonly budget: BodyBudget;
   /** A body exists several times while it is parsed and stored, so large ones are queued. */
@@ -53,10 +54,14 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
   const { maxBytes, deadlines, budget, large } = rules;
   const chunks: Buffer[] = [];
   let bytes = 0;
+  /** Holds a large body. It takes memory only as it grows, and the reader thread needs no copy of it. */
+  let shared: SharedArrayBuffer | undefined;
   let releaseLease: (() => void) | undefined;
+  let releaseUnused: (() => void) | undefined;
   // Listeners stay attached: removing them costs more than checking whether the read is over.
   let isDone = false;
-  const deadline = deadlines.set((ms) => fail(new MeshError('body-too-slow', { ms })));
+  const onTimeout = (ms: number) => fail(new MeshError('body-too-slow', { ms }));
+  let deadline = deadlines.set(onTimeout);
   const settle = () => {
     isDone = true;
     deadlines.clear(deadline);
@@ -64,6 +69,8 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
   const release = () => {
     budget.release(bytes);
     releaseLease?.();
+    if (shared !== undefined) reportDiscarded(bytes);
+    shared = undefined;
   };
   const drop = () => {
     settle();
@@ -77,16 +84,24 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
   };
   const awaitMemory = () => {
     const released = new AbortController();
-    const lease = large.acquire(Number(request.headers['content-length'] ?? maxBytes), released.signal);
+    const reserved = Number(request.headers['content-length'] ?? maxBytes);
+    const lease = large.acquire(reserved, released.signal);
     releaseLease = () => {
       released.abort();
       lease.then((end) => end()).catch(() => undefined);
     };
     request.pause();
-    lease.then(
-      () => isDone || request.resume(),
-      (error: unknown) => isDone || fail(asMeshError(error)),
-    );
+    deadlines.clear(deadline);
+    lease
+      .then((end) => {
+        if (isDone) return;
+        shared = new SharedArrayBuffer(0, { maxByteLength: reserved });
+        for (const chunk of chunks.splice(0)) append(shared, chunk);
+        releaseUnused = () => end(reserved - bytes);
+        deadline = deadlines.set(onTimeout);
+        request.resume();
+      })
+      .catch((error: unknown) => isDone || fail(asMeshError(error)));
   };
   request.on('data', (chunk: Buffer) => {
     if (isDone) return;
@@ -94,12 +109,15 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
     if (!budget.tryAcquire(chunk.length))
       return fail(new MeshError('overloaded', { reason: 'the memory limit for request bodies is reached' }));
     bytes += chunk.length;
+    if (shared !== undefined) return append(shared, chunk);
     chunks.push(chunk);
     if (bytes > LARGE_BODY_BYTES && releaseLease === undefined) awaitMemory();
   });
   request.on('end', () => {
     if (isDone) return;
     settle();
+    releaseUnused?.();
+    if (shared !== undefined) return callbacks.onBody(Buffer.from(shared, 0, bytes), release);
     // Nearly every webhook is one chunk, which needs no copy.
     const [first = EMPTY] = chunks;
     callbacks.onBody(chunks.length > 1 ? Buffer.concat(chunks.splice(0), bytes) : first, release);
@@ -107,6 +125,12 @@ export function readBody(request: IncomingMessage, rules: BodyRules, callbacks: 
   request.on('close', () => {
     if (!isDone) drop();
   });
+}
+
+function append(buffer: SharedArrayBuffer, chunk: Buffer): void {
+  const offset = buffer.byteLength;
+  buffer.grow(offset + chunk.length);
+  new Uint8Array(buffer).set(chunk, offset);
 }
 
 const EMPTY = Buffer.alloc(0);

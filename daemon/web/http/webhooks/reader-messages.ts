@@ -3,11 +3,15 @@ import { sumBy } from '#lib/sum.ts';
 import type { Source } from '#protocols/names.ts';
 import type { EventRecord } from '#protocols/records/record.ts';
 import type { Delivery, DeliveryOptions, DeliveryRequest } from '#roles/ports/ingest.ts';
+import { reportDiscarded } from '../../../adapters/runtime/garbage.ts';
 
 /** Verifies a request and encodes its event. Never throws. */
 export type PrepareDelivery = (request: DeliveryRequest, options: DeliveryOptions) => Delivery;
 
 export type OptionsBySource = Readonly<Record<Source, DeliveryOptions>>;
+
+/** Size of a pooled shared buffer for the bodies of one message. */
+export const SLAB_BYTES = 512 * 1024;
 
 /** Requests for the reader thread. */
 export interface ReadBatch {
@@ -28,7 +32,7 @@ export interface ReadResults {
   readonly records: Uint8Array;
 }
 
-/** @param bodies must be large enough for all of them */
+/** @param bodies must be large enough for all of them, or be the buffer of the only body */
 export function packReads(
   requests: readonly DeliveryRequest[],
   options: OptionsBySource,
@@ -37,11 +41,16 @@ export function packReads(
   const buffer = new Uint8Array(bodies);
   let offset = 0;
   const heads = requests.map(({ source, headers, receivedAt, body }): RequestHead => {
-    buffer.set(body, offset);
+    if (body.buffer !== bodies) buffer.set(body, offset);
     offset += body.length;
     return { source, headers, receivedAt, bytes: body.length };
   });
   return { heads: JSON.stringify(heads), bodies, options };
+}
+
+/** Returns false for the buffer of a single large body, which is used only once. */
+export function isSlab(buffer: SharedArrayBuffer): boolean {
+  return !buffer.growable && buffer.byteLength === SLAB_BYTES;
 }
 
 /** Runs in the reader thread: replies to each message, in order. */
@@ -54,6 +63,7 @@ export function serveReads(port: MessagePort, prepare: PrepareDelivery): void {
       return prepare({ source, headers, receivedAt, body }, options[source]);
     });
     port.postMessage(packResults(deliveries));
+    if (!isSlab(bodies)) reportDiscarded(offset);
   });
 }
 
@@ -79,6 +89,15 @@ export function unpackResults({ deliveries, records }: ReadResults): readonly De
     offset += each;
     return decodeEventDelivery(Buffer.from(records.buffer, offset - each, each));
   });
+}
+
+/** Replaces the delivery's views of shared memory, which may be reused, with the body that they show. */
+export function withOwnBody(delivery: Delivery, body: Uint8Array): Delivery {
+  if (delivery.status !== 'event') return delivery;
+  const { whole, notification } = delivery;
+  if (whole === undefined && notification === undefined) return delivery;
+  const own = (bytes?: Uint8Array) => (bytes?.buffer instanceof SharedArrayBuffer ? body : bytes);
+  return { ...delivery, whole: own(whole), notification: own(notification) };
 }
 
 /** Decodes a record without validation, because this process wrote it. */

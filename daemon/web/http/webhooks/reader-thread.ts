@@ -1,8 +1,15 @@
 import { Worker } from 'node:worker_threads';
-import { sumBy } from '#lib/sum.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { Delivery, DeliveryRequest } from '#roles/ports/ingest.ts';
-import { type OptionsBySource, packReads, type ReadResults, unpackResults } from './reader-messages.ts';
+import {
+  isSlab,
+  type OptionsBySource,
+  packReads,
+  type ReadResults,
+  SLAB_BYTES,
+  unpackResults,
+  withOwnBody,
+} from './reader-messages.ts';
 
 export interface ReaderThreadParts {
   readonly options: () => OptionsBySource;
@@ -17,8 +24,6 @@ interface PendingRead {
 
 /** Requests in one message. With more, the threads wait for each other; with fewer, messages cost more than they save. */
 const MAX_BATCH_SIZE = 16;
-/** Size of a pooled shared buffer for the bodies of one message. */
-const SLAB_BYTES = 512 * 1024;
 const MAX_POOLED_SLABS = 8;
 /** With V8's default, the garbage of large bodies could fill a Pod of 512 MiB. */
 const YOUNG_HEAP_MIB = 12;
@@ -29,9 +34,8 @@ export class ReaderThread {
   readonly #parts: ReaderThreadParts;
   readonly #slabs: SharedArrayBuffer[] = [];
   readonly #inFlight: { readonly reads: readonly PendingRead[]; readonly slab: SharedArrayBuffer }[] = [];
-  /** For larger batches. Reused, because a shared buffer is freed only after both threads have collected it. */
-  #largeSlab: SharedArrayBuffer | undefined;
   #batch: PendingRead[] = [];
+  #batchBytes = 0;
   #isEnded = false;
 
   /** @param entry a module that calls `serveReads` */
@@ -49,8 +53,13 @@ export class ReaderThread {
 
   read(request: DeliveryRequest): Promise<Delivery> {
     return new Promise((resolve) => {
+      const { buffer, byteOffset, length } = request.body;
+      const isShared = buffer instanceof SharedArrayBuffer && byteOffset === 0;
+      if (isShared || this.#batchBytes + length > SLAB_BYTES) this.#send();
       const count = this.#batch.push({ request, resolve });
-      if (count === 1) setImmediate(() => this.#send());
+      this.#batchBytes += length;
+      if (isShared) this.#send(buffer);
+      else if (count === 1) setImmediate(() => this.#send());
       else if (count >= MAX_BATCH_SIZE) this.#send();
     });
   }
@@ -60,33 +69,31 @@ export class ReaderThread {
     await this.#worker.terminate();
   }
 
-  #send(): void {
+  /** @param shared the buffer of the batch's only body, which the thread then reads without a copy */
+  #send(shared?: SharedArrayBuffer): void {
     const reads = this.#batch;
-    // Waits for the large slab, because a second one would be garbage that takes long to free.
-    if (reads.length === 0 || this.#inFlight.some(({ slab }) => slab.byteLength > SLAB_BYTES)) return;
+    if (reads.length === 0) return;
+    const slab = shared ?? this.#takeSlab(this.#batchBytes);
     this.#batch = [];
+    this.#batchBytes = 0;
     const requests = reads.map(({ request }) => request);
-    const bytes = sumBy(requests, ({ body }) => body.length);
-    const slab = this.#takeSlab(bytes);
     this.#inFlight.push({ reads, slab });
     this.#worker.postMessage(packReads(requests, this.#parts.options(), slab));
   }
 
   #takeSlab(bytes: number): SharedArrayBuffer {
-    if (bytes <= SLAB_BYTES) return this.#slabs.pop() ?? new SharedArrayBuffer(SLAB_BYTES);
-    const slab = this.#largeSlab;
-    this.#largeSlab = undefined;
-    // Rounded up, so that slightly larger batches fit too.
-    return slab && slab.byteLength >= bytes ? slab : new SharedArrayBuffer(2 ** Math.ceil(Math.log2(bytes)));
+    if (bytes > SLAB_BYTES) return new SharedArrayBuffer(bytes);
+    return this.#slabs.pop() ?? new SharedArrayBuffer(SLAB_BYTES);
   }
 
   #handleResults(results: ReadResults): void {
     const sent = this.#inFlight.shift();
     if (sent === undefined) return;
-    if (sent.slab.byteLength > SLAB_BYTES) this.#largeSlab = sent.slab;
-    else if (this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
-    for (const [i, delivery] of unpackResults(results).entries()) sent.reads[i]?.resolve(delivery);
-    this.#send();
+    if (isSlab(sent.slab) && this.#slabs.length < MAX_POOLED_SLABS) this.#slabs.push(sent.slab);
+    for (const [i, delivery] of unpackResults(results).entries()) {
+      const read = sent.reads[i];
+      read?.resolve(withOwnBody(delivery, read.request.body));
+    }
   }
 
   #fail(problem: string): void {
