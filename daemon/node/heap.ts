@@ -9,6 +9,11 @@ import { collectGarbage } from '../adapters/runtime/garbage.ts';
  * The value is low enough to keep an orchestrator with 20 000 open events below 600 MiB.
  */
 const GROWTH_PERCENT = 140;
+/**
+ * V8 would fill a heap of half the Pod with garbage. In a small Pod, a general needs that memory for the texts of its
+ * search indexes and for git.
+ */
+const SMALL_POD = { belowBytes: 2 ** 30, growthPercent: 30 } as const;
 
 /** Interval of the idle check. */
 const IDLE_POLL_MS = 20_000;
@@ -18,8 +23,9 @@ const MAX_IDLE_UTILIZATION = 0.02;
 const DEFAULT_BYTECODE_OLD_AGE = 6;
 
 /** Applies to every thread of this process from its next collection on. */
-export function tuneHeap(): void {
-  setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
+export function tuneHeap(isGeneral: boolean): void {
+  const isTight = isGeneral && (process.constrainedMemory() || Number.POSITIVE_INFINITY) < SMALL_POD.belowBytes;
+  setFlagsFromString(`--heap-growing-percent=${isTight ? SMALL_POD.growthPercent : GROWTH_PERCENT}`);
   // Otherwise code that was hot during startup is kept for ever.
   setFlagsFromString('--flush-baseline-code');
 }

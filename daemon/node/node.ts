@@ -5,6 +5,7 @@ import type { Logger } from '#roles/ports/runtime.ts';
 import { applyNetwork } from '../adapters/network/process-wide.ts';
 import { isPrettyFormat } from '../adapters/runtime/log.ts';
 import { logEquipment } from './capabilities.ts';
+import type { Config } from './config/config.ts';
 import type { LoadedConfig } from './config/load.ts';
 import { findUnclearValues } from './config/unclear-values.ts';
 import { buildCoreSteps, type Core, composeCore, exitOnDiskFailure } from './core.ts';
@@ -76,18 +77,18 @@ export async function composeNode(loaded: LoadedConfig, version: string, commit?
         ...surfaces,
         createSightingsStep(core),
         createGoodbyeStep(core),
-        createStartedStep(core),
+        createStartedStep(config, core),
       ],
       log,
     ),
   };
 }
 
-function createStartedStep({ runtime }: Core): LifecycleStep {
+function createStartedStep(config: Config, { runtime }: Core): LifecycleStep {
   const start = () => {
     channel(STARTED_CHANNEL).publish({});
     // Last, because V8 rejects cached code that was compiled with other flags, including that of Node's own modules.
-    tuneHeap();
+    tuneHeap(config.node.roles.includes('general'));
     releaseMemoryWhenIdle(runtime);
   };
   return { name: 'started', start };

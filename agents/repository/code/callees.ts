@@ -10,6 +10,7 @@ import { createReadableFilter, filterSourceLines } from '../../context/task/revi
 import type { ToolContext } from '../../context/task/tool-context.ts';
 import { type Call, listCalls } from './calls.ts';
 import { isLocalDefinition, isTestPath } from './changed-names.ts';
+import { selectLeadingFiles } from './changed-sources.ts';
 import {
   detectLanguage,
   findEnclosing,
@@ -75,7 +76,7 @@ export async function findCallees(files: readonly ChangedFile[], toolContext: To
   const paths = [...candidates].flatMap(([call, sites]) =>
     [call, ...sites].flatMap(({ path }) => [path, ...listManifests(path, call.language)]),
   );
-  const removing = sources.filter(({ deletions }) => deletions > 0);
+  const removing = selectLeadingFiles(sources.filter(({ deletions }) => deletions > 0));
   const read = [...new Set([...paths, ...removing.map(({ path }) => path)])];
   const texts = await git.readFiles({ repository, ref, paths: read }, signal);
   const [head, base] = [toVersion(texts, false), toVersion(await revertTexts(texts, removing), true)];

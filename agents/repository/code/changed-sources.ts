@@ -16,6 +16,18 @@ export interface ChangedSource {
 }
 
 const MAX_FILES = 200;
+/** About as much as one review reads. The parsed versions of a file take ten times the memory of its patch. */
+export const MAX_SOURCE_PATCH_CHARS = 2_000_000;
+
+/** Returns the first files, as far as their versions are worth reading whole. */
+export function selectLeadingFiles(ranked: readonly ChangedFile[]): ChangedFile[] {
+  let remaining = MAX_SOURCE_PATCH_CHARS;
+  return ranked.filter(({ patch = '' }) => {
+    if (patch.length > remaining) return false;
+    remaining -= patch.length;
+    return true;
+  });
+}
 
 /** Reads the most relevant changed files in one batch, and returns them in that order. @throws MeshError of `git` */
 export async function loadChangedSources(
@@ -26,7 +38,7 @@ export async function loadChangedSources(
   const { repository, ref, signal } = toolContext;
   const existing = rankFiles(files).filter((file) => file.status !== 'added' && classifyUnnamed(file) === undefined);
   const sources: ChangedSource[] = [];
-  for (const file of existing) {
+  for (const file of selectLeadingFiles(existing)) {
     await yieldIfDue();
     const language = detectLanguage(file.path);
     const hunks = language && file.patch !== undefined ? parseHunks(file.patch) : undefined;

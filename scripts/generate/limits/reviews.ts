@@ -17,6 +17,7 @@ import { MAX_LESSONS } from '../../../agents/repository/briefing/lessons.ts';
 import { MAX_ISSUE_CHARS, MAX_ISSUES } from '../../../agents/repository/briefing/linked-issues.ts';
 import { MAX_REVIEW_RULES } from '../../../agents/repository/briefing/review-rules.ts';
 import { MAX_FILES as MAX_GUIDELINE_FILES } from '../../../agents/repository/briefing/rule-files.ts';
+import { MAX_SOURCE_PATCH_CHARS } from '../../../agents/repository/code/changed-sources.ts';
 import { MAX_FINDINGS } from '../../../agents/review/check/check-findings.ts';
 import { EVIDENCE_SIZES } from '../../../agents/review/check/evidence.ts';
 import { MAX_MATCHES } from '../../../agents/review/check/searches.ts';
@@ -46,6 +47,11 @@ export const REVIEW_LIMITS: Limits = {
       'Diff in one review',
       `${count(MAX_REVIEW_BYTES, 'bytes')}, ${count(MAX_BATCHES, 'batches')}`,
       'The review is partial, and is not retried.',
+    ],
+    [
+      'Patches whose surrounding code and callers are read',
+      `${count(MAX_SOURCE_PATCH_CHARS)} characters`,
+      'The least relevant files get none.',
     ],
     [
       'Files checked for a generated header',
