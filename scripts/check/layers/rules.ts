@@ -243,7 +243,7 @@ export const LAYER_RULES: LayerRules = {
     jose: ['daemon/adapters/credentials/'],
     level: ['daemon/adapters/store/'],
     libp2p: ['daemon/adapters/mesh/'],
-    'lru-cache': ['daemon/', 'agents/context/gate/', 'agents/repository/diff/'],
+    'lru-cache': ['daemon/', 'agents/context/gate/', 'agents/repository/briefing/', 'agents/repository/diff/'],
     'markdown-it': ['roles/text/'],
     'node-diff3': ['daemon/commands/cli/'],
     openai: ['daemon/adapters/model/'],

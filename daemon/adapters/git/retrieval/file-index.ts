@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import { getOrCreate } from '#lib/get-or-create.ts';
 import { yieldIfDue } from '#lib/turns.ts';
 import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
@@ -16,8 +17,8 @@ import { extractTerms } from './terms.ts';
 const PATH_BOOST = 2;
 /** Memory of a file's path, hash, chunks and entries in maps. */
 const FILE_BYTES = 1_000;
-/** Limits the memory that an update takes besides the index. */
-const MAX_KNOWN_IDENTIFIERS = 50_000;
+/** The terms of identifiers, kept during an update. */
+const KNOWN_IDENTIFIERS = new LRUCache<string, readonly string[]>({ max: 50_000 });
 
 interface StoredFile {
   readonly number: number;
@@ -37,8 +38,6 @@ export class FileIndex {
   readonly #files = new Map<string, StoredFile>();
   /** Hashes of the files that were excluded because of their text, by path. They are not read again until they change. */
   readonly #excluded = new Map<string, string>();
-  /** Kept during an update. */
-  readonly #identifiers = new Map<string, readonly string[]>();
   #fileBytes = 0;
   #added = 0;
 
@@ -56,12 +55,11 @@ export class FileIndex {
     const counts = { read: 0, kept: 0 };
     for (const file of files) {
       await yieldIfDue();
-      if (this.#identifiers.size > MAX_KNOWN_IDENTIFIERS) this.#identifiers.clear();
       if (!this.#isExcluded(file) && (await this.#indexFile(file, counts, makeRoom))) continue;
       this.#remove(file.path);
       leftOut.push(file.path);
     }
-    this.#identifiers.clear();
+    KNOWN_IDENTIFIERS.clear();
     return { ...counts, leftOut };
   }
 
@@ -127,7 +125,7 @@ export class FileIndex {
     this.#files.set(path, file);
     this.#paths.set(file.number, path);
     this.#pathTerms.add(file.number, extractTerms(path));
-    this.#textTerms.add(file.number, extractTerms(text, this.#identifiers));
+    this.#textTerms.add(file.number, extractTerms(text, KNOWN_IDENTIFIERS));
     this.#fileBytes += FILE_BYTES + file.content.length;
   }
 
