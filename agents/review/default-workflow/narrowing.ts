@@ -1,10 +1,15 @@
+import { BoundedMap } from '#lib/bounded-map.ts';
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
+import { flatMapInTurns } from '#lib/turns.ts';
 import { hasTrait } from '#protocols/generals.ts';
+import { computeDigest } from '#protocols/ids.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { hasOwnManifest, type StepContext } from '../../context/task/step-context.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
+import { digestPatch } from '../../repository/diff/prepared-patch.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
 import { findDuty, isChosenByPerson } from './relevance.ts';
 import { listFieldFiles } from './signals.ts';
@@ -14,6 +19,10 @@ import type { AnalysisState } from './state.ts';
 export const MIN_OTHER_FIELD_CHARS = 10_000;
 /** Of the paths in a note for people. */
 const MAX_NOTE_LIST_CHARS = 250;
+
+/** Roughly the number of concurrent reviews of one specialist. */
+const MAX_FIELDS = 4;
+const FIELDS = new WeakMap<StepContext['manifest'], BoundedMap<string, ReadonlySet<string>>>();
 
 /** What one general reads of a change. The other paths are only named, and are no gap in its review. */
 export interface NarrowedScope extends ReviewScope {
@@ -61,9 +70,19 @@ async function listOutsideField(
     sumBy(files, ({ patch = '' }) => patch.length) >= MIN_OTHER_FIELD_CHARS;
   if (state.joined === undefined || !isLarge(source) || !hasReaderOfAll(step)) return [];
   if ((await findDuty(scope, state, step)) !== undefined) return [];
-  const field = new Set((await listFieldFiles(scope, step)).map(({ path }) => path));
+  const field = await findFieldOnce(scope, step);
   const outside = source.filter(({ path }) => !field.has(path));
   return outside.length < source.length && isLarge(outside) ? outside : [];
+}
+
+/** Every batch and turn of a review needs the field, and finding it scans the whole change. */
+async function findFieldOnce(scope: ReviewScope, step: StepContext): Promise<ReadonlySet<string>> {
+  const fields = getOrCreate(FIELDS, step.manifest, () => new BoundedMap<string, ReadonlySet<string>>(MAX_FIELDS));
+  const patches = await flatMapInTurns(scope.files, (file) => [digestPatch(file)]);
+  const key = computeDigest([step.task.event.id, scope.since ?? '', patches.join()]);
+  const field = fields.get(key) ?? new Set((await listFieldFiles(scope, step)).map(({ path }) => path));
+  fields.set(key, field);
+  return field;
 }
 
 function hasReaderOfAll({ parts: { manifests } }: StepContext): boolean {

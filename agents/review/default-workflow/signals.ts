@@ -1,3 +1,4 @@
+import { getOrCreate } from '#lib/get-or-create.ts';
 import { truncate } from '#lib/truncate.ts';
 import { filterInTurns } from '#lib/turns.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
@@ -97,14 +98,22 @@ function matchesSignal(signal: ReviewSignal, file: ChangedFile, lines: NewLines,
   if (!touchesPaths(paths, file) || (kind !== undefined && !classifyPath(file.path).has(kind))) return false;
   if (deleted && file.status !== 'removed') return false;
   // Most patches have none of the texts, and need not be split into lines.
-  if ([adds, changes].some((texts) => texts?.every((text) => !file.patch?.includes(text)))) return false;
+  if ([adds, changes].some((texts) => texts && !containsAny(texts, file.patch ?? ''))) return false;
   // Nobody reads a lock file, but who changed it matters.
   if (!externalAuthor && (findSkipReason(file) !== undefined || isVersionBump(file))) return false;
   if (!readsComments && file.status === 'modified' && changesOnlyComments(file.patch)) return false;
   const contains = (texts: readonly string[], line: string) =>
-    texts.some((each) => line.includes(each)) && (readsComments || !isCommentLine(line));
+    containsAny(texts, line) && (readsComments || !isCommentLine(line));
   if (changes !== undefined && !changesText(file, (line) => contains(changes, line))) return false;
   return adds === undefined || lines.of(file).some(({ text }) => contains(adds, text));
+}
+
+const PATTERNS = new WeakMap<readonly string[], RegExp>();
+
+/** Reads the text once, however many texts a signal has. */
+function containsAny(texts: readonly string[], text: string): boolean {
+  const compile = () => new RegExp(texts.map(RegExp.escape).join('|'));
+  return texts.length > 0 && getOrCreate(PATTERNS, texts, compile).test(text);
 }
 
 const IMPORT = /^(?:import|from|use|using) /;
@@ -136,6 +145,7 @@ const VERSION = /(?<![\d.])\d+\.\d+\.\d+(?![\d.])|(?<=@v)\d+|(?<=:)\d+\.\d+|\b[0
 
 /** Whether the changed lines differ in versions only. */
 function isVersionBump({ patch = '' }: ChangedFile): boolean {
+  if (!patch.includes('\n-')) return false;
   const lines = patch.split('\n');
   const select = (sign: string) => lines.flatMap((line) => (line.startsWith(sign) ? line.slice(1) : [])).join('\n');
   const [before, after] = [select('-'), select('+')];
