@@ -16,6 +16,8 @@ export const IDIOMS: readonly Idiom[] = [
     pattern:
       /const \[oldest\b[^\]]*\] = [\w.#]+\.keys\(\)|\.keys\(\)\.next\(\)|\.size >=? MAX_\w+\) [\w.#]+\.clear\(\)/g,
     fix: 'use BoundedMap of lib/bounded-map.ts, or lru-cache for a limit in bytes',
+    // It looks up every identifier of a repository, which is measurably slower with eviction.
+    except: ['daemon/adapters/git/retrieval/file-index.ts'],
   },
   { pattern: /\* 2 \*\* [a-zA-Z(]/g, fix: 'use exponentialBackoff of lib/backoff.ts', except: ['lib/backoff.ts'] },
   {

@@ -1,4 +1,3 @@
-import { LRUCache } from 'lru-cache';
 import { getOrCreate } from '#lib/get-or-create.ts';
 import { yieldIfDue } from '#lib/turns.ts';
 import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
@@ -17,8 +16,8 @@ import { extractTerms } from './terms.ts';
 const PATH_BOOST = 2;
 /** Memory of a file's path, hash, chunks and entries in maps. */
 const FILE_BYTES = 1_000;
-/** The terms of identifiers, kept during an update. */
-const KNOWN_IDENTIFIERS = new LRUCache<string, readonly string[]>({ max: 50_000 });
+/** Limits the memory of `#identifiers`. Evicting single entries makes an update take a fifth longer. */
+const MAX_IDENTIFIERS = 50_000;
 
 interface StoredFile {
   readonly number: number;
@@ -38,6 +37,8 @@ export class FileIndex {
   readonly #files = new Map<string, StoredFile>();
   /** Hashes of the files that were excluded because of their text, by path. They are not read again until they change. */
   readonly #excluded = new Map<string, string>();
+  /** The terms of identifiers, kept during an update. */
+  readonly #identifiers = new Map<string, readonly string[]>();
   #fileBytes = 0;
   #added = 0;
 
@@ -59,7 +60,7 @@ export class FileIndex {
       this.#remove(file.path);
       leftOut.push(file.path);
     }
-    KNOWN_IDENTIFIERS.clear();
+    this.#identifiers.clear();
     return { ...counts, leftOut };
   }
 
@@ -125,7 +126,8 @@ export class FileIndex {
     this.#files.set(path, file);
     this.#paths.set(file.number, path);
     this.#pathTerms.add(file.number, extractTerms(path));
-    this.#textTerms.add(file.number, extractTerms(text, KNOWN_IDENTIFIERS));
+    if (this.#identifiers.size > MAX_IDENTIFIERS) this.#identifiers.clear();
+    this.#textTerms.add(file.number, extractTerms(text, this.#identifiers));
     this.#fileBytes += FILE_BYTES + file.content.length;
   }
 

@@ -8,17 +8,12 @@ const WORD_BOUNDARY =
 /** Longer identifiers are hashes, keys and encoded bytes, which nobody searches for. */
 const MAX_IDENTIFIER_CHARS = 40;
 
-interface KnownIdentifiers {
-  get(identifier: string): readonly string[] | undefined;
-  set(identifier: string, terms: readonly string[]): unknown;
-}
-
 /**
  * Returns the words of code or prose in a common form, so that `retry limits`, `retryLimit` and `retry_limit` match:
  * identifiers are split and stemmed. An identifier of several words is also returned as a whole.
  * @param known the terms of earlier identifiers, most of which recur in the files of a repository
  */
-export function extractTerms(text: string, known: KnownIdentifiers = new Map()): string[] {
+export function extractTerms(text: string, known = new Map<string, readonly string[]>()): string[] {
   const terms: string[] = [];
   for (const identifier of text.match(IDENTIFIER) ?? []) {
     if (identifier.length > MAX_IDENTIFIER_CHARS) continue;
