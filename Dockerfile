@@ -39,7 +39,7 @@ RUN npm run image -- daemon --out image.tar \
 # The last stage is the default target.
 FROM scratch AS daemon
 COPY --from=daemon-files /image /
-ENV PATH=/usr/local/bin:/usr/bin:/bin MALLOC_ARENA_MAX=1 MINDMESH_DATA_DIR=/var/lib/mindmesh
+ENV PATH=/usr/local/bin:/usr/bin:/bin MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072 MINDMESH_DATA_DIR=/var/lib/mindmesh
 WORKDIR /
 USER 1000:1000
 HEALTHCHECK --interval=30s --timeout=10s --start-period=30s --retries=3 CMD ["/usr/local/bin/mindmesh", "status"]

@@ -28,9 +28,10 @@ export interface Launcher {
 /**
  * Environment for daemon processes, because glibc reads it before any of our code runs. By default, glibc keeps a heap
  * for almost every thread, and the threads of LevelDB and libuv leave theirs fragmented: 65 MiB more under load, at the
- * same speed on two cores. Other C libraries ignore the variable.
+ * same speed on two cores. After it has freed one large buffer, it also keeps the memory of all later ones, unless the
+ * threshold is fixed. Other C libraries ignore these variables.
  */
-export const ALLOCATOR = { MALLOC_ARENA_MAX: '1' } as const;
+export const ALLOCATOR = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' } as const;
 
 export function currentLauncher(): Launcher {
   return { command: process.execPath, args: [...process.execArgv, process.argv[1] ?? ''] };

@@ -12,6 +12,8 @@ home=$(cd "${self%/*}/.." && pwd -P) || exit 1
 
 # By default, glibc keeps a heap for almost every thread, which takes 65 MiB more.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
+# It would also keep the memory of large buffers after they are freed.
+export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
 
 # The bundled Node is built for glibc. Alpine Linux, for example, has another C library.
 if [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ] || [ "$(uname -s)" = Darwin ]; then

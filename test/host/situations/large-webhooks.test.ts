@@ -6,6 +6,7 @@ import { buildEventId } from '../../../protocols/ids.ts';
 import { createMemoryLimit, SMALLEST_POD_MIB } from '../../../scripts/rigs/memory-limit.ts';
 import { AGENTS, NODE, testInstall, testMesh } from '../../e2e/mesh.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { needRoot } from '../need.ts';
 import { assertDone, post, signWebhook } from './issues.ts';
 
 const MIB = 1024 * 1024;
@@ -67,6 +68,7 @@ function readMemoryMib(pid: number): number {
 
 /** Starts each node under its own memory limit, and samples its memory. */
 async function startLimited(t: TestContext, { ack, isCombined }: Burst) {
+  needRoot('a memory limit');
   const { mesh, launcher, end } = await (isCombined ? testInstall : testMesh)({ overrides: { ingest: { ack } } });
   const limits = new Map(mesh.nodes.map(({ name }) => [name, createMemoryLimit()]));
   const peaks: Record<string, number> = {};

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { createMemoryLimit } from '../../../scripts/rigs/memory-limit.ts';
 import { AGENTS, NODE, testInstall } from '../../e2e/mesh.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
@@ -44,9 +43,7 @@ test("host / situations / a general searches ten large repositories and reviews 
   };
   const model = await startModelServer(openAi, mind);
   const limit = createMemoryLimit();
-  const launcher = { ...(await releasedDaemon()) };
-  const { mesh, end } = await testInstall({
-    launcher,
+  const { mesh, launcher, end } = await testInstall({
     env: { GITHUB_TOKEN: ACCOUNTS['mesh-bot'].token, OPENAI_API_KEY: 'key' },
     overrides: {
       github: { baseUrl: lab.url, token: { env: 'GITHUB_TOKEN' }, throttle: false },
@@ -59,9 +56,7 @@ test("host / situations / a general searches ten large repositories and reviews 
     limit.remove();
   });
   mesh.start(NODE);
-  // Only the general is limited.
-  Object.assign(launcher, limit.apply(launcher));
-  const general = mesh.start(AGENTS);
+  const general = mesh.start(AGENTS, {}, limit.apply(launcher));
   await mesh.waitUntilReady();
   lab.hook({ url: `${mesh.url(NODE)}/webhook/github`, secret: mesh.secret });
 
