@@ -10,6 +10,7 @@ import { runFilters } from './filters/filters.ts';
 import { runSearch } from './filters/search.ts';
 import { runFootprint } from './footprint.ts';
 import { runFortnight } from './fortnight/fortnight.ts';
+import { runGrowth } from './growth/growth.ts';
 import { runIngest } from './ingest/ingest.ts';
 import { reportOf } from './ingest/report.ts';
 import { runLatency } from './latency/latency.ts';
@@ -54,6 +55,10 @@ export const CASES = {
     about:
       'real pull requests: calls, cost, what the code reviewer gets to see, and the start of `mindmesh review`, beside PR-Agent',
     run: (options) => runReviews(options),
+  },
+  growth: {
+    about: 'every feature on a small input and on ten times as much: processor time, longest turn, peak memory',
+    run: (options) => runGrowth(options),
   },
   fortnight: {
     about: 'two generated weeks of a project through a plain `mindmesh init`: model calls, tokens, posts and edits',

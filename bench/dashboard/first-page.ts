@@ -33,7 +33,7 @@ const NAME = 'orchestrator';
 const limit = 200;
 
 /** Each of the requests with which the overview of the dashboard starts. */
-async function loadFirstPage(client: OperatorClient): Promise<void> {
+export async function loadFirstPage(client: OperatorClient): Promise<void> {
   await client.status();
   await client.approvals({ limit });
   await client.conversations({ limit, status: 'needs_clarification' });

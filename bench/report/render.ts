@@ -2,6 +2,7 @@ import type { Reports } from '../cases.ts';
 import type { Machine } from '../machine.ts';
 import type { Section } from './markdown.ts';
 import { fortnightSection } from './render-fortnight.ts';
+import { growthSection } from './render-growth.ts';
 import {
   agentsSection,
   backlogSection,
@@ -59,6 +60,7 @@ export function renderResults(kept: Kept, page: keyof Section): string {
     section('latency', 'Latency to the orchestrator', kept.latency, inDetails(latencySection)),
     section('agents', 'Reviews', kept.agents, agentsSection),
     section('reviews', 'Real pull requests', kept.reviews, inManual(reviewsSection)),
+    section('growth', 'Large inputs', kept.growth, inManual(growthSection)),
     section('fortnight', 'Two weeks of a project', kept.fortnight, fortnightSection),
     section('runs', 'Runs of coding agents', kept.runs, runsSection),
     section('catch-up', 'Catch-up', kept['catch-up'], catchUpSection),

@@ -53,7 +53,7 @@ export function buildReviewProgram({ command, args }: Omit<Program, 'env'>, { di
       OPENAI_API_KEY: 'none',
       OPENAI_BASE_URL: modelUrl,
       MINDMESH_MODEL_PROTOCOL: 'responses',
-      MINDMESH_GITHUB_BASE_URL: modelUrl,
+      GITHUB_API_URL: modelUrl,
     },
   };
 }

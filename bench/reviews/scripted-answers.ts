@@ -19,7 +19,11 @@ export function answerGeneral(request: ModelRequest, findsDefect: boolean): stri
 }
 
 /** Returns the smallest answer of the requested form, with these findings and other fields if the form has them. */
-export function buildAnswer(request: ModelRequest, findings: readonly object[], fields: object = {}): string {
+export function buildAnswer(
+  request: Pick<ModelRequest, 'schema'>,
+  findings: readonly object[],
+  fields: object = {},
+): string {
   const schema = (request.schema ?? {}) as JsonSchema;
   const { properties = {} } = schema;
   const least = Object(buildLeastValue(properties.findings?.items ?? {}));
