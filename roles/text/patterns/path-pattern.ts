@@ -18,19 +18,20 @@ const MAX_KEPT_CHARS = 200;
  * its literal text, and `dist/` also matches a file of that name.
  */
 export function matchesPath(pattern: string, path: string): boolean {
-  return toPathMatcher(pattern)(path);
+  const compile = () => compilePaths([pattern]);
+  return (pattern.length > MAX_KEPT_CHARS ? compile() : getOrCreate(COMPILED, pattern, compile))(path);
 }
 
-export function toPathMatcher(pattern: string): (path: string) => boolean {
-  return pattern.length > MAX_KEPT_CHARS ? compilePath(pattern) : getOrCreate(COMPILED, pattern, compilePath);
-}
-
-function compilePath(pattern: string): (path: string) => boolean {
-  const alternatives = Array.from(expandBraces(pattern), (each) => {
-    const parts = splitPattern(each);
-    return { literals: parts.flatMap(listLiterals), segments: compileSegments(parts) };
-  });
+/** Returns a test of whether any of the patterns matches a path. */
+export function compilePaths(patterns: readonly string[]): (path: string) => boolean {
+  const alternatives = patterns
+    .flatMap((pattern) => [...expandBraces(pattern)].map(splitPattern))
+    .map((parts) => ({ literals: parts.flatMap(listLiterals), segments: compileSegments(parts) }));
+  // Most paths contain no text of any pattern, which one search shows.
+  const firstLiterals = new Set(alternatives.map(({ literals: [text = ''] }) => RegExp.escape(text.slice(0, 32))));
+  const mayMatch = new RegExp([...firstLiterals].join('|'));
   return (path) =>
+    mayMatch.test(path) &&
     alternatives.some(
       ({ literals, segments }) =>
         literals.every((text) => path.includes(text)) && matchesSegments(segments, path.split('/')),

@@ -1,5 +1,5 @@
 import { getOrCreate } from '#lib/get-or-create.ts';
-import { toPathMatcher } from './path-pattern.ts';
+import { compilePaths } from './path-pattern.ts';
 
 /** One list is compared with every path of a change. */
 const COMPILED = new WeakMap<readonly string[], ReturnType<typeof compileList>>();
@@ -19,18 +19,21 @@ export function isSelected(
 }
 
 export function isPathSelected(patterns: readonly string[], path: string): boolean {
-  const { includes } = getOrCreate(COMPILED, patterns, compileList);
-  return isPathReadable(patterns, path) && (includes.length === 0 || includes.some((matches) => matches(path)));
+  const { isIncluded, isExcluded } = getOrCreate(COMPILED, patterns, compileList);
+  return isIncluded(path) && !isExcluded(path);
 }
 
 /** Whether no pattern with `!` excludes the path. */
 export function isPathReadable(patterns: readonly string[], path: string): boolean {
-  return !getOrCreate(COMPILED, patterns, compileList).excludes.some((matches) => matches(path));
+  return !getOrCreate(COMPILED, patterns, compileList).isExcluded(path);
 }
 
 function compileList(patterns: readonly string[]) {
   const { includes, excludes } = splitList(patterns);
-  return { includes: includes.map(toPathMatcher), excludes: excludes.map(toPathMatcher) };
+  return {
+    isIncluded: includes.length === 0 ? () => true : compilePaths(includes),
+    isExcluded: compilePaths(excludes),
+  };
 }
 
 function splitList(patterns: readonly string[]) {
