@@ -23,6 +23,7 @@ const MAX_LISTED_WITH_CONTEXT = 30;
 /** Matches that are reported as `places`, so that one broad search does not displace the files that were read. */
 const MAX_PLACES = 15;
 const MAX_INDENT_CHARS = 40;
+const DEFINING_WORDS = 'class|interface|enum|record|struct|trait|type|module|function|func|fun|fn|def';
 const CUT_NOTE = 'The search did not cover all files. Narrow it down.';
 const POSIX_NOTE =
   'This git has no PCRE, so it read the pattern as a POSIX extended regex: \\d and (?…) do not work, $ fails before a carriage return, and lines with a secret are skipped.';
@@ -56,7 +57,8 @@ export async function searchLines(
     new Map([...(await found.readFiles(paths)), ...(found.decoded ?? [])]);
   const readable = new Set([...new Set(found.items.map(({ path }) => path))].filter(isReadable));
   const candidates = found.items.filter(({ path }) => readable.has(path));
-  const matches = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
+  const kept = await dropSecretMatches(candidates, { ...found, readFiles }, redact);
+  const matches = kept.length > MAX_MATCHES ? putDefinitionsFirst(kept, pattern) : kept;
   const gaps = [...(found.cut ? [CUT_NOTE] : []), ...(found.isPosix ? [POSIX_NOTE] : [])];
   if (matches.length === 0 && gaps.length === 0)
     return { text: regex ? 'No line matches.' : 'No line contains this exact text.' };
@@ -83,6 +85,13 @@ export async function searchLines(
     .map(({ path, line }) => ({ path, from: Math.max(1, line - context), to: line + context }));
   // Already masked. Masking again would mistake `password.ts:12` for a secret.
   return { text: formatTextResult('MATCHES', shown.join('\n'), (text) => text, notes), places };
+}
+
+/** In the order of paths, documentation and tests could fill the first page. A file's matches stay together. */
+function putDefinitionsFirst(matches: readonly LineMatch[], name: string): readonly LineMatch[] {
+  const definition = new RegExp(`\\b(?:${DEFINING_WORDS}) (?:\\(.{1,80}\\) )?${RegExp.escape(name)}\\b`);
+  const defining = new Set(matches.filter(({ text }) => definition.test(text)).map(({ path }) => path));
+  return matches.toSorted((a, b) => Number(defining.has(b.path)) - Number(defining.has(a.path)));
 }
 
 interface MatchSource {

@@ -79,6 +79,18 @@ test('general / git tools / a glob that selects hundreds of files finds those an
   assert.match(found, /^Matches 1 to 80 of 250;/);
 });
 
+test('general / git tools / of more matches than fit on a page, those in the defining file come first', async () => {
+  using checkout = new Checkout();
+  const uses = Array.from({ length: 100 }, (_, index) => [`docs/${index}.md`, 'Use a CartFactory.\n']);
+  const definitions = {
+    'src/Cart.java': 'public class CartFactory {\n',
+    'src/z.go': 'func (s *Shop) CartFactory() {\n',
+  };
+  checkout.commit({ ...Object.fromEntries(uses), ...definitions });
+  const found = unfence(await call('grep', { pattern: 'CartFactory' }, checkout.toToolContext()));
+  assert.match(found, /^src\/Cart\.java:1: .*\nsrc\/z\.go:1: .*\ndocs\/0\.md:1: /);
+});
+
 test('general / git tools / context lines keep their indentation, are masked, and are shown once', async () => {
   using checkout = new Checkout();
   checkout.commit({
