@@ -75,6 +75,8 @@ export function suggestFix(review: GeneralReview, subject: string): string {
   const { state, reason, cause, canRetry } = review;
   if (cause === REVIEW_CAUSES.unequipped) return EQUIP_NODE;
   if (cause === 'allowance') return `${ASK_AGAIN} To allow more each day, raise model.budgets.outsiders.`;
+  // A retry would pay for the same batches again.
+  if (cause === 'size') return `Split the pull request, or exclude files with reviews.paths. ${ASK_AGAIN}`;
   if (reason === 'no-node') {
     const start =
       'Start a node that runs the general, or enable the general on the Mesh page of the dashboard (`mindmesh ui`).';
@@ -96,7 +98,7 @@ export function mayResume(review: GeneralReview): boolean {
 
 /** Whether `suggestFix` recommends a manual retry. */
 export function suggestsRetry({ reason, cause, canRetry }: GeneralReview): boolean {
-  if (cause === 'allowance') return false;
+  if (cause === 'allowance' || cause === 'size') return false;
   return canRetry === true && reason !== 'no-node' && reason !== 'failed' && reason !== 'unavailable';
 }
 
@@ -105,5 +107,4 @@ const FIXES_BY_CAUSE: ReadonlyMap<string | undefined, string> = new Map([
   ['no-model', 'Configure a model (see docs/models.md).'],
   ['budget', 'Raise model.budgets, or wait until the budget resets.'],
   ['budget-size', 'Raise model.budgets, or lower model.maxTokens.'],
-  ['size', 'Split the pull request, or use a model with a larger context window.'],
 ]);
