@@ -1,3 +1,4 @@
+import { totalmem } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { collectGarbage } from '../adapters/runtime/garbage.ts';
@@ -10,7 +11,7 @@ import { collectGarbage } from '../adapters/runtime/garbage.ts';
  */
 const GROWTH_PERCENT = 140;
 /**
- * V8 would fill a heap of half the Pod with garbage. In a small Pod, a general needs that memory for the texts of its
+ * V8 would fill a heap of half the Pod with garbage. In a small Pod or machine, a general needs that memory for the texts of its
  * search indexes and for git.
  */
 const SMALL_POD = { belowBytes: 2 ** 30, growthPercent: 30 } as const;
@@ -24,7 +25,7 @@ const DEFAULT_BYTECODE_OLD_AGE = 6;
 
 /** Applies to every thread of this process from its next collection on. */
 export function tuneHeap(isGeneral: boolean): void {
-  const isTight = isGeneral && (process.constrainedMemory() || Number.POSITIVE_INFINITY) < SMALL_POD.belowBytes;
+  const isTight = isGeneral && Math.min(process.constrainedMemory() || totalmem(), totalmem()) < SMALL_POD.belowBytes;
   setFlagsFromString(`--heap-growing-percent=${isTight ? SMALL_POD.growthPercent : GROWTH_PERCENT}`);
   // Otherwise code that was hot during startup is kept for ever.
   setFlagsFromString('--flush-baseline-code');

@@ -4,14 +4,13 @@ import { SingleFlight } from '#lib/single-flight.ts';
 import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import type { Diffs } from '#roles/ports/forge/diffs.ts';
 import type { ChangedFile, CommitRange, Comparison } from '#roles/ports/forge/forge.ts';
-import { estimateSize, hasBinaryName } from '../shared/changed-files.ts';
+import { estimateSize, hasBinaryName, MAX_CACHED_DIFF_CHARS } from '../shared/changed-files.ts';
 import { type RestApi, splitRepository } from '../shared/rest.ts';
 import { BARE_COMMITS, REPOSITORY_PATH } from './pulls.ts';
 
 type RepositoryRange = CommitRange & { readonly repository: string };
 type BasedComparison = Comparison & { readonly mergeBase: string };
 
-const CACHE_BYTES = 32 * 2 ** 20;
 const SHA = /^[0-9a-f]{40}$/;
 const NewestCommitSchema = z.tuple([z.object({ sha: z.string() })]);
 
@@ -19,7 +18,10 @@ const NewestCommitSchema = z.tuple([z.object({ sha: z.string() })]);
 export class GiteaDiffs {
   readonly #api: RestApi;
   readonly #git: Diffs;
-  readonly #cache = new LRUCache<string, BasedComparison>({ maxSize: CACHE_BYTES, sizeCalculation: estimateSize });
+  readonly #cache = new LRUCache<string, BasedComparison>({
+    maxSize: MAX_CACHED_DIFF_CHARS,
+    sizeCalculation: estimateSize,
+  });
   readonly #flights = new SingleFlight<BasedComparison>();
 
   constructor({ api, diffs }: { readonly api: RestApi; readonly diffs: Diffs }) {

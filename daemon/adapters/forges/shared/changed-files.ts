@@ -17,3 +17,6 @@ export function estimateSize({ files, commits }: Comparison): number {
   const texts = [...files.items.map(({ path, patch = '' }) => path + patch), ...commits.items.map((c) => c.message)];
   return ENTRY_OVERHEAD_BYTES + sumBy(texts, (text) => text.length + 200);
 }
+
+/** Holds the largest diff, but not two of them: a character may take two bytes, and a small Pod has no room for more. */
+export const MAX_CACHED_DIFF_CHARS = 24 * 2 ** 20;

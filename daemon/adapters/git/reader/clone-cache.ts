@@ -25,7 +25,7 @@ export interface CloneCacheOptions {
   readonly siteUrlOf: (repository: string) => string;
   /** `treeBytes` also limits one fetch, and is the size at which a clone is replaced. */
   readonly bounds?: Partial<WorkspaceBounds>;
-  /** Number of clones to keep; the least recently used is evicted. Defaults to 8, the number of indexes. */
+  /** Number of clones to keep; the least recently used is evicted. */
   readonly clones?: number;
   /** After this time, an outage is reported as an ordinary failure, so that readers continue without the clone. */
   readonly outageWaitMs?: number;

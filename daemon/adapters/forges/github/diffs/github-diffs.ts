@@ -9,7 +9,7 @@ import type { ChangedFile, ChangeRef, CompareQuery, Comparison, IssueRef, Listin
 import type { ClonedTrees } from '#roles/ports/forge/trees.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
-import { estimateSize, hasBinaryName } from '../../shared/changed-files.ts';
+import { estimateSize, hasBinaryName, MAX_CACHED_DIFF_CHARS } from '../../shared/changed-files.ts';
 import type { GitHub } from '../client.ts';
 import {
   type ApiComparison,
@@ -48,7 +48,6 @@ interface CacheEntry {
 }
 
 const MAX_COMMITS = 1_000;
-const CACHE_BYTES = 32 * 2 ** 20;
 /** TTL of a diff whose gaps git did not fill. It serves the generals of one review; after that git is retried. */
 const INCOMPLETE_DIFF_TTL_MS = 60_000;
 const SHA = /^[0-9a-f]{40}$/;
@@ -58,7 +57,7 @@ export class GitHubDiffs {
   readonly trees: GitHubTrees;
   readonly #parts: GitHubDiffsParts;
   readonly #cache = new LRUCache<string, CacheEntry>({
-    maxSize: CACHE_BYTES,
+    maxSize: MAX_CACHED_DIFF_CHARS,
     sizeCalculation: ({ comparison }) => estimateSize(comparison),
   });
   readonly #flights = new SingleFlight<Comparison>();
