@@ -19,8 +19,8 @@ export interface BenchOptions {
   readonly events: number;
   readonly keepSeconds: number;
   readonly minutes: number;
-  /** Part of the name of the features to measure. */
-  readonly only: string;
+  /** Selects features by name and interface. */
+  readonly only: RegExp;
   readonly profileDir?: string;
   /** A release that runs as a peer. */
   readonly against?: Release;
@@ -51,7 +51,7 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
                               release, ${NEWEST_RELEASE}
   --profile DIR               agents, backlog, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
-  --only TEXT                 growth: the features whose name or interface contains the text
+  --only REGEX                growth: the features whose name or interface matches
   --nodes N                   fan-out, default 30
   --events N                  latency (default 1000), runs (default 200), fan-out (default 100), soak (default 7200), dashboard (default 10000), filters (default 1000, and ten times as many), backlog (default 2000, and ten times as many), logs (lines, default 500000), fortnight (the first acts, default all)
   --repo PATH --at COMMIT --commits N     retrieval: a repository (default: this one), so many commits back (default 400) from one (default HEAD)
@@ -118,7 +118,7 @@ export function parseOptions(args: readonly string[]): { readonly names: readonl
     events: Number(values.events),
     keepSeconds: Number(values['keep-seconds']),
     minutes: Number(values.minutes),
-    only: values.only,
+    only: new RegExp(values.only),
     repos: values.repo,
     at: values.at,
     commits: Number(values.commits),

@@ -24,12 +24,14 @@ export interface GrowthReport {
 type Sample = Pick<Row, 'small' | 'large'>;
 
 const FEATURES = [...REVIEW_FEATURES, ...WORK_FEATURES, ...VIEW_FEATURES, ...LIMIT_FEATURES];
+/** A view is so cheap that one periodic job of a node would multiply its cost. */
+const VIEW_SAMPLES = 3;
 const MAX_RATIO = 12;
 const MAX_CONSTANT_RATIO = 2;
 
 /** Runs every feature at a small site and at one ten times as large, in turns. Each round has new sites. */
 export async function runGrowth({ rounds, only, tell }: BenchOptions): Promise<GrowthReport> {
-  const features = FEATURES.filter((each) => each === ONE_LINE_REVIEW || describe(each).includes(only));
+  const features = FEATURES.filter((each) => each === ONE_LINE_REVIEW || only.test(describe(each)));
   const samples = new Map<Feature, Sample[]>(features.map((feature) => [feature, []]));
   const daemon = await releasedDaemon();
   for (let round = 1; round <= rounds; round++) {
@@ -39,9 +41,11 @@ export async function runGrowth({ rounds, only, tell }: BenchOptions): Promise<G
     // Fills the code cache.
     for (const site of [small, large]) await measure(ONE_LINE_REVIEW, site);
     for (const feature of features) {
-      const sample = { small: await measure(feature, small), large: await measure(feature, large) };
-      tell(`${describe(feature)}: ${formatCost(sample.small)} → ${formatCost(sample.large)}`);
-      samples.get(feature)?.push(sample);
+      for (let left = feature.isConstant ? VIEW_SAMPLES : 1; left > 0; left--) {
+        const sample = { small: await measure(feature, small), large: await measure(feature, large) };
+        tell(`${describe(feature)}: ${formatCost(sample.small)} → ${formatCost(sample.large)}`);
+        samples.get(feature)?.push(sample);
+      }
     }
   }
   const rows = [...samples].map(([{ name, via, input, isConstant }, all]) => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { Client } from '@modelcontextprotocol/client';
-import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import { GeneratedHistory, plantBugs } from '../../test/support/generated-history.ts';
+import { startMcpCommand } from '../../test/support/mcp-command.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 import { DEFECT } from '../reviews/scripted-answers.ts';
 import { editFiles, recutFiles, type Texts } from './corpus.ts';
@@ -128,10 +127,8 @@ function findLastRemark({ lab }: Site): { readonly number: number; readonly id: 
 
 async function prepareMcpReview(site: Site) {
   const [, base, , head] = await prepareRange(site, ONE_LINE);
-  const { command, args } = site.meter.launcher;
   return async () => {
-    const client = new Client({ name: 'bench', version: '1.0.0' });
-    await client.connect(new StdioClientTransport({ command, args: [...args, 'mcp'], cwd: site.dir, env: site.env }));
+    const client = await startMcpCommand(site.meter.launcher, { cwd: site.dir, env: site.env });
     const call = client.callTool({ name: 'review', arguments: { directory: site.checkout, base, head } });
     assert.match(JSON.stringify(await call.finally(() => client.close())), FINDING);
   };

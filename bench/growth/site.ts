@@ -21,8 +21,8 @@ import { Meter } from './meter.ts';
 import { answer } from './model.ts';
 
 export const REPOSITORY = 'acme/app';
-export const FILES_PER_SCALE = 1_000;
-export const PODS_PER_SCALE = 100;
+const FILES_PER_SCALE = 1_000;
+const PODS_PER_SCALE = 100;
 export const WAIT_MS = 600_000;
 
 export type Site = Awaited<ReturnType<typeof startSite>>;

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { needTool } from './need.ts';
+import { needRoot, needTool } from './need.ts';
 
 const BENCH = join(import.meta.dirname, '../../bench/main.ts');
 const SHORT = ['--rounds', '1', '--seconds', '0.3', '--warmup', '0.2', '--connections', '1,4', '--variants', 'plain'];
@@ -135,6 +135,19 @@ test('bench / logs / each format has its times and its ratio to grep', async () 
   const { logs } = await measure('logs', '--events', '3000', '--rounds', '1');
   assert.equal(logs.length, 2);
   for (const { shapesSeconds, searchByGrep } of logs) assert.ok(shapesSeconds > 0 && searchByGrep > 0);
+});
+
+test('bench / growth / a review has its processor time, longest turn and memory for both sizes', {
+  timeout: 300_000,
+}, async () => {
+  needRoot('a memory limit');
+  const { rows } = await measure('growth', '--only', 'first review', '--rounds', '1');
+  assert.deepEqual(
+    rows.map(({ via }: { via: string }) => via),
+    ['`review`', 'pull request'],
+  );
+  for (const { cpuMs, turnMs, peakMib } of rows.flatMap(({ small, large }: Record<string, object>) => [small, large]))
+    assert.ok(cpuMs > turnMs && turnMs > 0 && peakMib > 50);
 });
 
 test('bench / command line / an unknown case is a usage error', async () => {

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Client } from '@modelcontextprotocol/client';
-import { StdioClientTransport } from '@modelcontextprotocol/client/stdio';
 import type { LocalReviewView } from '../../../protocols/api/review.ts';
+import { startMcpCommand } from '../../support/mcp-command.ts';
 import { ollama } from '../../support/model-servers/ollama.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { DEFECT, finding, isAskedAs, isCheck, LOGIN, startRig } from './rig.ts';
@@ -136,9 +135,7 @@ test('e2e / review command / ctrl-C ends it while the model is silent, and leave
 test('e2e / review command / is a tool of mindmesh mcp, without a node', async (t) => {
   const rig = await startRig(t);
   rig.write({ 'src/login.ts': LOGIN });
-  const client = new Client({ name: 'coding-agent', version: '1.0.0' });
-  const { command, args } = rig.daemon;
-  await client.connect(new StdioClientTransport({ command, args: [...args, 'mcp'], cwd: rig.home, env: rig.env }));
+  const client = await startMcpCommand(rig.daemon, { cwd: rig.home, env: rig.env });
   t.after(() => client.close());
   const steps: unknown[] = [];
   const call = async (given: Record<string, unknown>) => {
