@@ -5,7 +5,7 @@ import type { GitDirectories } from './reader/git-directories.ts';
 import { listCommitFiles, type TreeFile } from './shallow-clone.ts';
 
 /** Files are read in order, so one git process also reads the following ones. */
-const READ_AHEAD_FILES = 500;
+const READ_AHEAD_FILES = 2_000;
 const READ_AHEAD_BYTES = 4 * 2 ** 20;
 
 /** Reads the files of branches from git's objects, without a checkout. */

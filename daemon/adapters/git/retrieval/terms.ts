@@ -24,7 +24,7 @@ export function extractTerms(text: string, known = new Map<string, readonly stri
       words = splitIdentifier(copy);
       known.set(copy, words);
     }
-    terms.push(...words);
+    for (const word of words) terms.push(word);
   }
   return terms;
 }
