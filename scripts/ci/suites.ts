@@ -71,7 +71,7 @@ const TABLE = {
     minutes: 4,
     isGate: true,
     tests: ['cluster/journeys/', 'cluster/rendering.', 'cluster/chart/'],
-    tools: [...CLUSTER, 'curl'],
+    tools: [...CLUSTER, 'curl', 'prometheus', 'prometheus-alertmanager'],
   },
   slow: {
     about: 'tests that need only npm packages, but wait for real timers, or vary what the gate tests',
