@@ -6,7 +6,7 @@
 #
 # Add OPENAI_API_KEY and GITHUB_TOKEN to .env when you have them. For a published image, set MINDMESH_IMAGE and omit --build.
 x-node: &node
-  image: ${MINDMESH_IMAGE:-mindmesh:0.6.0}
+  image: ${MINDMESH_IMAGE:-mindmesh:0.7.0}
   command: [run]
   restart: unless-stopped
   # A stopping node finishes its tasks or hands them over, within 25 s.

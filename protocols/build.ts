@@ -8,7 +8,7 @@ export interface Build {
 /** Name of the file, beside a bundle's package.json, that holds its commit. */
 export const COMMIT_FILE = 'COMMIT';
 
-/** Formats a build as a semantic version with build metadata: `0.6.0+1a2b3c4`. */
+/** Formats a build as a semantic version with build metadata: `0.7.0+1a2b3c4`. */
 export function formatBuild({ version, commit }: Build): string {
   return commit === undefined ? version : `${version}+${commit}`;
 }

@@ -4,7 +4,7 @@ name: Deploy
 on:
   workflow_dispatch:
     inputs:
-      version: { description: 'release, such as v0.6.0', required: true }
+      version: { description: 'release, such as v0.7.0', required: true }
 
 permissions: {}
 

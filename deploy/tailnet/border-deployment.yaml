@@ -37,7 +37,7 @@ spec:
               app: mindmesh-border
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:

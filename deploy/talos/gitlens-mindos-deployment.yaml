@@ -36,7 +36,7 @@ spec:
               app: gitlens-aggregator
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -251,7 +251,7 @@ spec:
               app: mindos-orchestrator
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:

@@ -40,7 +40,7 @@ spec:
               type: code-review-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -249,7 +249,7 @@ spec:
               type: architecture-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -412,7 +412,7 @@ spec:
               type: security-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -575,7 +575,7 @@ spec:
               type: deployment-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -738,7 +738,7 @@ spec:
               type: quality-assurance-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -901,7 +901,7 @@ spec:
               type: analytics-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1064,7 +1064,7 @@ spec:
               type: documentation-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1227,7 +1227,7 @@ spec:
               type: metrics-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1390,7 +1390,7 @@ spec:
               type: triage-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1553,7 +1553,7 @@ spec:
               type: priority-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1716,7 +1716,7 @@ spec:
               type: general-purpose-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -1879,7 +1879,7 @@ spec:
               type: product-owner-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:
@@ -2042,7 +2042,7 @@ spec:
               type: developer-general
       containers:
         - name: mindmesh
-          image: mindmesh:0.6.0
+          image: mindmesh:0.7.0
           args:
             - run
           ports:

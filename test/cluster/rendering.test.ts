@@ -28,7 +28,7 @@ const dir = mkdtempSync(join(tmpdir(), 'mindmesh-rendering-'));
 after(() => rmSync(dir, { recursive: true }));
 const [helm3, helm4] = [await installHelm3(), await installHelm()];
 const chart = join(dir, 'chart.tgz');
-writeChart(chart, '0.6.0', 'mindmesh:0.6.0');
+writeChart(chart, '0.7.0', 'mindmesh:0.7.0');
 
 const SECRET = 's'.repeat(32);
 const tls = await generate();
@@ -121,8 +121,8 @@ function assertSame(actual: Record<string, unknown>, expected: Record<string, un
 }
 
 test('cluster / rendering / the chart can render the objects of install.yaml', () => {
-  const expected = normalize(parseObjects(installManifest('mindmesh:0.6.0')));
-  const images = { image: 'mindmesh-agent:0.6.0', editor: { image: 'mindmesh-editor:0.6.0' } };
+  const expected = normalize(parseObjects(installManifest('mindmesh:0.7.0')));
+  const images = { image: 'mindmesh-agent:0.7.0', editor: { image: 'mindmesh-editor:0.7.0' } };
   Object.assign(expected['configmap/mindmesh -n ops'].data['mindmesh.yaml'].jobs, images);
   assertSame(normalize(template(SHIPPED)), expected);
 });

@@ -50,7 +50,7 @@ test('host / running / every command of the page works on a server, in its order
   needTool('caddy');
   const dir = mkdtempSync(join(tmpdir(), 'mm-running-'));
   try {
-    const versions = ['0.6.0', '0.7.0'];
+    const versions = ['0.7.0', '0.8.0'];
     const files: Record<string, string> = {};
     for (const version of versions) {
       const name = `mindmesh_${version}_amd64.deb`;

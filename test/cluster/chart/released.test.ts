@@ -90,7 +90,7 @@ test('chart / released / renders with the defaults of the release, which --reuse
   const unpacked = mkdtempSync(join(dir, 'reused-'));
   runProgram('tar', ['--extract', '--file', CHART, '--directory', unpacked]);
   const chart = join(unpacked, 'mindmesh');
-  const values = { ...HOME, image: 'mindmesh:0.6.0' };
+  const values = { ...HOME, image: 'mindmesh:0.7.0' };
   writeFileSync(join(chart, 'values.yaml'), runProgram(HELM_4, ['show', 'values', RELEASED]));
   for (const added of [{}, { nodeSelector: { pool: 'agents' }, serviceAccount: {}, tolerations: null }])
     assert.deepEqual(render({ ...values, ...added }, { chart }), render({ ...values, ...added }));

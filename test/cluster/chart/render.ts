@@ -17,7 +17,7 @@ after(() => rmSync(dir, { recursive: true }));
 
 export const [HELM_3, HELM_4] = [await installHelm3(), await installHelm()];
 export const CHART = join(dir, 'chart.tgz');
-writeChart(CHART, '0.6.0', 'mindmesh:0.6.0');
+writeChart(CHART, '0.7.0', 'mindmesh:0.7.0');
 
 await openOrg(join(dir, 'keys'), { org: 'acme', network: 'mindmesh' }, Date.now() / 1_000);
 export const ISSUER = readFileSync(join(dir, 'keys/issuer.json'), 'utf8');

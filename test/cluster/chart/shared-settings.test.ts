@@ -38,8 +38,8 @@ test('chart / shared settings / an image without a tag follows the chart, and an
     const objects = render({ ...HOME, image, settings });
     return [containerOf(objects.filter(isWorkload)[0] ?? assert.fail()).image, readWarnings(objects)];
   };
-  assert.deepEqual(renderImage('registry:5000/mindmesh'), ['registry:5000/mindmesh:0.6.0', undefined]);
+  assert.deepEqual(renderImage('registry:5000/mindmesh'), ['registry:5000/mindmesh:0.7.0', undefined]);
   assert.deepEqual(renderImage('mindmesh:main'), ['mindmesh:main', undefined]);
   assert.deepEqual(renderImage('mindmesh', {}), ['mindmesh', undefined]);
-  assert.match(renderImage('mindmesh:0.4.0', {})[1] ?? '', /Set the tag 0\.6\.0/);
+  assert.match(renderImage('mindmesh:0.4.0', {})[1] ?? '', /Set the tag 0\.7\.0/);
 });

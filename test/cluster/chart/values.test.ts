@@ -111,7 +111,7 @@ test('chart / values / the keys of a parent chart and of YAML anchors are not un
   const parent = join(dir, 'parent');
   mkdirSync(join(parent, 'charts'), { recursive: true });
   runProgram('cp', [CHART, join(parent, 'charts')]);
-  const dependencies = [{ name: 'mindmesh', version: '0.6.0', condition: 'mindmesh.enabled' }];
+  const dependencies = [{ name: 'mindmesh', version: '0.7.0', condition: 'mindmesh.enabled' }];
   writeFileSync(
     join(parent, 'Chart.yaml'),
     JSON.stringify({ apiVersion: 'v2', name: 'platform', version: '1.0.0', dependencies }),

@@ -80,7 +80,7 @@ describe('cluster / clusters / join by Helm', { timeout: 1_800_000 }, () => {
   });
 
   test('it upgrades without an invite', async () => {
-    await eu.type(page('helm upgrade mindmesh mindmesh-chart-0.6.0.tgz --reuse-values'));
+    await eu.type(page('helm upgrade mindmesh mindmesh-chart-0.7.0.tgz --reuse-values'));
     assert.equal(await eu.readPod('.spec.containers[0].image'), NEXT_IMAGE);
     await assertAnswers(pair);
   });
@@ -94,7 +94,7 @@ describe('cluster / clusters / join by Helm', { timeout: 1_800_000 }, () => {
     assertRejoins(pair, 'helm upgrade'));
 
   test('it starts with its credential when an upgrade brings back the old invite, or none', async () => {
-    const upgrade = page('helm upgrade mindmesh mindmesh-chart-0.6.0.tgz --reuse-values').trim();
+    const upgrade = page('helm upgrade mindmesh mindmesh-chart-0.7.0.tgz --reuse-values').trim();
     await eu.type(`${upgrade} --set org.invite=${readInvite(joining)}`);
     await assertKeptCredential(pair);
     await eu.type(`${upgrade} --set org.invite=`);

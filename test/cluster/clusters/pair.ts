@@ -16,8 +16,8 @@ import { plantIncident, WAIT_MS } from './incident.ts';
 import { Site } from './site.ts';
 import { type StandIns, startStandIns } from './stand-ins.ts';
 
-export const IMAGE = `${REPOSITORY}:0.6.0`;
-export const NEXT_IMAGE = `${REPOSITORY}:0.6.1`;
+export const IMAGE = `${REPOSITORY}:0.7.0`;
+export const NEXT_IMAGE = `${REPOSITORY}:0.7.1`;
 export const REQUIRED = { org: { requireCredentials: true } };
 
 /** Two clusters, and the files of the person who connects them. */
@@ -55,7 +55,7 @@ export async function openPair(testFile: string, { hasIncident = true, hasReleas
     mkdirSync(cwd);
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
     if (!hasRelease) return;
-    writeChart(join(cwd, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', IMAGE);
+    writeChart(join(cwd, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', IMAGE);
     const archive = await daemonImage();
     await Promise.all([home, eu].map((site) => site.loadImage(archive, [IMAGE, NEXT_IMAGE])));
     if (hasIncident) await plantIncident(home, eu);

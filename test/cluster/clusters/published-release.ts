@@ -11,7 +11,7 @@ import { runProgram } from '../../../scripts/shared/run-program.ts';
 import { REGISTRY_PASSWORD, REGISTRY_USER, startRegistry } from '../../host/registry-server.ts';
 import { readPage } from '../../journeys/manual.ts';
 
-const VERSION = '0.6.0';
+const VERSION = '0.7.0';
 /** GitHub keeps the case of a name, which a registry rejects. */
 const OWNER = 'Acme';
 

@@ -36,9 +36,9 @@ export type FirstReview = Awaited<ReturnType<typeof prepareFirstReview>>;
  */
 export async function prepareFirstReview(forge: Forge, cwd: string, heading: string, blocks: number) {
   await giveDaemonImage();
-  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.6.0`);
+  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.7.0`);
   giveImage(await agentImage());
-  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.6.0`);
+  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.7.0`);
   await forge.create('shop', { [FINDING.where]: SHARE });
   const startModel = async (key: string, port: number) => {
     const server = new LLMock({ host: NODE_ADDRESS, port, auth: { apiKeys: [key] } });

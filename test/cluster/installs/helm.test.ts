@@ -28,7 +28,7 @@ import { RELEASED_INSTALL, RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const SUITE = { timeout: 1_800_000 };
-const UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.6.0.tgz --wait';
+const UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.7.0.tgz --wait';
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-helm-'));
 
 const type = (commands: string, code = 0) =>
@@ -52,10 +52,10 @@ async function areScaledAndReady() {
 
 before(async () => {
   useHelm(await installHelm());
-  writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', `${REPOSITORY}:0.6.0`);
+  writeChart(join(dir, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', `${REPOSITORY}:0.7.0`);
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   await giveDaemonImage();
-  for (const tag of ['0.6.0', '0.6.1']) tagImage(DAEMON_IMAGE, `${REPOSITORY}:${tag}`);
+  for (const tag of ['0.7.0', '0.7.1']) tagImage(DAEMON_IMAGE, `${REPOSITORY}:${tag}`);
 });
 
 after(() => rmSync(dir, { recursive: true }));
@@ -88,8 +88,8 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
   test('an image alone keeps Secrets and org; no event is lost', async () => {
     const keys = await secrets('mindmesh');
     await whileWebhooksArrive('mindmesh', SECRET, async () => {
-      await type(`${UPGRADE} --set image=${REPOSITORY}:0.6.1`);
-      await awaitImage(`${REPOSITORY}:0.6.1`);
+      await type(`${UPGRADE} --set image=${REPOSITORY}:0.7.1`);
+      await awaitImage(`${REPOSITORY}:0.7.1`);
     });
     assert.equal(await secrets('mindmesh'), keys);
     assert.equal((await status('mindmesh')).org, 'acme');
@@ -108,7 +108,7 @@ describe('cluster / installs / Helm / a new release', SUITE, () => {
     const isFailing = async () =>
       /Error|CrashLoop/.test(await kubectl(['get', 'pod/generals-0', '-n', 'mindmesh-agents']));
     await waitFor('the generals to fail', isFailing, 120_000);
-    await type(`${UPGRADE} --set image=${REPOSITORY}:0.6.1`);
+    await type(`${UPGRADE} --set image=${REPOSITORY}:0.7.1`);
     assert.equal(await isFailing(), false);
   });
 
@@ -146,7 +146,7 @@ describe(`cluster / installs / Helm / a release of ${NEWEST_RELEASE} without vol
     await whileWebhooksArrive('ops', SECRET, async () => {
       assert.match(await type(`${UPGRADE} --reuse-values --dry-run=server`), /-n ops deployment\/mindos-orchestrator/);
       assert.match(await type(RELEASED_UPGRADE), /have no volumes/);
-      await awaitImage(`${REPOSITORY}:0.6.0`);
+      await awaitImage(`${REPOSITORY}:0.7.0`);
     });
     assert.equal(await secrets('ops'), keys);
     assert.equal((await status('ops')).org, 'acme');

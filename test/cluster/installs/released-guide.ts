@@ -7,17 +7,17 @@ import type { Forge } from '../clusters/forge.ts';
 
 /** Reads `values.yaml` and `webhook-secret`. */
 export const RELEASED_INSTALL = `mindmesh org init acme --dir acme-keys
-helm install mindmesh mindmesh-chart-0.6.0.tgz --values values.yaml --wait \\
+helm install mindmesh mindmesh-chart-0.7.0.tgz --values values.yaml --wait \\
   --set-file org.issuer=acme-keys/issuer.json --set-file keys.github-webhook-secret=webhook-secret
 `;
 
 /** Reads `values.yaml`. The release keeps its keys. */
-export const RELEASED_UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.6.0.tgz --values values.yaml --wait';
+export const RELEASED_UPGRADE = 'helm upgrade mindmesh mindmesh-chart-0.7.0.tgz --values values.yaml --wait';
 export const RELEASED_EXPOSE = `${RELEASED_UPGRADE} --set expose.address=${NODE_ADDRESS} --set expose.type=NodePort`;
 
 /** Values for Argo CD and Flux, without `settings.shared`. */
 export const RELEASED_GITOPS = `
-image: registry.example.org/mindmesh:0.6.0
+image: registry.example.org/mindmesh:0.7.0
 profile: small
 volumes: { enabled: true }
 namespaces: { ops: mindmesh, agents: mindmesh-agents, jobs: mindmesh-jobs, border: mindmesh-border }
@@ -35,7 +35,7 @@ settings:
 `;
 
 const VALUES = `
-image: registry.example.org/mindmesh:0.6.0
+image: registry.example.org/mindmesh:0.7.0
 ingress:
   hosts: { webhooks: webhooks.example.org, orchestrator: mindmesh.example.org }
 settings:

@@ -54,10 +54,10 @@ describe('cluster / installs / released values', () => {
 
   before(async () => {
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
-    writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', `${REPOSITORY}:0.6.0`);
+    writeChart(join(dir, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', `${REPOSITORY}:0.7.0`);
     writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
     await giveDaemonImage();
-    tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.6.0`);
+    tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.7.0`);
 
     const repositories = [{ name: 'acme/app', files: { 'README.md': '# App\n' } }];
     lab = await startGitHubLab({ host: NODE_ADDRESS, repositories });

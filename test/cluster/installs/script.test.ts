@@ -73,8 +73,8 @@ async function snapshot() {
 before(async () => {
   await giveDaemonImage();
   giveImage(await agentImage());
-  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.6.0`);
-  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.6.0`);
+  tagImage(DAEMON_IMAGE, `${REPOSITORY}:0.7.0`);
+  tagImage(AGENT_IMAGE, `${REPOSITORY}-agent:0.7.0`);
   await type(`kubectl create namespace ops
     kubectl create configmap of-another-team -n ops --from-literal=a=b
     kubectl create deployment of-another-team -n ops --image=none --replicas=0
@@ -118,7 +118,7 @@ describe('cluster / installs / script / by the manual, beside a foreign ops', SU
   test('the first call proves a webhook and a Job, and names what is missing', async () => {
     const output = await type(manual('acme --image'));
     assert.match(output, /general-purpose-general answered a signed webhook, with the fixed rules/);
-    assert.match(output, /a Job with registry.example.org\/mindmesh-agent:0.6.0 ran/);
+    assert.match(output, /a Job with registry.example.org\/mindmesh-agent:0.7.0 ran/);
     assert.match(output, /ok +NetworkPolicies: enforced.*Generals have no model.*acme works/s);
     assert.deepEqual(Object.keys(await nodePods()).sort(), ['generals-0', 'mindos-orchestrator-0']);
     assert.equal(JSON.parse(await mindmesh('mindmesh', 'generals', '--output=json')).length, 13);
@@ -227,7 +227,7 @@ describe(`cluster / installs / script / after that of ${NEWEST_RELEASE}`, SUITE,
     await whileWebhooksArrive('ops', SECRET, async () => {
       // No Pod of its generals runs yet.
       waiting = `github:${(await postWebhook(await ingestUrl('ops'), SECRET, { event: 'issues', payload })).delivery}`;
-      const output = await bootstrap(`--environment staging --image ${REPOSITORY}:0.6.0`);
+      const output = await bootstrap(`--environment staging --image ${REPOSITORY}:0.7.0`);
       assert.match(
         output,
         /deployment\/mindos-orchestrator.*No node runs code-review-general.*acme is installed, but not fully verified/s,

@@ -41,7 +41,7 @@ describe('cluster / installs / two clones', { timeout: 1_200_000 }, () => {
 
   before(async () => {
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
-    writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', `${REPOSITORY}:0.6.0`);
+    writeChart(join(dir, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', `${REPOSITORY}:0.7.0`);
     forge = await startForge();
     guide = await prepareFirstReview(forge, dir, '## Install with Helm', 2);
     await guide.type(`${guide.commands}

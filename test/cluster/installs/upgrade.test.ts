@@ -56,7 +56,7 @@ before(async () => {
   const release = await releasedInstall(NEWEST_RELEASE);
   copyFileSync(join(release, 'chart.tgz'), join(dir, 'released.tgz'));
   giveImage(join(release, 'image.tar'));
-  writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', DAEMON_IMAGE);
+  writeChart(join(dir, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', DAEMON_IMAGE);
   await giveDaemonImage();
   writeFileSync(join(dir, 'webhook-secret'), `${SECRET}\n`);
   writeFileSync(join(dir, 'anthropic'), `${MODEL_KEY}\n`);
@@ -112,13 +112,13 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     await forge.create('shop', { 'README.md': '# Shop\n' });
     writeFileSync(join(dir, 'forge-token'), forge.keys['gitea-token']);
     const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
-    const upgrade = 'helm upgrade --install mindmesh mindmesh-chart-0.6.0.tgz --wait -n team --values acme/values.yaml';
+    const upgrade = 'helm upgrade --install mindmesh mindmesh-chart-0.7.0.tgz --wait -n team --values acme/values.yaml';
     const withKeys = `${upgrade} --values acme/keys/values.yaml`;
     await type(`helm uninstall mindmesh --wait
       mkdir -p -m 700 acme/keys && cp webhook-secret acme/keys/github-webhook-secret
       ${command} ${args.join(' ')} init ${forge.url}/acme/shop --helm acme --token-file forge-token \\
         --provider anthropic --model-url ${model.url} --model-key-file anthropic
-      ${withKeys.replace('mindmesh-chart-0.6.0.tgz', 'released.tgz')} --create-namespace`);
+      ${withKeys.replace('mindmesh-chart-0.7.0.tgz', 'released.tgz')} --create-namespace`);
     await assertUpgrades('team', withKeys);
 
     const listVolumes = async () => (await listObjects()).filter((line) => line.startsWith('PersistentVolumeClaim'));
@@ -145,6 +145,6 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     const apply = (chart: string) => `set -o pipefail; helm template mindmesh ${chart} ${values} | kubectl apply -f -`;
     await type(apply('released.tgz'));
     writeValues({ ...given, profile: 'full', volumes: { enabled: false }, namespaces: SHIPPED_LAYOUT.namespaces });
-    await assertUpgrades('ops', apply('mindmesh-chart-0.6.0.tgz'));
+    await assertUpgrades('ops', apply('mindmesh-chart-0.7.0.tgz'));
   });
 });

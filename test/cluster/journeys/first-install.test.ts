@@ -59,7 +59,7 @@ describe('cluster / journeys / first install', () => {
 
   before(async () => {
     process.env.PATH = `${dirname(await installHelm())}:${process.env.PATH}`;
-    writeChart(join(dir, 'mindmesh-chart-0.6.0.tgz'), '0.6.0', `${REPOSITORY}:0.6.0`);
+    writeChart(join(dir, 'mindmesh-chart-0.7.0.tgz'), '0.7.0', `${REPOSITORY}:0.7.0`);
     await loadNodeImage();
     forge = await startForge();
     guide = await prepareFirstReview(forge, dir, '## Install with Helm', 2);
