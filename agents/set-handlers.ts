@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { listDefinedNames } from '#protocols/definitions/definitions.ts';
 import type { AgentHandler } from '#roles/general/workflow/runner.ts';
 import { isWait } from '#roles/general/workflow/waits.ts';
@@ -17,7 +16,9 @@ export function createSetHandlers(nodeParts: HandlerParts): (general: string, se
   const handlers = new WeakMap<AppliedSet, AgentHandler>();
   return (general, set) =>
     set !== undefined && listDefinedNames(set.definitions).includes(general)
-      ? getOrCreate(handlers, set, () => withStamp(createAgentHandler(withDefinitions(parts, set.definitions)), set))
+      ? handlers.getOrInsertComputed(set, () =>
+          withStamp(createAgentHandler(withDefinitions(parts, set.definitions)), set),
+        )
       : local;
 }
 

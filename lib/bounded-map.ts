@@ -20,4 +20,16 @@ export class BoundedMap<K, V> extends Map<K, V> {
     }
     return this;
   }
+
+  // The inherited methods insert without calling `set`, so they would never evict.
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, create: (key: K) => V): V {
+    if (this.has(key)) return this.get(key) as V;
+    const value = create(key);
+    this.set(key, value);
+    return value;
+  }
 }

@@ -1,5 +1,3 @@
-import { getOrCreate } from './get-or-create.ts';
-
 type Work = () => Promise<void>;
 
 /** Limits how many jobs run at once for each key. The others start in order of arrival. */
@@ -13,7 +11,7 @@ export class KeyedLimiter {
 
   /** @param work must not reject, because nobody awaits it */
   run(key: string, work: Work): void {
-    const lane = getOrCreate(this.#lanes, key, () => ({ running: 0, waiting: [] }));
+    const lane = this.#lanes.getOrInsertComputed(key, () => ({ running: 0, waiting: [] }));
     if (lane.running >= this.#concurrency) return void lane.waiting.push(work);
     lane.running++;
     void work().finally(() => {

@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
@@ -91,7 +90,7 @@ export class AwaitedPermissions implements Adviser {
   }
 
   #waitsSince({ id }: MeshEvent): number {
-    return getOrCreate(this.#since, id, () => this.#parts.runtime.monotonic());
+    return this.#since.getOrInsertComputed(id, () => this.#parts.runtime.monotonic());
   }
 
   #recordFailure(event: MeshEvent, problem: string): void {

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { ChangedFile, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
 import type { Model } from '#roles/ports/models/model.ts';
 import { loadSettingsWithProblems } from '../context/settings/repository-settings.ts';
@@ -48,7 +47,7 @@ export async function loadCheckout(step: CheckoutStep): Promise<Checkout> {
   const { items, cut } = await viewCommit(toolContext).listChanges();
   const changed = items.filter(({ path, previousPath = path }) => isReadable(path) && isReadable(previousPath));
   const texts = new Map<string, Promise<string | undefined>>();
-  const read = (path: string) => getOrCreate(texts, path, async () => files.get(path)?.read());
+  const read = (path: string) => texts.getOrInsertComputed(path, async () => files.get(path)?.read());
   const suites = detectTestSuites(facts, tests);
   return { facts, suites, hasSetup: setup.length > 0, changes: { items: changed, cut }, isReadable, read };
 }

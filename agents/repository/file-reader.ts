@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { ToolContext } from '../context/task/tool-context.ts';
 import { unlessRefused } from '../context/task/unless-refused.ts';
 
@@ -13,7 +12,7 @@ export function createFileReader({
 }: Pick<ToolContext, 'forge' | 'repository' | 'signal'>): ReadFile {
   const texts = new Map<string, Promise<string | undefined>>();
   return ({ path, ref }) =>
-    getOrCreate(texts, `${ref} ${path}`, async () => {
+    texts.getOrInsertComputed(`${ref} ${path}`, async () => {
       const file = await unlessRefused(forge?.file({ repository, path, ref }, signal), signal);
       return file === undefined || file.cut ? undefined : file.text;
     });

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
@@ -46,7 +45,7 @@ export async function listRecentChanges(query: ChangeQuery, parts: EventHistoryP
   }
   changes.sort((a, b) => Date.parse(b.event.time) - Date.parse(a.event.time));
   const latest = new Map<string, RecentChange>();
-  for (const change of changes) getOrCreate(latest, identify(change.event), () => change);
+  for (const change of changes) latest.getOrInsertComputed(identify(change.event), () => change);
   return { changes: [...latest.values()], ...scan };
 }
 

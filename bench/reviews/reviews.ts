@@ -2,7 +2,6 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
-import { getOrCreate } from '../../lib/get-or-create.ts';
 import { type GitHubLab, startGitHubLab } from '../../test/support/github-lab/lab.ts';
 import { waitFor } from '../../test/support/wait-for.ts';
 import type { BenchOptions } from '../options.ts';
@@ -164,7 +163,7 @@ async function review(pull: StagedPull, repository: string, options: Options, pa
   const ofReviewer = answered.filter((prompt) => findGeneral(prompt) === CODE_REVIEWER);
   const first = coverageOf(changes, ofReviewer.slice(0, 1));
   const isFirst = !warmCaches.has(pull.repoIndex);
-  const warmCache = getOrCreate(warmCaches, pull.repoIndex, () => new PromptCache());
+  const warmCache = warmCaches.getOrInsertComputed(pull.repoIndex, () => new PromptCache());
   const warm = replaySpending(calls.filter(isAnswered), warmCache);
   const isScripted = options.reviews.modelUrl === undefined;
   // The routes of `--generals` review no pushes.

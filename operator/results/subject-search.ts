@@ -1,5 +1,4 @@
 import { loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Page } from '#protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '#protocols/api/results.ts';
 import type { Severity } from '#protocols/events/event.ts';
@@ -76,7 +75,7 @@ async function matchTerms(query: SubjectsQuery, parts: SearchParts): Promise<Fil
     if (actor.toLowerCase() === person) withPerson.add(subject);
     for (const word of words) {
       if (foundWords.get(subject)?.has(word) || !summaries.hasWords(summary, [word])) continue;
-      getOrCreate(foundWords, subject, () => new Set()).add(word);
+      foundWords.getOrInsertComputed(subject, () => new Set()).add(word);
     }
   }
   return ({ line: { subject, title, author } }) =>

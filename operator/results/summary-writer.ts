@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
@@ -121,7 +120,7 @@ export class SummaryWriter {
   async #summarize(ids: ReadonlySet<EventId>) {
     const { tables, runtime } = this.#parts;
     const remarks = new Map<string, ReturnType<RemarkLoader>>();
-    const loadRemarks: RemarkLoader = (subject) => getOrCreate(remarks, subject, this.#parts.loadRemarks);
+    const loadRemarks: RemarkLoader = (subject) => remarks.getOrInsertComputed(subject, this.#parts.loadRemarks);
     const events = [...ids].flatMap((id) => getEventRow(id, tables) ?? []).sort((a, b) => a.at - b.at);
     const summarized: (readonly [Row<'events'>, SummaryRows])[] = [];
     const failures: SummaryFailure[] = [];

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { EventIdSchema } from '#protocols/ids.ts';
 import { findAwaitedEndpoint, type NodeCard } from '#protocols/presence.ts';
 import { serviceName } from '#roles/policy/failure.ts';
@@ -71,7 +70,7 @@ async function loadInboxes(parts: EventHistoryParts): Promise<ReadonlyMap<string
     const { event, tasks } = await loadEventHistory(eventId, parts);
     for (const task of tasks) {
       if (event === undefined || (task.state !== 'accepted' && task.state !== 'running')) continue;
-      const inbox = getOrCreate(inboxes, tableKey(findLastNode(task) ?? '', task.general), () => []);
+      const inbox = inboxes.getOrInsertComputed(tableKey(findLastNode(task) ?? '', task.general), () => []);
       inbox.push({ eventId, subject: event.subject, activeAt: findActivity(eventId, task, parts.tables) });
     }
   }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
 import { resolvePath } from '#lib/resolve-path.ts';
 import { parseToml } from '#lib/toml.ts';
@@ -11,8 +10,8 @@ interface Files {
 const manifests = new WeakMap<Files, Map<string, JsonObject>>();
 
 export function readCargoManifest(folder: string, files: Files): JsonObject {
-  const parsed = getOrCreate(manifests, files, () => new Map());
-  return getOrCreate(parsed, folder, () =>
+  const parsed = manifests.getOrInsertComputed(files, () => new Map());
+  return parsed.getOrInsertComputed(folder, () =>
     parseToml(files.text(folder === '' ? 'Cargo.toml' : `${folder}/Cargo.toml`)),
   );
 }

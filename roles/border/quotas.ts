@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { sumBy } from '#lib/sum.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
@@ -81,8 +80,8 @@ export class Quotas {
     const day = toUtcDay(at);
     if (event.causationid !== undefined || !this.#isRecent(day)) return;
     for (const past of this.#received.keys()) if (!this.#isRecent(past)) this.#received.delete(past);
-    const orgs = getOrCreate(this.#received, day, () => new Map());
-    getOrCreate(orgs, org, () => new Map()).set(event.id, measureSentBytes(event));
+    const orgs = this.#received.getOrInsertComputed(day, () => new Map());
+    orgs.getOrInsertComputed(org, () => new Map()).set(event.id, measureSentBytes(event));
   }
 
   /** Reverts `count` for an event that could not be stored. */

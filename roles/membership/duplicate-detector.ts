@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { Presence } from '#protocols/presence.ts';
 import type { DuplicateNode } from '../ports/mesh/roster.ts';
@@ -34,7 +33,7 @@ export class DuplicateDetector {
   observe(presence: Presence): void {
     const id = presence.health?.boot;
     if (id === undefined) return;
-    const boots = getOrCreate(this.#boots, presence.card.peer, () => new Map());
+    const boots = this.#boots.getOrInsertComputed(presence.card.peer, () => new Map());
     const previous = boots.get(id);
     if (previous !== undefined && presence.counter <= previous.presence.counter) return;
     const hasReturned = previous !== undefined && [...boots.keys()].at(-1) !== id;

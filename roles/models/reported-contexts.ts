@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { ModelProvider, ReportedContext } from '../ports/models/model-provider.ts';
 import type { Runtime } from '../ports/runtime.ts';
@@ -55,7 +54,7 @@ export class ReportedContexts {
 
   #findReading(choice: ModelChoice): Reading | undefined {
     if (choice.context !== undefined && choice.isFamilyContext !== true) return undefined;
-    return getOrCreate(this.#readings, modelIdOf(choice), () => ({ refreshAt: -Infinity, retryAt: -Infinity }));
+    return this.#readings.getOrInsertComputed(modelIdOf(choice), () => ({ refreshAt: -Infinity, retryAt: -Infinity }));
   }
 
   #read(choice: ModelChoice, reading: Reading, mayLoad: boolean): Promise<void> {

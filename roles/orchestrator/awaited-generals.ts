@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { DistributionRecord } from '#protocols/records/record.ts';
 import { type QueueRuntime, WorkQueue } from '../background/work-queue.ts';
 import { parsePriority } from '../policy/priority.ts';
@@ -49,7 +48,7 @@ export class AwaitedGenerals {
     if (decision === undefined) return wasOutdated;
     const { subject, number } = decision;
     for (const { general, priority = decision.priority } of decision.waiting) {
-      const line = getOrCreate(this.#lines, general, () => new WaitingLine());
+      const line = this.#lines.getOrInsertComputed(general, () => new WaitingLine());
       line.set({ event, subject, number, priority: parsePriority(priority) });
     }
     return wasOutdated;

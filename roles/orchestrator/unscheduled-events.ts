@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { OpenEvent } from './open-events.ts';
 
 /** An event whose number is unknown may be the first of its subject. */
@@ -15,7 +14,7 @@ export class UnscheduledEvents {
   /** @param event must have a subject */
   add(event: OpenEvent, number = UNKNOWN_NUMBER): void {
     if (event.subject === undefined) return;
-    const numbers = getOrCreate(this.#bySubject, event.subject, () => new Map());
+    const numbers = this.#bySubject.getOrInsertComputed(event.subject, () => new Map());
     numbers.set(event, Math.min(number, numbers.get(event) ?? number));
   }
 

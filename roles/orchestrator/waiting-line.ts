@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
 import { comparePriority } from '../policy/priority.ts';
 import type { OpenEvent } from './open-events.ts';
@@ -50,7 +49,7 @@ export class WaitingLine {
     this.#woken = [];
     const waits = [...this.#waits.values()];
     for (const { event, subject, number } of waits)
-      getOrCreate(this.#outdated, subject, () => new SortedQueue<OpenEvent>()).add(event, number);
+      this.#outdated.getOrInsertComputed(subject, () => new SortedQueue<OpenEvent>()).add(event, number);
     this.#backlog = waits.sort((a, b) => comparePriority(a.priority, b.priority)).reverse();
   }
 

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { namesMarkedPath } from '#roles/text/diff/naming.ts';
@@ -53,7 +52,7 @@ export async function filterSourceLines<T extends { readonly path: string }>(
   const named = await selectNamedPaths(lines, toolContext);
   const isSource = (path: string) => isReadable(path) && (named.has(path) || classifyGenerated(path) === undefined);
   const verdicts = new Map<string, boolean>();
-  return filterInTurns(lines, ({ path }) => getOrCreate(verdicts, path, isSource));
+  return filterInTurns(lines, ({ path }) => verdicts.getOrInsertComputed(path, isSource));
 }
 
 /** Selects the changed files that their author may read, whichever paths are reviewed. */

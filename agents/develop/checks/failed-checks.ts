@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { plural } from '#lib/plural.ts';
 import { findActionsRun } from '#protocols/repositories/actions-run.ts';
 import type { TaskContext } from '#roles/general/workflow/workflow.ts';
@@ -180,7 +179,9 @@ function withoutExcluded(text: string, exclusions: readonly string[]): string {
   const isExcluded = (word: string) => {
     if (!literals.some((parts) => parts.every((part) => word.toLowerCase().includes(part)))) return false;
     const names = word.split('/').filter((name) => name !== '' && name !== '.');
-    return getOrCreate(known, word, () => names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/'))));
+    return known.getOrInsertComputed(word, () =>
+      names.some((_, i) => !isPathSelected(exclusions, names.slice(i).join('/'))),
+    );
   };
   const namesExcluded = (line: string) =>
     (line.match(/[\w@./-]{1,300}/g) ?? []).some((word) => /[./]/.test(word) && isExcluded(word));

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { listDirectories } from '#lib/list-directories.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
@@ -90,7 +89,7 @@ function describeScope(path: string): string {
 async function openSource(ref: string, { repository, signal }: ToolContext, forge: Forge): Promise<RuleSource> {
   const cache = new Map<string, Promise<ForgeFile | undefined>>();
   const read = (path: string) =>
-    getOrCreate(cache, path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
+    cache.getOrInsertComputed(path, () => unlessRefused(forge.file({ repository, path, ref }, signal), signal));
   // The tree has excluded guidelines too, so that the review can name them as unread.
   return { ref, read, tree: await unlessRefused(bypassGate(forge).paths({ repository, ref }, signal), signal) };
 }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { listDirectories } from '#lib/list-directories.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { ForgeFile, Listing } from '#roles/ports/forge/forge.ts';
@@ -54,7 +53,7 @@ export async function readReviewRules(
   const applying = rules.filter((rule) => rule?.body !== undefined).sort((a, b) => a.rank - b.rank);
   // Teams keep copies of a rule for several tools, and each copy may name other paths.
   const copies = new Map<string, string[]>();
-  for (const { body, scope } of applying) getOrCreate(copies, body, () => []).push(scope);
+  for (const { body, scope } of applying) copies.getOrInsertComputed(body, () => []).push(scope);
   const scopes = new Map(applying.map(({ name, body }) => [name, [...new Set(copies.get(body))].join('; ')]));
   const readBody = withoutFrontMatter(read);
   const { files, unread } = await readRuleFiles([...scopes.keys()], readBody, isReadable, MAX_REVIEW_RULES);

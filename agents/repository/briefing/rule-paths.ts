@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { REPOSITORY_SETTINGS_FILES } from '#protocols/repositories/repository-settings.ts';
 import type { BaseFile } from '#roles/ports/code/workspace.ts';
 import type { Forge, ForgeFile } from '#roles/ports/forge/forge.ts';
@@ -39,7 +38,8 @@ export async function traceRuleFiles(
   const tree = await forge.paths({ repository, ref }, signal);
   const roots = tree.items.filter((path) => isRulePath(path));
   const requests = new Map<string, Promise<ForgeFile | undefined>>();
-  const read = (path: string) => getOrCreate(requests, path, () => forge.file({ repository, path, ref }, signal));
+  const read = (path: string) =>
+    requests.getOrInsertComputed(path, () => forge.file({ repository, path, ref }, signal));
   for (const root of roots.slice(0, MAX_TRACED_RULES))
     await readRuleFiles([root], isReviewRulePath(root) ? withoutFrontMatter(read) : read, () => true, MAX_TRACED_RULES);
   const traced = [...requests.keys()];

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { filterInTurns, flatMapInTurns } from '#lib/turns.ts';
 import type { CodePlace } from '#protocols/work/code-place.ts';
 import type { GitReader, LineMatch } from '#roles/ports/code/git-reader.ts';
@@ -136,7 +135,7 @@ function selectCandidates(call: Call, matches: Awaited<ReturnType<typeof grepDef
 
 function toVersion(texts: ReadonlyMap<string, string>, isBase: boolean): Version {
   const lines = new Map<string, readonly string[]>();
-  const readLines = (path: string) => getOrCreate(lines, path, () => splitLines(texts.get(path) ?? ''));
+  const readLines = (path: string) => lines.getOrInsertComputed(path, () => splitLines(texts.get(path) ?? ''));
   return { isBase, readLines, resolver: new Resolver(texts) };
 }
 

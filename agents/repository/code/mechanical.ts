@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { type Edit, listEdits } from '#roles/text/diff/hunks.ts';
 import type { ChangedSource } from './changed-sources.ts';
 import { isCode, type Language } from './definitions.ts';
@@ -34,7 +33,7 @@ export function createMechanicalTest(
   const count = (replacement: Replacement) => repeats.get(toKey(replacement))?.length ?? 0;
   const words = new Map<ChangedSource, ReadonlySet<string>>();
   const isRename = (replacement: Replacement, source: ChangedSource) => {
-    const remaining = getOrCreate(words, source, () => new Set(source.lines?.join('\n').match(/[\w$]+/g)));
+    const remaining = words.getOrInsertComputed(source, () => new Set(source.lines?.join('\n').match(/[\w$]+/g)));
     return isSingle(replacement, NAME) && count(replacement) > 1 && !remaining.has(replacement.from.join(''));
   };
   return (edit, source) =>

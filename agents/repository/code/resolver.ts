@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { detectLanguage, type Language, type Owner } from './definitions.ts';
 import { type Imports, parseImports } from './imports.ts';
 import { describeModule, FIT, isNamedAfter, type Module, mayReexport, measureFit, toDirectory } from './modules.ts';
@@ -114,9 +113,9 @@ export class Resolver {
       ? [target.name, prefix + word + operator + target.name, namespace + target.name]
       : [word, prefix + word, namespace.slice(0, -2)];
     if (!/^(?:::)?[A-Z][\w:]*$/.test(written)) return undefined;
-    const readLines = (file: string) => getOrCreate(this.#lines, file, () => this.#read(file).split('\n'));
+    const readLines = (file: string) => this.#lines.getOrInsertComputed(file, () => this.#read(file).split('\n'));
     const others = namesakes.flatMap((file) =>
-      getOrCreate(this.#constants, `${name} ${file}`, () => listConstants(readLines(file), name, language)),
+      this.#constants.getOrInsertComputed(`${name} ${file}`, () => listConstants(readLines(file), name, language)),
     );
     const candidates = written.startsWith('::')
       ? [written.slice(2)]
@@ -224,15 +223,15 @@ export class Resolver {
   }
 
   #contains(path: string, pattern: string): boolean {
-    return getOrCreate(this.#searches, `${path}\n${pattern}`, () => new RegExp(pattern).test(this.#read(path)));
+    return this.#searches.getOrInsertComputed(`${path}\n${pattern}`, () => new RegExp(pattern).test(this.#read(path)));
   }
 
   #listImports(path: string, { language }: Target): Imports {
-    return getOrCreate(this.#imports, path, () => parseImports(this.#read(path), language));
+    return this.#imports.getOrInsertComputed(path, () => parseImports(this.#read(path), language));
   }
 
   #describe(path: string, language: Language): Module {
-    return getOrCreate(this.#modules, path, () => describeModule(path, language, this.#texts));
+    return this.#modules.getOrInsertComputed(path, () => describeModule(path, language, this.#texts));
   }
 
   #read(path: string): string {

@@ -1,5 +1,4 @@
 import { LRUCache } from 'lru-cache';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
 import { parseDiffLines } from '#roles/text/diff/lines.ts';
@@ -27,7 +26,7 @@ const PREPARED = new LRUCache<string, PreparedPatch & { readonly redact: Redact 
 
 /** Returns the digest of a file's path and patch. */
 export function digestPatch(file: ChangedFile): string {
-  return getOrCreate(DIGESTS, file, ({ path, patch = '' }) => computeDigest([path, patch]));
+  return DIGESTS.getOrInsertComputed(file, ({ path, patch = '' }) => computeDigest([path, patch]));
 }
 
 /** Prepares a whole patch for the model. Pages are taken from the result: a partial secret is not recognised. */

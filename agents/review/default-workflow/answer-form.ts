@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { isObject } from '#lib/json.ts';
 import type { Manifest } from '#protocols/manifest.ts';
 import { compileDataSchema } from '#protocols/work/answer-data.ts';
@@ -88,9 +87,9 @@ export function getAnswerForm(
     setsLabels = manifest.output === 'label',
   }: FormOptions = {},
 ): OutputFormat<ModelAnswer> {
-  const forms = getOrCreate(FORMS, manifest, () => new Map());
+  const forms = FORMS.getOrInsertComputed(manifest, () => new Map());
   const key = `${settles} ${hasLines} ${hasTeam} ${namesChange} ${proposes} ${setsLabels}`;
-  return getOrCreate(forms, key, () => ({
+  return forms.getOrInsertComputed(key, () => ({
     name: 'answer',
     schema: buildSchema(manifest, { settles, hasLines, hasTeam, namesChange, proposes, setsLabels }),
   }));

@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { plural } from '#lib/plural.ts';
 import { sumBy } from '#lib/sum.ts';
 import { flatMapInTurns } from '#lib/turns.ts';
@@ -77,7 +76,10 @@ async function listOutsideField(
 
 /** Every batch and turn of a review needs the field, and finding it scans the whole change. */
 async function findFieldOnce(scope: ReviewScope, step: StepContext): Promise<ReadonlySet<string>> {
-  const fields = getOrCreate(FIELDS, step.manifest, () => new BoundedMap<string, ReadonlySet<string>>(MAX_FIELDS));
+  const fields = FIELDS.getOrInsertComputed(
+    step.manifest,
+    () => new BoundedMap<string, ReadonlySet<string>>(MAX_FIELDS),
+  );
   const patches = await flatMapInTurns(scope.files, (file) => [digestPatch(file)]);
   const key = computeDigest([step.task.event.id, scope.since ?? '', patches.join()]);
   const field = fields.get(key) ?? new Set((await listFieldFiles(scope, step)).map(({ path }) => path));

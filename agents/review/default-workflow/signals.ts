@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { truncate } from '#lib/truncate.ts';
 import { filterInTurns } from '#lib/turns.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
@@ -113,7 +112,7 @@ const PATTERNS = new WeakMap<readonly string[], RegExp>();
 /** Reads the text once, however many texts a signal has. */
 function containsAny(texts: readonly string[], text: string): boolean {
   const compile = () => new RegExp(texts.map(RegExp.escape).join('|'));
-  return texts.length > 0 && getOrCreate(PATTERNS, texts, compile).test(text);
+  return texts.length > 0 && PATTERNS.getOrInsertComputed(texts, compile).test(text);
 }
 
 const IMPORT = /^(?:import|from|use|using) /;

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { parseJson } from '#lib/json.ts';
 import {
   CREDENTIAL_TIMES,
@@ -100,7 +99,7 @@ export class CredentialRecord {
   }
 
   revoked(org: string): RevokedSet {
-    return getOrCreate(this.#revoked, org, () => mergeRevocations(this.lists(org)));
+    return this.#revoked.getOrInsertComputed(org, () => mergeRevocations(this.lists(org)));
   }
 
   /** Calls the listener with each new list, before it is on disk. */

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import type { Meter, Runtime } from '#roles/ports/runtime.ts';
@@ -195,7 +194,7 @@ export class PeerConnector {
   }
 
   #getOrCreateTarget(peer: PeerId): DialTarget {
-    return getOrCreate(this.#targets, peer, () => ({
+    return this.#targets.getOrInsertComputed(peer, () => ({
       failures: 0,
       dialling: undefined,
       problem: undefined,

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { isObject } from '#lib/json.ts';
 import { sumBy } from '#lib/sum.ts';
 
@@ -58,7 +57,7 @@ interface Dialect {
 function memoize(convert: (schema: unknown) => Record<string, unknown>) {
   const cache = new WeakMap<z.ZodType, Record<string, unknown>>();
   return (schema: z.ZodType): Record<string, unknown> => {
-    return getOrCreate(cache, schema, () => convert(z.toJSONSchema(schema)));
+    return cache.getOrInsertComputed(schema, () => convert(z.toJSONSchema(schema)));
   };
 }
 

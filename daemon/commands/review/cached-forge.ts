@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 
 /** Memoizes requests to a forge, so that all generals see the same state and a low rate limit is enough. */
@@ -6,7 +5,7 @@ export function withCache(forge: Forge): Forge {
   const cache = <Q, T>(ask: (query: Q, signal: AbortSignal) => Promise<T>, toKey: (query: Q) => unknown = (q) => q) => {
     const answers = new Map<string, Promise<T>>();
     return (query: Q, signal: AbortSignal) =>
-      getOrCreate(answers, JSON.stringify(toKey(query)), (key) => {
+      answers.getOrInsertComputed(JSON.stringify(toKey(query)), (key) => {
         const answer = ask.call(forge, query, signal);
         answer.catch(() => answers.delete(key));
         return answer;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { Epoch, PeerId, Position } from '#protocols/ids.ts';
 import { encodeRecord } from '#protocols/records/encode-record.ts';
@@ -49,7 +48,7 @@ export class MemoryLog implements Journal, Tables {
     const draft = new Draft(this);
     this.#projector.project(position, decoded, draft);
     for (const { table, key, value } of draft.ops()) {
-      const rows = getOrCreate(this.#tables, table, () => new Map());
+      const rows = this.#tables.getOrInsertComputed(table, () => new Map());
       if (value === undefined) rows.delete(key);
       else rows.set(key, value);
     }

@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage, hasCode, restoreError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { computeDigest, type EventId } from '#protocols/ids.ts';
@@ -155,7 +154,7 @@ export class MentionIntake {
   }
 
   #listRecent(channel: string): Map<EventId, number> {
-    const recent = getOrCreate(this.#recent, channel, () => new Map<EventId, number>());
+    const recent = this.#recent.getOrInsertComputed(channel, () => new Map<EventId, number>());
     for (const [id, at] of recent) if (at < this.#parts.runtime.wall() - HOUR_MS) recent.delete(id);
     return recent;
   }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
 import { effectiveRank, isInteractive, limitBackground } from '../../policy/priority.ts';
 import { type Contender, Turns } from '../../policy/turns.ts';
@@ -147,7 +146,7 @@ export class TaskQueue<T extends QueueItem> {
   }
 
   #tasksOf(general: string): GeneralTasks<T> {
-    return getOrCreate(this.#generals, general, () => ({
+    return this.#generals.getOrInsertComputed(general, () => ({
       waiting: new Set(),
       running: new Map(),
       turns: new Turns(),

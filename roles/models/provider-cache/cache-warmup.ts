@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { computeDigest } from '#protocols/ids.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { TurnRequest } from '../../ports/models/model.ts';
@@ -44,7 +43,7 @@ export class CacheWarmup {
     const now = this.#runtime.monotonic();
     this.#expire(now);
     const isReused = this.#prefixes.has(key) || request.messages.some(({ role }) => role === 'assistant');
-    const prefix = getOrCreate(this.#prefixes, key, () => ({ choice, sentAt: now, isReused }));
+    const prefix = this.#prefixes.getOrInsertComputed(key, () => ({ choice, sentAt: now, isReused }));
     prefix.isReused = isReused;
     if (prefix.warm !== undefined) return prefix.warm.then(() => send(false));
     if (!isReused && !this.#rates.isWorthWriting(choice)) return send(true);

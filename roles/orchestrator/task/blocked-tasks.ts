@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { SlotId } from '#protocols/ids.ts';
 import type { Priority } from '#protocols/work/dispatch.ts';
 import { effectiveRank } from '../../policy/priority.ts';
@@ -34,9 +33,9 @@ export class BlockedTasks {
 
   add(slot: SlotId, task: BlockedTask): void {
     const { key, priority, repository, since } = task;
-    const lines = getOrCreate(this.#queues, slot, () => new Map<string, Line>());
+    const lines = this.#queues.getOrInsertComputed(slot, () => new Map<string, Line>());
     const create = () => ({ priority, repository, tasks: new SortedQueue<string>() });
-    getOrCreate(lines, lineKey(task), create).tasks.add(key, since);
+    lines.getOrInsertComputed(lineKey(task), create).tasks.add(key, since);
   }
 
   remove(slot: SlotId, task: BlockedTask): void {
@@ -57,7 +56,7 @@ export class BlockedTasks {
    * caller asks for the next key.
    */
   *iterateWaiting(slot: SlotId, limit: number): Iterable<string> {
-    const turns = getOrCreate(this.#turns, slot, () => new Turns());
+    const turns = this.#turns.getOrInsertComputed(slot, () => new Turns());
     const tried = new Set<string>();
     while (tried.size < limit) {
       const now = this.#now();

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { BulkTables, KeyRange, Rows, RowWatch, TableOp } from '../../ports/store/tables.ts';
 import { compareKeys } from '../../ports/store/tables.ts';
@@ -150,7 +149,7 @@ export class BufferedRows implements BulkTables {
 }
 
 function ensureTable(changes: Changes, table: TableName): Map<string, unknown> {
-  return getOrCreate(changes, table, () => new Map());
+  return changes.getOrInsertComputed(table, () => new Map());
 }
 
 /**

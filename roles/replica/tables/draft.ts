@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import type { TableOp, Tables } from '../../ports/store/tables.ts';
 import type { RowReader } from './projection.ts';
@@ -24,7 +23,7 @@ export class Draft implements RowReader {
   }
 
   apply(ops: readonly TableOp[]): void {
-    for (const { table, key, value } of ops) getOrCreate(this.#changed, table, () => new Map()).set(key, value);
+    for (const { table, key, value } of ops) this.#changed.getOrInsertComputed(table, () => new Map()).set(key, value);
   }
 
   ops(): readonly TableOp[] {

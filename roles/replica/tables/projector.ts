@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { LogId, PeerId, Position } from '#protocols/ids.ts';
 import type { DecodedRecord } from '#protocols/records/record.ts';
@@ -67,7 +66,7 @@ export class Projector {
   }
 
   #selectProjections(type: string): readonly Projection[] {
-    return getOrCreate(this.#byType, type, () =>
+    return this.#byType.getOrInsertComputed(type, () =>
       this.#options.projections.filter(({ project }) => project.types?.includes(type) ?? true),
     );
   }

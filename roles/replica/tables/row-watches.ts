@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
 import { KEY_SEPARATOR, type RowWatch } from '../../ports/store/tables.ts';
 
@@ -12,9 +11,9 @@ export class RowWatches {
 
   watch(table: TableName, key: string): RowWatch {
     if (this.#size >= MAX_WATCHES) this.changeAll();
-    const watches = getOrCreate(this.#byTable, table, () => new Map());
+    const watches = this.#byTable.getOrInsertComputed(table, () => new Map());
     if (!watches.has(key)) this.#size += 1;
-    return getOrCreate(watches, key, () => ({ hasChanged: false }));
+    return watches.getOrInsertComputed(key, () => ({ hasChanged: false }));
   }
 
   change(table: TableName, key: string): void {

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { parseJson } from '#lib/json.ts';
 import { type Address, findAddresses, PUBLIC_REGISTRIES } from './package-addresses.ts';
 
@@ -106,7 +105,7 @@ function readAddresses(text: string, { boundary, name }: LockFormat): ReadonlyMa
   for (const entry of text.split(boundary)) {
     // An entry with several names matches no package's address.
     const names = new Set(name && entry.matchAll(name).map((match) => match[1]));
-    const own = getOrCreate(addresses, [...names].join(' '), () => []);
+    const own = addresses.getOrInsertComputed([...names].join(' '), () => []);
     for (const address of findAddresses(entry)) own.push(address);
   }
   return addresses;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { expandBraces, matchesPath } from '../patterns/path-pattern.ts';
 import { isPathReadable } from '../patterns/selection.ts';
 import { type Attribute, findUnsetAttributes } from './attributes.ts';
@@ -24,10 +23,12 @@ export function compileNaming(lists: PatternLists, attributes: readonly Attribut
     const unset = findUnsetAttributes(attributes, path);
     const isSpelledOut = ({ kind, text, unmarked }: GeneratedMark) =>
       unset.some(({ name, matches }) => (name === 'vendored') === (kind === 'vendored') || !matches(unmarked)) ||
-      getOrCreate(byMark, text, selectPatterns).some(
-        ({ pattern, list }) =>
-          matchesPath(pattern, path) && !matchesPath(pattern, unmarked) && isPathReadable(list, path),
-      );
+      byMark
+        .getOrInsertComputed(text, selectPatterns)
+        .some(
+          ({ pattern, list }) =>
+            matchesPath(pattern, path) && !matchesPath(pattern, unmarked) && isPathReadable(list, path),
+        );
     return findGeneratedMarks(path).every(isSpelledOut);
   };
 }

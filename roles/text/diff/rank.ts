@@ -1,5 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
-
 /** A changed file as the forge reports it. */
 export interface DiffFile {
   readonly path: string;
@@ -76,7 +74,7 @@ export function classifyUnnamed(file: Pick<DiffFile, 'path' | 'isNamed' | 'isMar
   if (file.isNamed) return undefined;
   return file.isMarked
     ? 'generated'
-    : getOrCreate(KINDS, file, () => classifyGenerated(file.path) ?? false) || undefined;
+    : KINDS.getOrInsertComputed(file, () => classifyGenerated(file.path) ?? false) || undefined;
 }
 
 /** A part of a path for which it counts as generated, such as `vendor`, `package-lock` or `.min`. */
@@ -118,7 +116,7 @@ export function findPackageDirectory(path: string): string | undefined {
  * order.
  */
 export function rankFiles<T extends DiffFile>(files: readonly T[]): readonly T[] {
-  const scored = files.map((file) => ({ file, score: getOrCreate(SCORES, file, scoreFile) }));
+  const scored = files.map((file) => ({ file, score: SCORES.getOrInsertComputed(file, scoreFile) }));
   scored.sort((a, b) => b.score - a.score || (a.file.path < b.file.path ? -1 : 1));
   return scored.map(({ file }) => file);
 }

@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { compileGlob, listLiterals } from './glob.ts';
 
 export const ANY_FOLDERS = '**';
@@ -19,7 +18,7 @@ const MAX_KEPT_CHARS = 200;
  */
 export function matchesPath(pattern: string, path: string): boolean {
   const compile = () => compilePaths([pattern]);
-  return (pattern.length > MAX_KEPT_CHARS ? compile() : getOrCreate(COMPILED, pattern, compile))(path);
+  return (pattern.length > MAX_KEPT_CHARS ? compile() : COMPILED.getOrInsertComputed(pattern, compile))(path);
 }
 
 /** Returns a test of whether any of the patterns matches a path. */

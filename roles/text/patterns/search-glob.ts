@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { compileGlob } from './glob.ts';
 import { ANY_FOLDERS, compileSegments, expandBraces, matchesSegments } from './path-pattern.ts';
 
@@ -60,5 +59,5 @@ function splitPath(path: string): { readonly directory: string; readonly name: s
 
 function memoize(test: (directory: string) => boolean): (directory: string) => boolean {
   const known = new Map<string, boolean>();
-  return (directory) => getOrCreate(known, directory, test);
+  return (directory) => known.getOrInsertComputed(directory, test);
 }

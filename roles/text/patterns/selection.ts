@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { compilePaths } from './path-pattern.ts';
 
 /** One list is compared with every path of a change. */
@@ -19,13 +18,13 @@ export function isSelected(
 }
 
 export function isPathSelected(patterns: readonly string[], path: string): boolean {
-  const { isIncluded, isExcluded } = getOrCreate(COMPILED, patterns, compileList);
+  const { isIncluded, isExcluded } = COMPILED.getOrInsertComputed(patterns, compileList);
   return isIncluded(path) && !isExcluded(path);
 }
 
 /** Whether no pattern with `!` excludes the path. */
 export function isPathReadable(patterns: readonly string[], path: string): boolean {
-  return !getOrCreate(COMPILED, patterns, compileList).isExcluded(path);
+  return !COMPILED.getOrInsertComputed(patterns, compileList).isExcluded(path);
 }
 
 function compileList(patterns: readonly string[]) {

@@ -1,5 +1,4 @@
 import { estimateTokens } from '../../../agents/runtime/loop/budget.ts';
-import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { MeshError } from '../../../protocols/errors.ts';
 import type { EventId } from '../../../protocols/ids.ts';
 import type { Model, TurnReply, TurnRequest } from '../../../roles/ports/models/model.ts';
@@ -46,7 +45,7 @@ export class CuriousModel implements Model {
     const turn = messages.filter(({ role }) => role === 'assistant').length;
     const promptTokens = estimateTokens(messages);
     if (spender !== undefined) {
-      getOrCreate(this.spent, spender.eventId, () => new Map()).set(turn, promptTokens);
+      this.spent.getOrInsertComputed(spender.eventId, () => new Map()).set(turn, promptTokens);
       if (hasForeignAnswer(request)) this.misled.add(spender.eventId);
     }
     return {

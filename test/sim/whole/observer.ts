@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../lib/get-or-create.ts';
 import { effectKey } from '../../../protocols/effects/effects.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position, type SlotId } from '../../../protocols/ids.ts';
 import type { MeshRecord } from '../../../protocols/records/record.ts';
@@ -154,7 +153,7 @@ export class Observer implements Probe {
   }
 
   committed(node: string, record: MeshRecord, position: Position, own: boolean): void {
-    getOrCreate(this.#holders, logKey(position), () => new Set()).add(node);
+    this.#holders.getOrInsertComputed(logKey(position), () => new Set()).add(node);
     const eventId = getRecordEventId(record);
     if (eventId === undefined) return;
     const { seq } = position;
@@ -176,7 +175,7 @@ export class Observer implements Probe {
       const key = effectKey(eventId, record.slot, 'result');
       const isToldOf = this.done.get(key)?.isToldOf === true || speaks(record.result);
       this.done.set(key, { eventId, slot: record.slot, isToldOf });
-      getOrCreate(this.doneAt, taskKey(eventId, record.slot), () => at);
+      this.doneAt.getOrInsertComputed(taskKey(eventId, record.slot), () => at);
       const head = record.result.review?.head;
       if (head !== undefined) this.reviewed.set(positionKey(position), { eventId, slot: record.slot, head, position });
     }
@@ -188,7 +187,7 @@ export class Observer implements Probe {
       this.begins.push({ at, order: this.begins.length, node, eventId, slot, attempt, number });
     }
     if (record.type === 'done' || record.type === 'dead' || record.type === 'superseded')
-      getOrCreate(this.ends, taskKey(eventId, record.slot), () => []).push(at);
+      this.ends.getOrInsertComputed(taskKey(eventId, record.slot), () => []).push(at);
     if (record.type === 'done' || record.type === 'failed') this.#executed(node, record);
   }
 

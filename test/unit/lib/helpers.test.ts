@@ -28,6 +28,13 @@ test('lib / bounded map / evicts the entry that was set longest ago, and reports
   assert.deepEqual(evicted, [['b', 2]]);
 });
 
+test('lib / bounded map / also evicts for an entry that a lookup inserts', () => {
+  const map = new BoundedMap<string, number>(2).set('a', 1);
+  const found = [map.getOrInsert('a', 9), map.getOrInsert('b', 2), map.getOrInsertComputed('c', () => 3)];
+  assert.deepEqual(found, [1, 2, 3]);
+  assert.deepEqual([...map.keys()], ['b', 'c']);
+});
+
 test('lib / backoff / doubles up to the maximum, after any number of failures', () => {
   const delays = [0, 1, 2, 3, 5_000].map((failures) => exponentialBackoff(failures, 100, 500));
   assert.deepEqual(delays, [100, 200, 400, 500, 500]);

@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { flatMapInTurns } from '#lib/turns.ts';
 import type { Finding } from '#protocols/work/result.ts';
 import type { ChangedFile } from '#roles/ports/forge/forge.ts';
@@ -45,7 +44,7 @@ export class NewLines {
   }
 
   of(file: ChangedFile): readonly NewLine[] {
-    return getOrCreate(this.#cache, file, () =>
+    return this.#cache.getOrInsertComputed(file, () =>
       parseDiffLines(file.patch ?? '').flatMap(({ text, line }): NewLine[] => {
         const isNew = line !== undefined && text.startsWith('+') && !this.#removed.has(text.slice(1).trim());
         return isNew ? [{ text: text.slice(1), line }] : [];

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { asList, asObject, isObject, type JsonObject } from '#lib/json.ts';
 
 /** The subset of JSON Schema that all providers accept. */
@@ -112,7 +111,7 @@ class SchemaRepair {
 
   #keepType(node: JsonObject): PlainSchema {
     this.changes.add('omitted recursive or deeply nested parts');
-    return { type: getOrCreate(this.#types, node, readType) };
+    return { type: this.#types.getOrInsertComputed(node, readType) };
   }
 }
 

@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Secret } from '../../../node/config/secret.ts';
@@ -34,7 +33,7 @@ interface OwnLoginOptions {
 export function createOwnLogin({ as, key }: OwnLoginOptions, { github }: { readonly github: GitHub }): OwnLogin {
   const logins = new WeakMap<object, Promise<string>>();
   return () =>
-    getOrCreate(logins, key?.state ?? github, (cacheKey) => {
+    logins.getOrInsertComputed(key?.state ?? github, (cacheKey) => {
       const login = as === 'app' ? fetchAppLogin(github) : fetchTokenLogin(github);
       login.catch(() => logins.delete(cacheKey));
       return login;

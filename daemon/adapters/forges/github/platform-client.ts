@@ -1,5 +1,4 @@
 import { BoundedMap } from '#lib/bounded-map.ts';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { GitAccess, GitAuth, PlatformClient } from '#roles/ports/forge/platform.ts';
 import type { Config } from '../../../node/config/config.ts';
 import type { SweepTarget } from '../../../node/config/sections/sweep.ts';
@@ -38,7 +37,7 @@ export function createPlatformClient(
     // GitHub accepts any user name with a token.
     credentials: async (repository, access) => {
       const login = { username: 'x-access-token', password: await fetchToken(repository, access) };
-      return isApp ? { ...login, issuedAt: getOrCreate(issueTimes, login.password, () => Date.now()) } : login;
+      return isApp ? { ...login, issuedAt: issueTimes.getOrInsertComputed(login.password, () => Date.now()) } : login;
     },
     issueToken: async (repository, access) => (isApp ? fetchToken(repository, access) : undefined),
   };

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { yieldIfDue } from '#lib/turns.ts';
 import type { FileKind, IndexedFile, IndexUpdate } from '#roles/ports/code/retrieval.ts';
 import { classifyFile, isExcludedByName, isExcludedByText } from './file-kinds.ts';
@@ -70,7 +69,7 @@ export class FileIndex {
     for (const term of extractTerms(withoutStopWords(question))) {
       const inPaths = this.#pathTerms.score(term).map(([number, score]) => [number, score * PATH_BOOST] as const);
       for (const [number, score] of [...inPaths, ...this.#textTerms.score(term)]) {
-        const match = getOrCreate(matches, number, () => ({ score: 0, terms: new Set<string>() }));
+        const match = matches.getOrInsertComputed(number, () => ({ score: 0, terms: new Set<string>() }));
         match.score += score;
         match.terms.add(term);
       }

@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Language, Parser, type Tree } from 'web-tree-sitter';
-import { getOrCreate } from '#lib/get-or-create.ts';
 
 /** File extension → grammar of @vscode/tree-sitter-wasm. */
 const GRAMMARS: Readonly<Record<string, string>> = {
@@ -58,7 +57,7 @@ export class Grammars {
   async parse<T>(path: string, text: string, use: (tree: Tree) => T): Promise<T | undefined> {
     const grammar = findGrammar(path);
     if (grammar === undefined) return undefined;
-    const tree = (await getOrCreate(this.#parsers, grammar, () => this.#load(grammar))).parse(text);
+    const tree = (await this.#parsers.getOrInsertComputed(grammar, () => this.#load(grammar))).parse(text);
     if (tree === null) return undefined;
     try {
       return use(tree);

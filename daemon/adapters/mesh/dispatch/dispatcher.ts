@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { PeerId } from '#protocols/ids.ts';
 import { PROTOCOLS } from '#protocols/names.ts';
 import { OFFER_DEADLINE_MS } from '#protocols/work/dispatch.ts';
@@ -35,7 +34,7 @@ export function createDispatcher(options: DispatcherOptions, parts: DispatcherPa
   const limits = { inFlight: options.inFlight ?? 64, deadlineMs: options.deadlineMs ?? OFFER_DEADLINE_MS };
   const clients = new Map<PeerId, DispatchClient>();
   const getClient = (peer: PeerId): DispatchClient => {
-    return getOrCreate(clients, peer, () => new DispatchClient(peer, limits, parts));
+    return clients.getOrInsertComputed(peer, () => new DispatchClient(peer, limits, parts));
   };
   parts.mesh.serve(PROTOCOLS.dispatch, (link) => serveDispatch(link, parts.handler, parts.runtime.log));
   const { self } = options;

@@ -1,6 +1,5 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { KeyedMutex } from '#lib/keyed-mutex.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
@@ -76,7 +75,7 @@ export class GitWorkspace implements Workspace {
   }
 
   findWriteObstacle(path: string): Promise<string | undefined> {
-    return getOrCreate(this.#obstacles, path, async () => {
+    return this.#obstacles.getOrInsertComputed(path, async () => {
       const file = (await this.#listBase()).find((each) => each.path === path);
       return findWriteObstacle(this.#parts.git, { path, file }, this.#options.bounds.fileBytes);
     });

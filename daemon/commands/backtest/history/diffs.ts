@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { sumBy } from '#lib/sum.ts';
 import { type Hunk, listSide, parseHunks } from '#roles/text/diff/hunks.ts';
 import { classifyGenerated } from '#roles/text/diff/rank.ts';
@@ -48,12 +47,12 @@ export class Diffs {
 
   /** Returns the text files that a reviewer would read. */
   listFiles(commit: Commit): Promise<FileChange[]> {
-    return getOrCreate(this.#files, commit, () => this.#readFiles(commit));
+    return this.#files.getOrInsertComputed(commit, () => this.#readFiles(commit));
   }
 
   /** Returns the hunks that change more than comments and formatting in source files. Check the size first. */
   listSources(commit: Commit): Promise<SourceChange[]> {
-    return getOrCreate(this.#sources, commit, () => this.#readSources(commit));
+    return this.#sources.getOrInsertComputed(commit, () => this.#readSources(commit));
   }
 
   async #readFiles(commit: Commit): Promise<FileChange[]> {

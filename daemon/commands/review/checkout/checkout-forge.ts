@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { REPOSITORY_SETTINGS_FILE } from '#protocols/repositories/repository-settings.ts';
 import type {
@@ -115,7 +114,7 @@ export class CheckoutForge implements Forge {
   }
 
   #loadTree(ref: string): Promise<ReadonlyMap<string, TreeEntry>> {
-    return getOrCreate(this.#trees, this.#resolve(ref), (sha) => listBlobs(this.#checkout, [sha]));
+    return this.#trees.getOrInsertComputed(this.#resolve(ref), (sha) => listBlobs(this.#checkout, [sha]));
   }
 
   #listCommits(range: CommitRange): Promise<Listing<ForgeCommit>> {

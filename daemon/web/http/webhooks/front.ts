@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { asMeshError, MeshError, restoreError } from '#protocols/errors.ts';
 import { isForm, isJson } from '#protocols/events/media-type.ts';
 import type { Source } from '#protocols/names.ts';
@@ -230,7 +229,7 @@ function createEndpoint(path: string, source: Source): WebhookEndpoint {
   const labels = { method: 'POST', endpoint: path };
   const byStatus = new Map<number, StatusLabels>();
   const labelsOf = (status: number) => {
-    return getOrCreate(byStatus, status, () => ({ ...labels, status: String(status) }));
+    return byStatus.getOrInsertComputed(status, () => ({ ...labels, status: String(status) }));
   };
   return { path, source, labels, labelsOf };
 }

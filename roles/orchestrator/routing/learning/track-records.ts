@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { sumBy } from '#lib/sum.ts';
 import { compareText } from '#protocols/ids.ts';
 import type { RemarkOutcomes } from '#protocols/records/outcome-records.ts';
@@ -26,14 +25,17 @@ export class TrackRecords {
 
   add({ subject, general, model, language, repository, outcomes }: RemarkOutcomes): void {
     if (!outcomes.includes('posted')) return;
-    getOrCreate(this.#authors, subject, () => new Set()).add(general);
+    this.#authors.getOrInsertComputed(subject, () => new Set()).add(general);
     if (language === '') return;
-    const languages = getOrCreate(this.#languages, repository.toLowerCase(), () => new Map<string, Set<string>>());
-    getOrCreate(languages, language, () => new Set()).add(subject);
+    const languages = this.#languages.getOrInsertComputed(
+      repository.toLowerCase(),
+      () => new Map<string, Set<string>>(),
+    );
+    languages.getOrInsertComputed(language, () => new Set()).add(subject);
     // Fixed rules report the same findings for every general.
     if (model === 'offline-rules') return;
-    const pulls = getOrCreate(this.#tallies, `${language}\n${general}`, () => new Map<string, Tally>());
-    const tally = getOrCreate(pulls, subject, () => ({ posted: 0, helped: 0 }));
+    const pulls = this.#tallies.getOrInsertComputed(`${language}\n${general}`, () => new Map<string, Tally>());
+    const tally = pulls.getOrInsertComputed(subject, () => ({ posted: 0, helped: 0 }));
     tally.posted++;
     if (hasHelped(outcomes)) tally.helped++;
   }

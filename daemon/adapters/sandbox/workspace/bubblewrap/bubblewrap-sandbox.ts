@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { sumBy } from '#lib/sum.ts';
 import { MeshError } from '#protocols/errors.ts';
 import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.ts';
@@ -197,7 +196,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
   }
 
   listRuntimes(kind: RuntimeKind): Promise<readonly InstalledRuntime[]> {
-    return getOrCreate(this.#runtimes, kind, async () =>
+    return this.#runtimes.getOrInsertComputed(kind, async () =>
       findRuntimes(kind, (await this.#getPaths()).hidden, { path: await this.identify(), home: homedir() }),
     );
   }

@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { WorkspaceSpec } from '#roles/ports/code/workspace.ts';
 import type { Submodules } from '../../../git/origin/submodules.ts';
 import type { SandboxSnapshot } from '../../../git/origin/supplements.ts';
@@ -48,8 +47,8 @@ export class Projects {
   }
 
   load(snapshot: SandboxSnapshot, ecosystem: Ecosystem): Promise<Project> {
-    const projects = getOrCreate(this.#loaded, snapshot.files, () => new Map());
-    return getOrCreate(projects, ecosystem, () => this.#read(snapshot, ecosystem));
+    const projects = this.#loaded.getOrInsertComputed(snapshot.files, () => new Map());
+    return projects.getOrInsertComputed(ecosystem, () => this.#read(snapshot, ecosystem));
   }
 
   async readAccess(ecosystem: Ecosystem): Promise<RegistryAccess> {

@@ -4,7 +4,6 @@ import { readdir, readFile, stat } from 'node:fs/promises';
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { createSecureContext, type SecureContext } from 'node:tls';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { createOriginConnection, type OriginConnection } from '../../../network/process-wide.ts';
 import { findLogin, type Login } from './login.ts';
 import type { Registry } from './registry.ts';
@@ -87,7 +86,7 @@ export class Downloader {
   }
 
   #trust(caFile: string): Promise<SecureContext> {
-    return getOrCreate(this.#contexts, caFile, () =>
+    return this.#contexts.getOrInsertComputed(caFile, () =>
       readFile(caFile, 'utf8').then((ca) => createSecureContext({ ca })),
     );
   }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { compareText } from '#protocols/ids.ts';
 import { readObject, readObjects, readText } from '../../fields.ts';
@@ -38,7 +37,7 @@ interface Group {
 export function listWorkloads(inventory: Inventory): Workload[] {
   const groups = new Map<string, Group>();
   const add = (subject: Subject, object?: JsonObject) =>
-    getOrCreate(groups, formatSubject(subject), (): Group => ({ subject, object }));
+    groups.getOrInsertComputed(formatSubject(subject), (): Group => ({ subject, object }));
   for (const [kind, resource] of KINDS)
     for (const object of inventory.list(resource)) add(toSubject(kind, object), object);
   const jobs = new Set<string>();
@@ -50,7 +49,7 @@ export function listWorkloads(inventory: Inventory): Workload[] {
   const pods = new Map<string, JsonObject[]>();
   for (const pod of sortNewestFirst(inventory.list('pods'))) {
     const owner = findOwner(pod) ?? toSubject('Pod', pod);
-    getOrCreate(pods, formatSubject(owner), () => []).push(pod);
+    pods.getOrInsertComputed(formatSubject(owner), () => []).push(pod);
     if (!jobs.has(formatSubject(owner))) add(owner);
   }
   return [...groups.values()].map((group) => {

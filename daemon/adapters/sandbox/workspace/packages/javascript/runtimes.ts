@@ -1,5 +1,4 @@
 import { maxSatisfying, satisfies, valid } from 'semver';
-import { getOrCreate } from '#lib/get-or-create.ts';
 import { parseJson } from '#lib/json.ts';
 import type { InstallSession, StepResult } from '../../registries/session.ts';
 import { PACKAGES_DIR } from '../../sandbox-args.ts';
@@ -134,7 +133,9 @@ export class Runtimes {
   }
 
   #query(argv: readonly string[]): Promise<StepResult> {
-    return getOrCreate(this.#queries, argv.join(' '), () => this.#session.run(argv, { folder: OUTSIDE_REPOSITORY }));
+    return this.#queries.getOrInsertComputed(argv.join(' '), () =>
+      this.#session.run(argv, { folder: OUTSIDE_REPOSITORY }),
+    );
   }
 
   async #readVersion(program: string): Promise<string> {

@@ -1,5 +1,3 @@
-import { getOrCreate } from '#lib/get-or-create.ts';
-
 interface PipConf {
   /** By `section.long-option`. */
   readonly values: ReadonlyMap<string, string>;
@@ -19,7 +17,8 @@ export function parsePipConf(text: string): PipConf {
     if (/^(?:[#;]|$)/.test(content)) continue;
     const [, header, name, value = ''] = /^(?:\[(.+)\]|([^=:]+)[=:](.*))/.exec(content) ?? [];
     if (option !== undefined && indent > option.indent) option.lines.push(content);
-    else if (header !== undefined) [section, option] = [getOrCreate(sections, header, () => new Map()), undefined];
+    else if (header !== undefined)
+      [section, option] = [sections.getOrInsertComputed(header, () => new Map()), undefined];
     else if (section !== undefined && name !== undefined) {
       option = { indent, lines: [value] };
       section.set(name.trim().toLowerCase().replaceAll('_', '-').replace(/^--/, ''), option.lines);
