@@ -179,6 +179,7 @@ const TABLE = {
       'buildah',
       'bwrap',
       'caddy',
+      'cc',
       'ip',
       'mmdebstrap',
       'openssl',

@@ -30,5 +30,6 @@ export async function agentImage(name = AGENT_IMAGE): Promise<string> {
     writeInventory(root);
   };
   const inputs = [agents, process.version, listPackageVersions(), ...SHELL_PACKAGES];
-  return cachedImage({ name, entrypoint: ['/bin/bash'], env }, inputs, fill, 'agent-image');
+  const startCheck = ['/bin/bash', '-c', 'node --version'];
+  return cachedImage({ name, entrypoint: ['/bin/bash'], env, startCheck }, inputs, fill, 'agent-image');
 }

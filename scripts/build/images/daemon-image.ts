@@ -30,6 +30,7 @@ export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise
     name,
     entrypoint: ['/usr/local/bin/node', `${APP}/mindmesh.js`],
     healthCheck: ['/usr/local/bin/mindmesh', 'status'],
+    startCheck: ['/usr/local/bin/mindmesh', 'version'],
     env: { ...ALLOCATOR, MINDMESH_DATA_DIR: DATA },
   };
   const fill = (root: string) => {

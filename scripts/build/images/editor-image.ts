@@ -35,5 +35,6 @@ export async function editorImage(name = EDITOR_IMAGE): Promise<string> {
     writeInventory(root);
   };
   const inputs = [prefix, listPackageVersions(), ...SHELL_PACKAGES];
-  return cachedImage({ name, entrypoint: ['/usr/local/bin/code-server'] }, inputs, fill, 'code-server-image');
+  const entrypoint = ['/usr/local/bin/code-server'];
+  return cachedImage({ name, entrypoint, startCheck: [...entrypoint, '--version'] }, inputs, fill, 'code-server-image');
 }

@@ -5,6 +5,10 @@ import { dirname, join } from 'node:path';
 /** Root directories that link to those in /usr: https://wiki.debian.org/UsrMerge */
 export const MERGED: readonly string[] = ['bin', 'sbin', 'lib', 'lib64'];
 
+const LOADER = process.arch === 'arm64' ? '/lib/ld-linux-aarch64.so.1' : '/lib64/ld-linux-x86-64.so.2';
+/** The loader's exit code for a script or a static program. */
+const NOT_DYNAMIC = 1;
+
 /** Creates the directories and accounts that programs expect in `root`. */
 export function makeRoot(root: string): void {
   for (const folder of ['etc', 'home/agent', 'tmp']) mkdirSync(join(root, folder), { recursive: true });
@@ -35,13 +39,17 @@ export function gatherLibraries(root: string, program: string): void {
     if (!library.startsWith(`${root}/`)) copyInto(root, library, library);
 }
 
+/**
+ * Resolves the libraries as the image's loader will: in the distribution's directories. `ldd` would also search those of
+ * this machine's ld.so.conf and LD_LIBRARY_PATH, where another compiler may have its own copies.
+ */
 function sharedLibrariesOf(program: string): string[] {
-  const { stdout, stderr, error } = spawnSync('ldd', [program], { encoding: 'utf8' });
-  if (error) throw error;
-  if (/not a dynamic executable/.test(stderr) || /statically linked/.test(stdout)) return [];
-  const missing = /(\S+) => not found/.exec(stdout)?.[1];
-  if (missing !== undefined) throw new Error(`${program} needs ${missing}, which this machine does not have`);
-  return [...stdout.matchAll(/(\/\S+) \(0x/g)].flatMap(([, path]) => path ?? []);
+  const load = (...args: string[]) => spawnSync(LOADER, [...args, program], { encoding: 'utf8', env: {} });
+  if (load('--verify').status === NOT_DYNAMIC) return [];
+  const { status, stdout, stderr, error } = load('--inhibit-cache', '--list');
+  if (status === 0) return [...stdout.matchAll(/(\/\S+) \(0x/g)].flatMap(([, path]) => path ?? []);
+  const fix = "Install the distribution's package of that library, such as libatomic1 for Node.";
+  throw error ?? new Error(`cannot copy ${program} into an image: ${stderr.trim()}\n${fix}`);
 }
 
 function copyInto(root: string, from: string, to: string): void {
