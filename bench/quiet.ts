@@ -12,7 +12,7 @@ const BUSY_SHARE = 0.08;
  * works with every release. Without /proc it only waits.
  */
 export async function untilQuiet(pids: readonly number[]): Promise<void> {
-  for (let quietMs = 0; quietMs < QUIET_MS; ) {
+  for (let quietMs = 0; quietMs < QUIET_MS;) {
     const before = cpuSeconds(pids) ?? 0;
     await delay(SAMPLE_MS);
     const share = (((cpuSeconds(pids) ?? 0) - before) * 1_000) / SAMPLE_MS;

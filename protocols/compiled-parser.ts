@@ -3,8 +3,7 @@ import { describeZodError } from './zod-error.ts';
 
 /** A valid value, or why it was rejected. */
 export type ParseResult<T> =
-  | { readonly success: true; readonly data: T }
-  | { readonly success: false; readonly problem: string };
+  { readonly success: true; readonly data: T } | { readonly success: false; readonly problem: string };
 
 /**
  * Returns a parser for untrusted input. It stops at the first problem, so an invalid value costs no more than a valid

@@ -10,8 +10,7 @@ export const MAX_SUITE_MS = 180_000;
 
 /** What the existing tests say about a version. */
 export type ExistingTests =
-  | { readonly why: string; readonly run: SuiteRun }
-  | { readonly why?: undefined; readonly isUnfinished: boolean };
+  { readonly why: string; readonly run: SuiteRun } | { readonly why?: undefined; readonly isUnfinished: boolean };
 
 export function describeBreakage(tests: number): string {
   return `it passes, but that breaks ${plural(tests, 'existing test')}`;

@@ -98,7 +98,7 @@ async function startFilled(pulls: number) {
         `of ${pulls} pull requests, ${items.length} have a serious finding and ${open.length} are open and reviewed`,
       );
     // The node still stores summaries in the background.
-    for (let busyMs = 1_000; busyMs > 50; ) busyMs = await measure(mesh, () => delay(2_000));
+    for (let busyMs = 1_000; busyMs > 50;) busyMs = await measure(mesh, () => delay(2_000));
     const time = async (query: (client: OperatorClient) => Promise<unknown>, next: 'check' | 'review') => {
       await node.ask('records', { records: records[next](0) });
       await delay(REST_MS[next]);

@@ -43,7 +43,7 @@ export class Meter {
   /** Waits until the nodes are quiet, because background work is part of the cost. */
   async #askNodes(pids: readonly number[]): Promise<void> {
     if (pids.length === 0) return;
-    for (let micros = Number.POSITIVE_INFINITY; micros > QUIET_MICROS; ) {
+    for (let micros = Number.POSITIVE_INFINITY; micros > QUIET_MICROS;) {
       const cpu = new ThreadCpu({ nodes: pids });
       await cpu.during(() => delay(QUIET_MS));
       micros = totalOf(cpu.microsPer(1));

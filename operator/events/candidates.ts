@@ -75,7 +75,7 @@ function listFacets({ repository, kind }: CandidateFilter, tables: Tables): stri
 
 /** Yields the keys of the events with any of the facets, merged with further keys, in order. */
 async function* iterateIndex(facets: readonly string[], further: readonly string[], start: string, tables: Tables) {
-  for (let after = start; ; ) {
+  for (let after = start; ;) {
     const keys = new Set(further.filter((key) => compareKeys(key, after) > 0));
     for (const facet of facets) {
       const prefix = tableKey(facet, '');

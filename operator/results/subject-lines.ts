@@ -83,7 +83,7 @@ export class SubjectLines {
 
   async *#readStored(list: LineList, start: string): AsyncGenerator<readonly ListedLine[]> {
     const prefix = tableKey(list, '');
-    for (let after: string | undefined = start; after !== undefined; ) {
+    for (let after: string | undefined = start; after !== undefined;) {
       const range = { prefix, after: prefix + after, limit: PAGE_SIZE };
       const read = async (tables: Tables) =>
         (await tables.range('subject_lines', range)).map(([, row]) => row as ListedLine);

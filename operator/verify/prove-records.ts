@@ -35,7 +35,7 @@ export async function* proveRecords(
   parts: ProveRecordsParts,
 ): AsyncGenerator<readonly [place: number, proof: RecordCheck]> {
   const floor = parts.floors.get(logKey(log))?.length ?? 0;
-  for (let i = 0; i < seqs.length; ) {
+  for (let i = 0; i < seqs.length;) {
     const seq = seqs[i] ?? 0;
     if (seq < floor) {
       yield [seq, { state: 'dropped' }];

@@ -26,7 +26,7 @@ const MIN_CHARS = 8;
 /** Returns the values in the order of their start. They may overlap. */
 export function findNamedValues(text: string): Span[] {
   const spans: Span[] = [];
-  for (let word = matchAt(LAST_WORD, text, 0); word !== undefined; ) {
+  for (let word = matchAt(LAST_WORD, text, 0); word !== undefined;) {
     const nameEnd = word.index + word[0].length;
     const last = spans.at(-1);
     const isInValue = last !== undefined && last.from <= word.index && nameEnd < last.to;
@@ -61,7 +61,7 @@ function findValues(text: string, name: string, nameEnd: number): Span[] {
   const wrapped = findMatch(WRAPPERS, ({ pattern }) => matchAt(pattern, text, start));
   const doubt = Math.max(known.doubt, form.doubt, wrapped?.row.doubt ?? DOUBT.none);
   const spans: Span[] = [];
-  for (let at: number | undefined = wrapped?.end ?? start; at !== undefined && spans.length < MAX_ITEMS; ) {
+  for (let at: number | undefined = wrapped?.end ?? start; at !== undefined && spans.length < MAX_ITEMS;) {
     const value = readValue(text, at, form.value);
     if (value === undefined || !isSecret(text, value, name, doubt)) break;
     const hasRest = value.end === undefined && value.to - value.from === JUDGED_CHARS;

@@ -6,9 +6,7 @@ import type { DeliveryRequest } from '../ports/ingest.ts';
  * the same body under another delivery id has the same signature. For unsigned deliveries it is the hash of the body.
  */
 export type Verification =
-  | { readonly status: 'verified'; readonly mac: string }
-  | { readonly status: 'missing' }
-  | { readonly status: 'wrong' };
+  { readonly status: 'verified'; readonly mac: string } | { readonly status: 'missing' } | { readonly status: 'wrong' };
 
 /** Exactly what GitHub sends: lower-case hex, all 32 bytes. */
 const GITHUB_FORM = /^sha256=([0-9a-f]{64})$/;

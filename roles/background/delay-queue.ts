@@ -95,7 +95,7 @@ function pop(heap: HeapEntry[]): void {
   const last = heap.pop();
   if (last === undefined || heap.length === 0) return;
   heap[0] = last;
-  for (let index = 0; ; ) {
+  for (let index = 0; ;) {
     const [left, right] = [2 * index + 1, 2 * index + 2];
     const child = isEarlier(heap, right, left) ? right : left;
     if (!isEarlier(heap, child, index)) return;

@@ -114,7 +114,7 @@ export class GovernedRunModels implements RunModels {
   ): Promise<ReservedAnswer> {
     const { spending } = this.#parts.accounts;
     const wanted = { promptTokens, ...readAnswerLimits(body) };
-    for (let last = Number.POSITIVE_INFINITY; ; ) {
+    for (let last = Number.POSITIVE_INFINITY; ;) {
       const answerTokens =
         computeAffordableTokens(wanted, spending.getRemaining(spender), prices) ?? wanted.answerTokens;
       const maxCost = computeMaxCost(promptTokens, { prices, isBilled, maxTokens: answerTokens * wanted.answers });

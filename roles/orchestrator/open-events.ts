@@ -8,8 +8,7 @@ import { positionKey } from '../replica/tables/projection.ts';
 
 /** How a slot ends without a result: as a dead letter, or superseded by another event. */
 type SlotEnding =
-  | { readonly type: 'dead'; readonly reason: string }
-  | { readonly type: 'superseded'; readonly by: EventId };
+  { readonly type: 'dead'; readonly reason: string } | { readonly type: 'superseded'; readonly by: EventId };
 
 /** An unsettled event. Its records are only a cache and can always be read again. */
 export interface OpenEvent {

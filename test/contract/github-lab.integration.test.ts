@@ -49,7 +49,7 @@ describe('github-lab', () => {
   };
   const until = async (event: string) => {
     const seen: string[] = [];
-    for (const end = Date.now() + 10_000; !seen.includes(event); ) {
+    for (const end = Date.now() + 10_000; !seen.includes(event);) {
       assert.ok(Date.now() < end, `${event} was not told, but ${seen}`);
       seen.push(...(await events()));
       await new Promise((resolve) => setTimeout(resolve, 5));

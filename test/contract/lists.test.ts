@@ -63,7 +63,7 @@ test('lists / http / every list with a limit is read whole by its links, and the
     const whole = await fetch(url + path, { headers: BEARER });
     assert.equal(whole.headers.get(NEXT_CURSOR), null, path);
     const pages: unknown[][] = [];
-    for (let next: string | undefined = '?limit=3'; next !== undefined; ) {
+    for (let next: string | undefined = '?limit=3'; next !== undefined;) {
       const page: Response = await fetch(new URL(next, url + path), { headers: BEARER });
       pages.push((await page.json()) as unknown[]);
       next = /^<(.+)>; rel="next"$/.exec(page.headers.get('link') ?? '')?.[1];

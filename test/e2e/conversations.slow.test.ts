@@ -196,7 +196,7 @@ describe('conversations on pull requests', () => {
   it('e2e / conversations / a loop with a program that looks like a member ends', async () => {
     const thread = await openReviewed();
     const asked = questions.length;
-    for (let seen = -1; answersIn(thread.number).length > seen && seen < 20; ) {
+    for (let seen = -1; answersIn(thread.number).length > seen && seen < 20;) {
       seen = answersIn(thread.number).length;
       await say('mesh-bot', thread, `And what do you think of answer ${seen}?`);
     }

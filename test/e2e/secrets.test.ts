@@ -171,7 +171,7 @@ async function recordsIn(dir: string): Promise<{ readonly events: string; readon
   const store = await openQuietly(dir);
   const texts = { events: '', others: '' };
   for (const head of await store.disk.heads()) {
-    for (let from = 0; from < head.length; ) {
+    for (let from = 0; from < head.length;) {
       const batch = await store.disk.read(head, from, { records: LIMITS.groupRecords, bytes: LIMITS.groupBytes });
       assert.ok(batch);
       for (const bytes of batch.records) {

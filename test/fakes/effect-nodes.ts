@@ -244,7 +244,7 @@ export class EffectNodes {
 
   /** Takes steps until none are left and time brings no new ones. */
   async #quiet(): Promise<void> {
-    for (let idle = 0; idle < 40; ) {
+    for (let idle = 0; idle < 40;) {
       // Time also passes between steps, so that arrivals and retries can happen at any point.
       await this.#clock.advance(this.#random() < 0.3 ? 500 : 0);
       const step = this.#steps.splice(Math.floor(this.#random() * this.#steps.length), 1)[0];

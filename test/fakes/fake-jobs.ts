@@ -52,7 +52,7 @@ export class FakeJobs implements Jobs {
     name: JobName,
     { follow, signal }: { readonly follow: boolean; readonly signal: AbortSignal },
   ): AsyncIterable<string> {
-    for (let read = 0; !signal.aborted; ) {
+    for (let read = 0; !signal.aborted;) {
       const change = new Promise<void>((resolve) => {
         this.onChange(resolve);
         signal.addEventListener('abort', () => resolve(), { once: true });

@@ -29,7 +29,7 @@ export async function projected(placed: readonly Placed[], groupSize = () => 1):
     projections: PROJECTIONS,
     onFault: (fault) => assert.fail(JSON.stringify(fault)),
   });
-  for (let at = 0; at < placed.length; ) {
+  for (let at = 0; at < placed.length;) {
     const group = placed.slice(at, at + groupSize());
     const draft = new Draft(disk);
     for (const { position, decoded } of group) projector.project(position, decoded, draft);

@@ -49,7 +49,7 @@ export async function prove(workspace: Workspace, { claim, turns, changed, setti
     { ...defaultParts(self), ...stores, runtime: manualRuntime(), templates, model, forge, workspace, syntax, pull },
   );
   const finding = { id: 'r1', title: 'The result is wrong', detail: 'It is too small.', ...claim };
-  for (let state = createProofState(finding, { head: workspace.baseSha, base: BASE }); ; ) {
+  for (let state = createProofState(finding, { head: workspace.baseSha, base: BASE }); ;) {
     const progress = await advanceProof(state, step);
     if ('proof' in progress) return { proof: progress.proof, requests: model.requests };
     state = ProofStateSchema.parse(JSON.parse(JSON.stringify(progress.state)));

@@ -11,9 +11,7 @@ export const ANSWER: Answer = {
 
 /** What the model returns: an answer in the requested form, text, or tool calls. */
 export type Said =
-  | Answer
-  | { readonly value: unknown }
-  | { readonly text: string; readonly calls?: readonly ToolCall[] };
+  Answer | { readonly value: unknown } | { readonly text: string; readonly calls?: readonly ToolCall[] };
 
 /**
  * How the model reacts to a request: it answers, fails, or hangs until the call is aborted; `hang deaf` ignores even

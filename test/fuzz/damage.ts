@@ -108,7 +108,7 @@ export function damagedBytes(bytes: Uint8Array, random: Random): Buffer {
 /** Cuts bytes into chunks, as a network does. */
 export function chunksOf(bytes: Uint8Array, random: Random): Uint8Array[] {
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 1 + Math.floor(random() * bytes.length);
     chunks.push(bytes.subarray(at, end));
     at = end;

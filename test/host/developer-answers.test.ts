@@ -94,7 +94,7 @@ test('host / developer / a question about a review is posted, pushes nothing, an
 
 test('host / developer / a decline is posted once, wherever the node is killed', async () => {
   let record = 0;
-  for (let hasDied = true; hasDied; ) {
+  for (let hasDied = true; hasDied;) {
     record += 1;
     await withWorld(async (world) => {
       hasDied = await developWithKill(new ScriptedModel(planning({ decline: ELSEWHERE })), record, world);

@@ -44,7 +44,7 @@ test('host / slow disk / two seconds for each sync are no stall', { timeout: STO
   await mesh.waitUntilReady();
   const ids = [];
   // Some write is pending all the time, for much longer than a stall takes.
-  for (const end = performance.now() + 2 * STALL_MS; performance.now() < end; ) {
+  for (const end = performance.now() + 2 * STALL_MS; performance.now() < end;) {
     const startedAt = performance.now();
     ids.push(...(await openIssues(mesh, TROUBLED, ids.length + 1, 2)));
     assert.ok(performance.now() - startedAt >= 2_000, 'the disk is slow');

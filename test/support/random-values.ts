@@ -48,7 +48,7 @@ export function generateValuesCase(seed: number): ValuesCase {
   const after = JSON.parse(JSON.stringify(whole));
   const path: string[] = [];
   const value = random() < 0.2 ? undefined : generateValue(random, 0);
-  for (let parent = after; ; ) {
+  for (let parent = after; ;) {
     const key = pick([...Object.keys(parent), Array.isArray(parent) ? String(parent.length) : 'added'], random);
     path.push(key);
     if (value !== undefined && !Array.isArray(parent) && parent[key] == null && random() < 0.4) parent[key] = {};

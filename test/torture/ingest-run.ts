@@ -125,7 +125,7 @@ async function missingIn(store: string, acknowledged: readonly string[]): Promis
   try {
     const kept = new Set<string>();
     for (const head of await disk.heads()) {
-      for (let from = 0; from < head.length; ) {
+      for (let from = 0; from < head.length;) {
         const batch = await disk.read(head, from, { records: 256, bytes: 1_048_576 });
         if (batch === undefined) break;
         for (const record of batch.records) kept.add(idIn(record));

@@ -5,8 +5,7 @@ const MAX_LINKS = 5;
 
 /** A file with its resolved path, or why it cannot be read. */
 export type FollowedFile =
-  | { readonly path: string; readonly file: ForgeFile }
-  | { readonly problem: 'missing' | 'excluded' | 'broken-link' };
+  { readonly path: string; readonly file: ForgeFile } | { readonly problem: 'missing' | 'excluded' | 'broken-link' };
 
 /** Reads a file, or what its symbolic link points to. Every path on the way must be readable. */
 export async function followLinks(

@@ -39,7 +39,7 @@ export function listTestFeatures({ path, name, code }: TestTarget, root: string,
     .slice(0, test && items.indexOf(test))
     .findLast(({ kind, attributes }) => kind === 'mod' && /\btest\b/.test(attributes));
   const conditions = [test?.attributes, module?.attributes, readInnerAttributes(code)];
-  for (let file: string | undefined = path; file !== undefined; ) {
+  for (let file: string | undefined = path; file !== undefined;) {
     conditions.push(readInnerAttributes(facts.text(file)));
     const declaration: ReturnType<typeof findDeclaration> =
       file === root ? undefined : findDeclaration(file, root, facts);

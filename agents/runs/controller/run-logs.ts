@@ -75,7 +75,7 @@ export class RunLogs {
   async *read(run: TaskId, { follow, signal }: ReadOptions): AsyncGenerator<string> {
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     yield* this.#explainMissingJob(this.#requireRow(run));
-    for (let streamed: JobName | undefined; !signal.aborted; ) {
+    for (let streamed: JobName | undefined; !signal.aborted;) {
       // Taken first, so that no change is missed while rows are read.
       const changed = this.#changed.promise;
       const row = this.#requireRow(run);

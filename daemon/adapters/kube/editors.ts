@@ -57,7 +57,7 @@ export class KubeEditors {
 }
 
 async function connectWithRetry(host: string, job: JobName): Promise<Socket> {
-  for (const signal = AbortSignal.timeout(START_DEADLINE_MS); ; ) {
+  for (const signal = AbortSignal.timeout(START_DEADLINE_MS); ;) {
     const socket = connect({ host, port: EDITOR_PORT, allowHalfOpen: true, noDelay: true });
     try {
       await once(socket, 'connect', { signal });

@@ -97,7 +97,7 @@ export class Informer<T extends KubeObject> {
   }
 
   async #listAndWatch(stopped: AbortSignal): Promise<void> {
-    for (let failures = 0; !stopped.aborted; ) {
+    for (let failures = 0; !stopped.aborted;) {
       this.#watchController = new AbortController();
       const { signal: outdated } = this.#watchController;
       try {

@@ -133,7 +133,7 @@ export class KubeJobs implements Jobs {
     name: JobName,
     { follow, signal }: { readonly follow: boolean; readonly signal: AbortSignal },
   ): AsyncGenerator<string> {
-    for (let log: PodLog | undefined; ; ) {
+    for (let log: PodLog | undefined; ;) {
       const job = this.#jobs.get(name);
       const pods = this.#newestPods();
       const state = job && this.#observe(job, pods)?.state;

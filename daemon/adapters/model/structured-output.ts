@@ -4,8 +4,7 @@ import { omitNulls } from '#protocols/omit-nulls.ts';
 import { describeZodError } from '#protocols/zod-error.ts';
 
 export type ParsedOutput<T> =
-  | { readonly value: T; readonly problem?: undefined }
-  | { readonly value?: undefined; readonly problem: string };
+  { readonly value: T; readonly problem?: undefined } | { readonly value?: undefined; readonly problem: string };
 
 /** Reads the JSON in an answer, even if the model put it into a code fence or wrote text before it. */
 export function parseStructuredOutput<T>(text: string, schema: z.ZodType<T>): ParsedOutput<T> {

@@ -96,7 +96,7 @@ export class LevelTables implements BulkTables {
     try {
       for (const prefix of prefixes) {
         iterator.seek(prefix);
-        for (let hasMore = true; hasMore; ) {
+        for (let hasMore = true; hasMore;) {
           const rows = await iterator.nextv(READ_BATCH_ROWS);
           const matching = rows.filter(([key]) => key.startsWith(prefix));
           found.push(...matching);

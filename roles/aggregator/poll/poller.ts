@@ -183,7 +183,7 @@ export class Poller {
 
   async #continue(watch: Watch): Promise<void> {
     const { runtime } = this.#parts;
-    for (const until = runtime.monotonic() + TURN_MS; watch.unfinished && runtime.monotonic() < until; ) {
+    for (const until = runtime.monotonic() + TURN_MS; watch.unfinished && runtime.monotonic() < until;) {
       const step = await watch.unfinished.next();
       if (step.done) this.#recordEnd(watch, step.value);
     }

@@ -22,8 +22,7 @@ export interface Asker {
 
 /** `absent`: recipients of a broadcast that cannot be asked now. */
 export type Resolution =
-  | { readonly asked: readonly Addressee[]; readonly absent: readonly Addressee[] }
-  | { readonly problem: string };
+  { readonly asked: readonly Addressee[]; readonly absent: readonly Addressee[] } | { readonly problem: string };
 
 /** Maximum number of names in a message. */
 const MAX_NAMES = 30;

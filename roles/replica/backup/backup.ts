@@ -79,7 +79,7 @@ async function* streamLogFrames(
   head: SignedHead,
   { disk, tables }: Pick<BackupParts, 'disk' | 'tables'>,
 ): AsyncGenerator<Uint8Array> {
-  for (let from = 0; from < head.length; ) {
+  for (let from = 0; from < head.length;) {
     // Stop at the head taken at the start. It is signed, so a batch can end there.
     const limits = { records: Math.min(LIMITS.groupRecords, head.length - from), bytes: LIMITS.groupBytes };
     const batch = await disk.read(head, from, limits);

@@ -20,8 +20,7 @@ export type ApplyResult = 'applied' | 'known' | 'gap' | 'quarantined';
 
 /** `doubt`: the batch does not continue our log. Whether it is old, forged or a fork must be looked up. */
 export type BatchAdmission =
-  | { readonly kind: 'next'; readonly item: ReceivedItem }
-  | { readonly kind: 'gap' | 'quarantined' | 'doubt' };
+  { readonly kind: 'next'; readonly item: ReceivedItem } | { readonly kind: 'gap' | 'quarantined' | 'doubt' };
 
 export interface IntakeParts {
   readonly backlog: Pick<Backlog, 'defers'>;

@@ -99,7 +99,7 @@ export class Reauthoriser {
   /** True if a record from this position on is unauthorised, but the tables do not mark it so. */
   async #hasNewRefusal({ origin, epoch, length }: SignedHead, start: number): Promise<boolean> {
     const { disk, tables, writers } = this.#parts;
-    for (let from = start; from < length; ) {
+    for (let from = start; from < length;) {
       const batch = await disk.read({ origin, epoch }, from, BATCH_LIMITS);
       if (batch === undefined) return false;
       const isNew = (bytes: Uint8Array, i: number) => {

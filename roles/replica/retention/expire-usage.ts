@@ -20,7 +20,7 @@ export async function expireUsage(cutoff: number, now: number, { tables, replica
   const first = computeFirstKeptDay(cutoff, now);
   for (const table of ['usage', 'usage_totals', 'spent'] as const) {
     for (const section of [...USAGE_SECTIONS, USAGE_BY_CHANGE, USAGE_RECORDED]) {
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         const rows = await tables.range(table, { prefix: tableKey(section, ''), limit: PAGE_SIZE });
         const expired = rows.filter(([key]) => (key.split(KEY_SEPARATOR)[1] ?? '') < first);
         if (expired.length > 0) await replica.note(expired.map(([key]) => remove(table, key)));

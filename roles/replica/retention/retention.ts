@@ -315,7 +315,7 @@ export class Retention {
     let chunk: readonly Segment[] = [];
     let size = MANY_SEGMENTS;
     let stop: FloorStop | undefined;
-    for (let from = replica.floorOf(log)?.length ?? 0; !this.#stopped && stop === undefined; ) {
+    for (let from = replica.floorOf(log)?.length ?? 0; !this.#stopped && stop === undefined;) {
       const batch = await disk.read(log, from, size);
       if (batch === undefined) break;
       const { entries, verdict } = this.#readExpired(batch, verdicts());
@@ -374,7 +374,7 @@ export class Retention {
     { log, from: start }: FloorStop,
     verdicts: () => RetentionClassifier,
   ): AsyncGenerator<readonly ClassifiedRecord[]> {
-    for (let from = start; from < log.length && !this.#stopped; ) {
+    for (let from = start; from < log.length && !this.#stopped;) {
       const batch = await this.#parts.disk.read(log, from, MANY_SEGMENTS);
       if (batch === undefined) return;
       const classifier = verdicts();

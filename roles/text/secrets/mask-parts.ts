@@ -35,7 +35,7 @@ interface Scheduler {
 /** Like `redact()` of the whole text, but yields to the event loop in between. */
 export async function maskInParts(text: string, redact: Redact, { soon }: Scheduler): Promise<string> {
   let masked = '';
-  for (let from = 0, chars = PART_CHARS; from < text.length; ) {
+  for (let from = 0, chars = PART_CHARS; from < text.length;) {
     const part = text.slice(from, from + chars);
     const end = from + chars < text.length ? findMaskableLength(part) : part.length;
     // A longer line must be masked as a whole.

@@ -62,7 +62,7 @@ test('border / ask / replies find their requests in any order, also when there a
   const asked = tasks.map((task) => caller.border.ask('globex', { type: 'result', task }, never));
   await waitFor('as many as are allowed', () => waiting.length === BORDER_LIMITS.requests);
   const answered = Promise.all(asked);
-  for (let left = tasks.length; left > 0; ) {
+  for (let left = tasks.length; left > 0;) {
     await waitFor('a request', () => waiting.length > 0);
     left -= waiting.length;
     for (const { task, reply } of waiting.splice(0).reverse()) reply({ type: 'failed', reason: task });

@@ -82,7 +82,7 @@ function drawNodes(chance: Chance): NodeSpec[] {
 async function settle(asking: AskingWorld): Promise<void> {
   const { clock } = asking.world;
   const end = clock.now + SETTLE_MS;
-  for (let busyAt = clock.now; clock.now < end && clock.now - busyAt < REST_MS; ) {
+  for (let busyAt = clock.now; clock.now < end && clock.now - busyAt < REST_MS;) {
     await clock.runUntil(clock.now + LOOK_EVERY_MS);
     if (!isIdle(asking)) busyAt = clock.now;
   }

@@ -45,7 +45,7 @@ export async function leaveOut(
 ): Promise<void> {
   let rest = length;
   for (let size = Math.ceil(rest / 2); size >= 1 && rest > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    for (let from = 0; from < rest; ) {
+    for (let from = 0; from < rest;) {
       const to = from + size;
       if (await fails((i) => i < from || i >= to)) rest -= Math.min(size, rest - from);
       else from = to;

@@ -16,7 +16,7 @@ export function stallScheduleOf({ seed, events }: ScheduleOptions): Schedule {
   const chance = chanceOf(seed).fork('stalls');
   const faults: Fault[] = [];
   const edges: number[] = [];
-  for (let at = MINUTE_MS; faults.length < STALLS; ) {
+  for (let at = MINUTE_MS; faults.length < STALLS;) {
     const ms = drawDuration(chance);
     faults.push(drawStall({ at, ms }, nodes, chance));
     edges.push(at, at + ms);

@@ -104,7 +104,7 @@ export class Deliveries {
 
   /** Resolves when everything sent so far has been answered. */
   async idle(): Promise<void> {
-    for (let queue: unknown; queue !== this.#queue; ) {
+    for (let queue: unknown; queue !== this.#queue;) {
       queue = this.#queue;
       await this.#queue.catch(() => {});
     }

@@ -66,7 +66,7 @@ export async function changedFiles(of: BareRepository, url: string, base: string
   const counts = countsOf((await of.git(['diff', '--numstat', '-z', ...options])).toString().split('\0'));
   const patches = (await of.git(['diff', ...options])).toString().split(/(?<=\n)(?=diff --git )/);
   const files: DiffEntry[] = [];
-  for (let i = 0, part = 0; i + 1 < raw.length; ) {
+  for (let i = 0, part = 0; i + 1 < raw.length;) {
     const [, , oldSha = '', sha = '', letter = ''] = (raw[i++] ?? '').split(' ');
     const status = STATUS[letter[0] ?? ''] ?? 'changed';
     const isMoved = status === 'renamed' || status === 'copied';
@@ -103,7 +103,7 @@ export async function changedFiles(of: BareRepository, url: string, base: string
  */
 function countsOf(parts: readonly string[]): Map<string, readonly [number, number]> {
   const counts = new Map<string, readonly [number, number]>();
-  for (let i = 0; i + 1 < parts.length; ) {
+  for (let i = 0; i + 1 < parts.length;) {
     const [added = '', removed = '', path = ''] = (parts[i++] ?? '').split('\t');
     if (path === '') i += 2;
     const name = path === '' ? (parts[i - 1] ?? '') : path;

@@ -31,8 +31,7 @@ interface Call {
 
 /** A classic token, or a fine-grained one. Without `repositories` it has all. */
 type TokenGrant =
-  | { readonly scopes: string }
-  | { readonly permissions: Permissions; readonly repositories?: readonly string[] };
+  { readonly scopes: string } | { readonly permissions: Permissions; readonly repositories?: readonly string[] };
 
 const RELAY_PATH = '/_lab/app-hook';
 const CONNECTION_HEADERS = /^(host|connection|keep-alive|content-length|transfer-encoding)$/;

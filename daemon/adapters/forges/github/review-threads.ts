@@ -87,7 +87,7 @@ export class GitHubReviewThreads implements ReviewThreads {
     const repoRef = splitRepository(repository);
     const login = await self();
     const threads: Thread[] = [];
-    for (let after: string | null | undefined = null; after !== undefined && threads.length < MAX_THREADS; ) {
+    for (let after: string | null | undefined = null; after !== undefined && threads.length < MAX_THREADS;) {
       const variables = { owner: repoRef.owner, name: repoRef.repo, number, after };
       const reply = await requestGraphql(github, repoRef, { name: 'reviewThreads', query: QUERY, variables }, signal);
       const { pullRequest } = decodeResponse(ThreadsSchema, reply, 'POST /graphql reviewThreads').data.repository;

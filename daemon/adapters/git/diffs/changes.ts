@@ -88,7 +88,7 @@ export async function computeChanges(
 function parseRaw(raw: string): RawChange[] {
   const fields = raw.split('\0');
   const changes: RawChange[] = [];
-  for (let i = 0; i + 1 < fields.length; ) {
+  for (let i = 0; i + 1 < fields.length;) {
     const [oldMode = '', newMode = '', oldId = '', newId = '', letter = ''] = (fields[i++] ?? '').slice(1).split(' ');
     const status = STATUSES[letter.charAt(0)] ?? 'other';
     const previous = status === 'renamed' && { previousPath: fields[i++] ?? '' };

@@ -97,7 +97,7 @@ function toPathspecs(paths: readonly string[]): string[] {
 /** Parses `sha:path NUL line NUL text LF`. A path may contain LF, and a text NUL. An incomplete end is dropped. */
 function parseMatches(output: string, sha: string): LineMatch[] {
   const matches: LineMatch[] = [];
-  for (let start = 0; ; ) {
+  for (let start = 0; ;) {
     const pathEnd = output.indexOf('\0', start);
     const numberEnd = output.indexOf('\0', pathEnd + 1);
     const end = output.indexOf('\n', numberEnd);

@@ -40,7 +40,7 @@ export async function readJournal(path: string, onRecord?: (record: Buffer) => v
 
 /** @param chunk begins with a block */
 function findFirstBadFragment(chunk: Buffer, onFragment?: (fragment: Buffer) => void): number | undefined {
-  for (let offset = 0; offset < chunk.length; ) {
+  for (let offset = 0; offset < chunk.length;) {
     const end = findValidEnd(chunk, offset);
     if (end === undefined) return offset;
     onFragment?.(chunk.subarray(offset, end));

@@ -27,7 +27,7 @@ export async function readCurrent(path: string): Promise<string> {
 export async function readManifest(path: string): Promise<Manifest> {
   const manifest = { journal: 0, tables: new Set<string>() };
   await readJournal(path, (edit) => {
-    for (const cursor = new ByteCursor(edit); !cursor.isAtEnd; ) applyField(cursor, manifest);
+    for (const cursor = new ByteCursor(edit); !cursor.isAtEnd;) applyField(cursor, manifest);
   });
   return manifest;
 }

@@ -53,7 +53,7 @@ export class OperatorClient extends createEndpointClient(OPERATOR_API) {
    */
   async *live(query: z.input<typeof LiveQuerySchema>, signal: AbortSignal): AsyncGenerator<LiveMessage> {
     let after: string | undefined;
-    for (let hasReceived = true; hasReceived; ) {
+    for (let hasReceived = true; hasReceived;) {
       hasReceived = false;
       try {
         const response = await this.#connection.open(LIVE_PATH, { query: { ...query, after }, signal });

@@ -81,7 +81,7 @@ for (const seed of [1, 2, 3, 4]) {
   test(`summaries / equal those from the logs, whenever they are read and the node is killed: seed ${seed}`, async () => {
     const random = seeded(seed);
     let node = await startedNode('a', { waitingRows: 150 });
-    for (const pending = generateHistory(random); pending.length > 0; ) {
+    for (const pending = generateHistory(random); pending.length > 0;) {
       const { summaries } = openSummaries(node.replica);
       // Records arrive while summaries are computed.
       const filled = random() < 0.7 && fillSummaries(summaries);

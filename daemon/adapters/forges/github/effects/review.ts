@@ -83,7 +83,7 @@ export class ReviewEffect implements ConvergingAdapter {
 
   async #write(pull: PullParameters, marker: Marker, body: ReviewBody, signal: AbortSignal): Promise<GitHubReview> {
     let waited = { id: '', ms: 0 };
-    for (let attempts = 0; attempts < MAX_ATTEMPTS; ) {
+    for (let attempts = 0; attempts < MAX_ATTEMPTS;) {
       const own = await listOwnReviews(this.#parts, pull, signal);
       const ours = own.filter((review) => getReviewEffectKey(review) === marker.key);
       const submitted = ours.find((review) => !isPending(review));

@@ -4,8 +4,7 @@ import type { Clone } from '#roles/ports/forge/clones.ts';
 import type { TreeEntry } from './git-objects.ts';
 
 export type RevertResult =
-  | { readonly entries: readonly TreeEntry[] }
-  | { readonly problem: string; readonly fix: string };
+  { readonly entries: readonly TreeEntry[] } | { readonly problem: string; readonly fix: string };
 
 /** Of all files whose lines are merged. GitHub receives them in one request. */
 export const MAX_MERGED_BYTES = 4 * 2 ** 20;

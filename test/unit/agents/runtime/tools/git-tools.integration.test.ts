@@ -56,7 +56,7 @@ test('general / git tools / all pages of a search together agree with git grep o
       .split('\n');
     const expected = rows.map((row) => row.replace('\0', ':').replace('\0', ': ').trimEnd());
     const found: string[] = [];
-    for (let skip = 0; skip >= 0; ) {
+    for (let skip = 0; skip >= 0;) {
       const page = await call('grep', { ...given, skip }, toolContext);
       assert.match(page, new RegExp(`^Matches ${skip + 1} to \\d+ of ${expected.length};`), JSON.stringify(given));
       found.push(...unfence(page).split('\n'));

@@ -64,7 +64,7 @@ test('general / read tools / whoever follows the notes gets every line of a file
   const lines = Array.from({ length: 900 }, (_, index) => `row(${index + 1});`.padEnd(index % 170, ' .'));
   const files = { 'a.ts': `${lines.join('\r\n')}\r\n` };
   const got: string[] = [];
-  for (let fromLine = 1; fromLine > 0; ) {
+  for (let fromLine = 1; fromLine > 0;) {
     const read = await said('read_file', { path: 'a.ts', fromLine }, { files });
     got.push(...dataOf(read).split('\n'));
     assert.ok(read.startsWith(`Lines ${fromLine} to ${got.length} of 900.\n`) && dataOf(read).length <= 24_000);
