@@ -1,10 +1,14 @@
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cached, keepNewest } from '../../shared/cached.ts';
 import { runProgram } from '../../shared/run-program.ts';
 import { checkOut } from './checkout.ts';
 import type { Release } from './releases.ts';
+
+const ROOT = join(import.meta.dirname, '../../..');
+/** compat: 0.6.0 copies a library to its path on this machine, where the image's loader may not look. It gets our file. */
+const GATHER_PROGRAM = 'scripts/build/images/gather-program.ts';
 
 const BUILD_CHART = `
 import { copyFileSync } from 'node:fs';
@@ -34,10 +38,12 @@ export async function releasedChart(release: Release): Promise<string> {
 
 async function build(kind: string, release: Release, script: string): Promise<string> {
   // With other packages here, a checkout of the release needs its own, which a test in a cluster cannot download.
-  const lock = readFileSync(join(import.meta.dirname, '../../../package-lock.json'), 'utf8');
-  const folder = await cached(kind, [release, lock], async (part) => {
+  const lock = readFileSync(join(ROOT, 'package-lock.json'), 'utf8');
+  const gatherProgram = readFileSync(join(ROOT, GATHER_PROGRAM), 'utf8');
+  const folder = await cached(kind, [release, lock, gatherProgram], async (part) => {
     using checkout = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-release-'));
     await checkOut(release, checkout.path);
+    writeFileSync(join(checkout.path, GATHER_PROGRAM), gatherProgram);
     runProgram(process.execPath, ['--input-type=module', '--eval', script, part, imageOf(release)], {
       cwd: checkout.path,
       // The shared cache keeps two images, so this one would displace that of the current sources.
