@@ -58,26 +58,14 @@ export function findAwaitedEndpoint({ card, load }: Presence, general: string): 
 }
 
 /** The `level` on the card of this version. Each minor version raises it by one. */
-export const NODE_LEVEL = 21;
+export const NODE_LEVEL = 22;
 /** The version of the level below, which is the oldest that this one works with. */
-export const OLDEST_PEER_VERSION = '0.5.0';
+export const OLDEST_PEER_VERSION = '0.6.0';
 
 /** Whether a node must be upgraded before it can work with this one. */
 export function isTooOld({ level = 0 }: Pick<NodeCard, 'level'>): boolean {
   return level < NODE_LEVEL - 1;
 }
-
-/** compat: 0.5.0 withholds work, and stops using keyed approval codes, while a card lacks these. Nothing here reads them. */
-export const CONSTANT_FLAGS = {
-  knowsAsking: true,
-  knowsCodes: true,
-  opensTexts: true,
-  readsSharedDiffs: true,
-  readsKept: true,
-} as const;
-
-/** compat: 0.5.0 counts this entry of `writes` as a kind of effect, so a node without it would rank behind all of 0.5.0. */
-export const RANKING_WRITE = 'review-defaults';
 
 /**
  * Description of a node. While it runs, only its generals, announcements and polled repositories change. The logs keep the
@@ -139,21 +127,12 @@ export const NodeCardSchema = z.object({
   chat: z.array(z.string()).optional(),
   /** This aggregator can receive questions from Slack, and post their answers. */
   takesMentions: z.literal(true).optional(),
-  /** See `CONSTANT_FLAGS`. */
-  knowsCodes: z.literal(true).optional(),
-  opensTexts: z.literal(true).optional(),
-  readsSharedDiffs: z.literal(true).optional(),
-  readsKept: z.literal(true).optional(),
   /** The node's generals can answer questions on pull requests, which requires writing comments. */
   answersQuestions: z.literal(true).optional(),
   /** Tools of the node's generals: `kubernetes`, `prometheus`, `mcp:NAME`. Omitted if there are none. */
   tools: z.array(z.string()).optional(),
   /** The services that may answer for the node's generals. Omitted if there are none. */
   endpoints: z.array(OfferedEndpointSchema).optional(),
-  /** See `CONSTANT_FLAGS`. */
-  knowsAsking: z.literal(true).optional(),
-  /** compat: 0.5.0 exchanges sign-ins only with orchestrators that set this. */
-  sharesSignIns: z.literal(true).optional(),
   /** Models that the node's generals can use, as `PROVIDER/MODEL`. */
   models: z.array(z.string()).optional(),
   /** Whether the node's generals can run builds and tests (W13). */

@@ -2,7 +2,6 @@ import { canRunOn } from '#protocols/definitions/can-run-on.ts';
 import { describeGap, formatEquipment, NEED_FIXES } from '#protocols/display/capability-text.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { NodeCard } from '#protocols/presence.ts';
-import { RANKING_WRITE } from '#protocols/presence.ts';
 import { parseForgeHost, toForgeHost } from '#protocols/repositories/repository-name.ts';
 import { readRepositoryName, readRepositoryPattern } from '#protocols/repositories/repository-pattern.ts';
 import { assessNode, type NodeAssessment } from '#protocols/work/capabilities.ts';
@@ -59,7 +58,7 @@ export async function inspectEquipment(
     generals,
     ...(asksGitHub && { asksGitHub }),
     forges,
-    ...(writes.length > 0 && { writes: [...writes, RANKING_WRITE] }),
+    ...(writes.length > 0 && { writes }),
     ...(readsCode && config.effects.issues === 'on' && { writesIssues: true as const }),
     ...(readsCode && { effects: listEnabledWrites(config.effects) }),
     ...(config.effects.checks === 'on' && { checkAuthor: String(github.app?.id ?? 'token') }),

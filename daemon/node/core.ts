@@ -7,7 +7,7 @@ import type { Concern } from '#protocols/api/operator.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { SOURCES } from '#protocols/names.ts';
-import { CONSTANT_FLAGS, type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
+import { type GeneralLoad, type Health, NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
 import { Acknowledger } from '#roles/aggregator/acknowledger.ts';
 import { withPolls } from '#roles/aggregator/poll/polled-repositories.ts';
 import { Announcer } from '#roles/membership/announcer.ts';
@@ -426,8 +426,6 @@ function buildCard(
     ...(node.roles.includes('aggregator') && {
       webhooks: SOURCES.filter((source) => config.ingest[source].secrets.length > 0),
     }),
-    ...(node.roles.includes('orchestrator') && { sharesSignIns: true as const }),
-    ...CONSTANT_FLAGS,
     level: NODE_LEVEL,
     version,
     ...omitUndefined({ commit }),

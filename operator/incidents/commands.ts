@@ -9,7 +9,6 @@ import { timestamp } from '#protocols/time.ts';
 import { buildQuestionId, type QuestionThread, SLACK_CONVERSATION } from '#protocols/work/question.ts';
 import { FORGE_COMMAND_TYPE, INVESTIGATE_ID_PREFIX, type ThreadCommand } from '#protocols/work/thread-command.ts';
 import { isFiringAlert } from '#roles/policy/alerts.ts';
-import { knowsCommands } from '#roles/policy/thread-commands.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import { type EventHistory, isEnded } from '#roles/replica/tables/event-history.ts';
@@ -43,12 +42,6 @@ export async function createCommandEvent(
   self: NodeCard,
   parts: AskParts,
 ): Promise<MeshEvent> {
-  const { members, cards: stored, isDisabled } = await loadDirectoryFacts(self.org, parts);
-  const old = members.find(
-    ({ live, presence: { card } }) =>
-      live && card.org === self.org && card.roles.includes('orchestrator') && !knowsCommands(card),
-  );
-  if (old) throw refuse(`the orchestrator ${old.presence.card.name} runs an older version`, 'Upgrade it.');
   const id = buildCommandId(name, unique, thread !== undefined);
   const histories = known ?? (await loadIncidentEvents(alert, parts));
   if (name === 'investigate') {
@@ -61,6 +54,7 @@ export async function createCommandEvent(
     if (isOpen) throw refuse('an investigation of this alert is already pending', 'Wait for its diagnosis.');
     return { ...createReplayEvent(alert, { unique }), id };
   }
+  const { members, cards: stored, isDisabled } = await loadDirectoryFacts(self.org, parts);
   const newest = new Map([...stored, ...members.map(({ presence }) => presence.card)].map((card) => [card.peer, card]));
   const cards = [...newest.values()]
     .filter(({ org }) => org === self.org)

@@ -32,15 +32,10 @@ export function buildStatusView(
   const {
     generals: _,
     forges: _forges,
-    knowsAsking: _knowsAsking,
     models: _models,
-    opensTexts: _opensTexts,
-    readsSharedDiffs: _readsDiffs,
-    readsKept: _readsKept,
     reconcilesSince: _reconcilesSince,
     answersQuestions: _answers,
     level: _level,
-    sharesSignIns: _sharesSignIns,
     ...node
   } = card;
   const others = members.filter(({ peer }) => peer !== card.peer);

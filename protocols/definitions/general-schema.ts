@@ -88,7 +88,7 @@ const WhenSchema = z.preprocess(
 );
 
 const TOOL_GROUPS = ['kube_*', 'prometheus_*'] as const;
-/** compat: 0.5.0 rejects a shared file that names `kube_leads`, which the other `kube_` tools imply. */
+/** compat: 0.6.0 rejects a shared file that names `kube_leads`, which the other `kube_` tools imply. */
 const DEFINABLE_TOOLS = TOOL_NAMES.filter((tool) => !isCodeTool(tool) && tool !== 'kube_leads');
 
 const toolsSchema = wordsOf(oneOf('a tool', [...DEFINABLE_TOOLS, ...TOOL_GROUPS], TOOL_HINTS)).transform((names) =>

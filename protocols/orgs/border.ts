@@ -120,8 +120,6 @@ export const BorderReplySchema = z.discriminatedUnion('type', [
         cluster: shortText,
         capacity: z.int().positive(),
         load: z.int().min(0),
-        /** compat: 0.5.0 attaches no diff to an offer for a general without this. */
-        readsDiffs: z.literal(true).optional(),
       }),
     ),
     /** Absent: nothing is accepted. */

@@ -34,5 +34,5 @@ export function summarizeOwnGenerals(
       sums.set(key, { ...known, capacity: known.capacity + capacity, load: known.load + running + queued });
     }
   }
-  return [...sums.values()].map((each) => ({ ...each, readsDiffs: true }));
+  return [...sums.values()];
 }

@@ -1,12 +1,7 @@
-import { NODE_LEVEL, type NodeCard } from '#protocols/presence.ts';
+import type { NodeCard } from '#protocols/presence.ts';
 import { deriveEquipment, meetsNeed, parseForge } from '#protocols/work/capabilities.ts';
 import type { ForgeCommand } from '#protocols/work/thread-command.ts';
 import { matchesRepository } from '../text/patterns/glob.ts';
-
-/** compat: 0.5.0 takes a command for a question to its model, and counts no requested investigation. */
-export function knowsCommands({ level = 0 }: NodeCard): boolean {
-  return level >= NODE_LEVEL;
-}
 
 /** Applies `alerts.issues` to the repository that an alert names. */
 export function chooseIssueRepository(
@@ -21,7 +16,7 @@ export function canRunCommand(
   card: NodeCard,
   { name, repository }: Pick<ForgeCommand, 'name' | 'repository'>,
 ): boolean {
-  if (!knowsCommands(card) || !meetsNeed(deriveEquipment(card), 'forge', parseForge(repository))) return false;
+  if (!meetsNeed(deriveEquipment(card), 'forge', parseForge(repository))) return false;
   if (name === 'issue') return chooseIssueRepository(card.alertIssues, repository) === repository;
   const { effects = [], servesCode = [] } = card;
   return effects.includes('pullRequests') && servesCode.some((pattern) => matchesRepository(pattern, repository));

@@ -24,6 +24,7 @@ import { checkTools, installTools } from './tools.ts';
 /** Downloads and builds, which would otherwise count against the timeout of the first test that needs them. */
 const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   journeys: [installGitea, installActionlint, installRipgrep, () => daemonOfRelease(NEWEST_RELEASE)],
+  'cluster-journey': [() => daemonOfRelease('a50d89703')],
   host: [installCollector, installMcpGrafana],
   gitea: [installGitea],
   developer: [installGitea],

@@ -18,7 +18,7 @@ import { waitFor } from '../support/wait-for.ts';
 
 const CURRENT = { level: NODE_LEVEL, version: '9.0.0' };
 const PREVIOUS = { level: NODE_LEVEL - 1, version: OLDEST_PEER_VERSION };
-const TOO_OLD = { level: NODE_LEVEL - 2, version: '0.4.0' };
+const TOO_OLD = { level: NODE_LEVEL - 2, version: '0.5.0' };
 /** Two presence intervals: a refused node is heard only at its regular presence. */
 const ADMISSION_MS = 12_000;
 const NO_HANDLER = { frame: () => undefined, closed: () => undefined };
@@ -108,7 +108,7 @@ describe('e2e / versions', { concurrency: true }, () => {
     const { concerns, olderNodes } = await mesh.status('boss');
     const [refusal, ...others] = concerns.filter(({ about }) => about === 'mesh');
     assert.deepEqual([refusal?.level, others, olderNodes], ['error', [], undefined]);
-    assert.match(refusal?.problem ?? '', /^node worker is refused: it runs version 0\.4\.0/);
+    assert.match(refusal?.problem ?? '', /^node worker is refused: it runs version 0\.5\.0/);
     assert.match(refusal?.fix ?? '', /^Upgrade worker to .* or 9\.0\.0/);
 
     await old.stop();

@@ -6,8 +6,8 @@ import { postWebhook } from '../support/github.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { PATIENT, prepareTwoBuilds } from './two-builds.ts';
 
-/** Version 0.4.0, the release before the oldest that this build works with. */
-const RELEASE = '93038ec63';
+/** Version 0.5.0, the release before the oldest that this build works with. */
+const RELEASE = 'a50d89703';
 const GENERAL = 'metrics-general';
 const WAIT_MS = 60_000;
 
@@ -16,7 +16,7 @@ function node(name: string, role: DevNode['role']): DevNode {
   return { name, role, cluster: name, region: 'test', generals: [GENERAL], preferredPort: 0 };
 }
 
-test('host / two builds / a node of 0.4.0 is refused until it is upgraded, and status says so', PATIENT, async (t) => {
+test('host / two builds / a node of 0.5.0 is refused until it is upgraded, and status says so', PATIENT, async (t) => {
   const { mesh, start, replace, run, end } = await prepareTwoBuilds(RELEASE, {
     withoutCredentials: false,
     nodes: [
@@ -49,8 +49,8 @@ test('host / two builds / a node of 0.4.0 is refused until it is upgraded, and s
   }
   const { stdout } = await run('status', '--socket', mesh.sockets.orchestrator ?? '');
   const status = stdout.replaceAll(/\s+/g, ' ');
-  assert.match(status, /node outdated is refused: it runs version 0\.4\.0/);
-  assert.match(status, /Upgrade outdated to 0\.5\.0.* or stop it/);
+  assert.match(status, /node outdated is refused: it runs version 0\.5\.0/);
+  assert.match(status, /Upgrade outdated to 0\.6\.0.* or stop it/);
 
   const id = await openIssue(1);
   await waitFor('the current general to answer', async () => (await listDone(id)).length > 0, WAIT_MS);

@@ -7,7 +7,6 @@ import { Queries } from '../../operator/queries.ts';
 import { createResultsApi } from '../../operator/results/results.ts';
 import { loadRepositoriesView, searchUnfixedPulls } from '../../operator/views/repositories-view.ts';
 import { countBySeverity, countSerious, isUnfixed } from '../../protocols/display/results-text.ts';
-import { NODE_LEVEL } from '../../protocols/presence.ts';
 import { DAY_MS, MINUTE_MS } from '../../protocols/time.ts';
 import { withOfflineNodes } from '../../roles/replica/queries/nodes/offline-nodes.ts';
 import { rangeRows } from '../../roles/replica/tables/rows.ts';
@@ -18,7 +17,6 @@ import { passUntil } from './alerts/run.ts';
 import { NODES, WITHOUT_FORGE } from './month/office.ts';
 import { openReviewDesk, type ReviewDesk } from './reconciliation/desk.ts';
 import { chanceOf } from './whole/chance.ts';
-import type { NodeSpec } from './whole/schedule.ts';
 import type { SimNode } from './whole/sim-node.ts';
 
 const KEEP_MS = 7 * DAY_MS;
@@ -27,15 +25,15 @@ const SERIOUS = { type: 'pull-request', status: 'open', severity: 'high', unfixe
 const SEEDS = process.env.SEED === undefined ? [1, 2] : [Number(process.env.SEED)];
 
 /** `archive` drops no record, and `newcomer` starts with an empty disk. */
-function openDesk(seed: number, nodes: readonly NodeSpec[] = NODES): Promise<ReviewDesk> {
+function openDesk(seed: number, expiresOpenSubjects?: () => boolean): Promise<ReviewDesk> {
   const observer = { cluster: 'eu', role: 'aggregator', offers: [], card: WITHOUT_FORGE } as const;
   return openReviewDesk({
     seed,
     keepMs: KEEP_MS,
     reviewers: 'one',
-    nodes: [...nodes, { name: 'archive', ...observer }, { name: 'newcomer', ...observer }],
+    nodes: [...NODES, { name: 'archive', ...observer }, { name: 'newcomer', ...observer }],
     late: ['newcomer'],
-    equip: (name, office) => ({ ...office, skipsTime: true, keepsAll: name === 'archive' }),
+    equip: (name, office) => ({ ...office, skipsTime: true, keepsAll: name === 'archive', expiresOpenSubjects }),
   });
 }
 
@@ -172,16 +170,17 @@ test('open subjects / only the description and the reviews stay, and only until 
   assert.deepEqual(mesh.troubles, []);
 });
 
-test('open subjects / reviews that expired before the last node was upgraded are unknown, not clean', async () => {
-  const older = NODES.map((each) => (each.name === 'gate' ? { ...each, card: { level: NODE_LEVEL - 1 } } : each));
-  const desk = await openDesk(1, older);
+test('open subjects / reviews that expired before an upgrade are unknown, not clean', async () => {
+  let isUpgraded = false;
+  const desk = await openDesk(1, () => !isUpgraded);
   const { mesh, github, subjectOf, check } = desk;
   const flawed = github.openPull('ada', { branch: 'cart', files: { 'src/cart.ts': flaw('cart') } });
   const clean = github.openPull('ada', { branch: 'shop', files: { 'src/shop.ts': filler('shop', 2) } });
   await mesh.pass(STEP_MS);
   await passDays(desk, 12);
   assert.ok(mesh.records.every(({ type }) => type !== 'kept'));
-  mesh.reconfigure('gate', { level: NODE_LEVEL });
+  isUpgraded = true;
+  mesh.killIn(0, 'gate');
   await mesh.pass(STEP_MS);
   const { api, explain, repository } = openViews(mesh.nodeOf('desk'));
   for (const _ of ['without events', 'after a clean push']) {
@@ -266,11 +265,8 @@ test('open subjects / an alert keeps its incident while it fires, also on a node
 });
 
 test('open subjects / an alert whose notifications have expired still shows as firing', async () => {
-  const mesh = new AlertMesh(1, { hasChat: false, keepMs: 3 * DAY_MS });
+  const mesh = new AlertMesh(1, { hasChat: false, keepMs: 3 * DAY_MS, expiresOpenSubjects: true });
   const pass = (ms: number) => passUntil(mesh, mesh.transcript.now() + ms);
-  await pass(MINUTE_MS);
-  mesh.node('agents').card.level = NODE_LEVEL - 1;
-  mesh.kill('agents', 1_000);
   await pass(MINUTE_MS);
   const labels = { alertname: 'CrashLoop', severity: 'critical', cluster: 'eu', namespace: 'shop', service: 'app1x' };
   const startsAt = new Date(mesh.transcript.now()).toISOString();

@@ -51,7 +51,7 @@ export async function currentArea(name: AreaName): Promise<Area> {
   return packArea(name === 'parts' ? parts : await AREAS[name](), parts);
 }
 
-/** Returns the file of an area. Releases before the newest have one only for a stored format that they changed. */
+/** Returns the file of an area. Older releases have one only for stored formats, and may omit an unchanged one. */
 export function getAreaFile(release: Release, name: AreaName): string {
   return join(goldenOf(release), `${name}.json`);
 }

@@ -34,11 +34,14 @@ async function assertConnected(...nodes: readonly OrgNode[]): Promise<void> {
 }
 
 describe('year / an invited mesh', () => {
-  test('the previous version requires no credentials', async () => {
+  test('the previous version requires no credentials while a node has only the secret', async () => {
     await home.json('org', 'init', 'acme');
     await start(home, RELEASED);
+    // The issuer waits only for the nodes that it knows.
+    await start(plain, RELEASED);
+    await assertConnected(plain);
     for (const node of [invited, asleep]) await home.invite(node, '--roles', 'general');
-    await Promise.all(guests.map((node) => start(node, RELEASED)));
+    await Promise.all([invited, asleep].map((node) => start(node, RELEASED)));
     await assertConnected(...guests);
     assert.equal(await isRequired(home), false);
   });

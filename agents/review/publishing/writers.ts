@@ -1,8 +1,10 @@
 import type { PeerId } from '#protocols/ids.ts';
-import { RANKING_WRITE } from '#protocols/presence.ts';
 import { hasForgeAccess } from '#roles/policy/forge-access.ts';
 import { rendezvousOrder } from '#roles/policy/rendezvous.ts';
 import type { Member } from '#roles/ports/mesh/roster.ts';
+
+/** compat: 0.6.0 adds this entry to `writes`. It is no kind of effect, and both versions must compute the same order. */
+const RANKING_WRITE = 'review-defaults';
 
 /**
  * Returns the nodes that may publish on a pull request for all generals, in failover order. Nodes that may write more

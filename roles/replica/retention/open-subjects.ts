@@ -2,9 +2,7 @@
 // derived from are then carried above the floor like dead letters, so that every view and every node still reads them.
 
 import type { EventId } from '#protocols/ids.ts';
-import { NODE_LEVEL } from '#protocols/presence.ts';
 import type { RecordType } from '#protocols/records/record.ts';
-import type { Member } from '../../ports/mesh/roster.ts';
 import { getEventRow } from '../queries/subject-events.ts';
 import { type ClosedParts, findStoredPositions } from '../tables/closed.ts';
 import { getKeptCopies } from '../tables/kept.ts';
@@ -39,8 +37,8 @@ export interface OpenSubjects {
 }
 
 interface OpenSubjectsParts extends ClosedParts {
-  /** The nodes that were seen within a day. Undefined if this node writes no copies. */
-  readonly members: readonly Member[] | undefined;
+  /** Whether this node writes `kept` records. */
+  readonly writesCopies: boolean;
   readonly projections: readonly Projection[];
 }
 
@@ -52,12 +50,11 @@ interface Ages {
 }
 
 export async function findOpenSubjects({ cutoff, overdueAt }: Ages, parts: OpenSubjectsParts): Promise<OpenSubjects> {
-  const { members, projections, tables } = parts;
+  const { writesCopies, projections, tables } = parts;
   const events = new Map<string, string>();
   const subjects = new Set<string>();
   const copied = new Set<string>();
-  // compat: 0.5.0 would read the copied reviews without the verdicts on them, and post rejected findings.
-  if (!members?.every(({ presence }) => (presence.card.level ?? 0) >= NODE_LEVEL)) return { events, subjects, copied };
+  if (!writesCopies) return { events, subjects, copied };
   for (const { listOpenSubjects } of projections) {
     for await (const { subject, eventIds } of listOpenSubjects?.(tables, cutoff) ?? []) {
       subjects.add(subject);

@@ -169,17 +169,16 @@ export class Retention {
 
   /** Sweeps all logs now. */
   async sweep(): Promise<SweepResult> {
-    const { disk, tables, runtime, meter, mesh, isMember = () => true } = this.#parts;
+    const { disk, tables, runtime, meter, mesh } = this.#parts;
     const { projections } = this.#parts.replica;
     const cutoff = runtime.wall() - this.#options.keepMs;
     await retainExposures({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
     await this.#sets?.sweep(letters.events);
-    const members = mesh?.roster.members().filter(({ peer }) => isMember(peer));
     const ages = { cutoff, overdueAt: cutoff - this.#options.keepMs };
     const open = await findOpenSubjects(ages, {
-      members,
+      writesCopies: mesh !== undefined,
       projections,
       tables,
       replica: this.#floors,

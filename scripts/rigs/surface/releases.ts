@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 
 /** The only release whose nodes work with this build, and whose interface this build keeps. */
-export const NEWEST_RELEASE = 'a50d89703';
+export const NEWEST_RELEASE = '86a6a2515';
 
 /** Oldest first. This build must open the stored data of each. */
 export const RELEASES = [
@@ -12,6 +12,7 @@ export const RELEASES = [
   '59284aba',
   '7207cd8c0',
   '93038ec63',
+  'a50d89703',
   NEWEST_RELEASE,
 ] as const;
 

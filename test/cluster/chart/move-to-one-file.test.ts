@@ -1,7 +1,7 @@
-// The released `init --helm DIR` writes a directory, and its owner follows the steps that this `init` prints for it.
+// A release's `init --helm` writes the files of an install, and their owner follows the steps that this `init` prints.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { globSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -15,9 +15,10 @@ import { releasedChart } from '../../../scripts/rigs/surface/released-install.ts
 import { NEWEST_RELEASE } from '../../../scripts/rigs/surface/releases.ts';
 import { ACCOUNTS } from '../../support/github-lab/accounts.ts';
 import { createInitFolder, startEnterprise } from '../../support/init-rig.ts';
-import { moveToOneFile } from '../installs/released-guide.ts';
 import { CHART, readWarnings, render } from './render.ts';
 
+/** Version 0.5.0, the last whose `init` wrote a directory, and recorded no fingerprints of keys. */
+const DIRECTORY_RELEASE = 'a50d89703';
 const HEADSCALE = 'https://hs.example.org';
 /** What `helm upgrade` reads from the cluster, for a release in the namespace `team`. */
 const LAYOUT = { profile: 'small', volumes: { enabled: true }, namespaces: deriveNamespaces('team') };
@@ -41,12 +42,22 @@ async function describeInstall(objects: readonly Manifest[]) {
   };
 }
 
-test('chart / released / a directory of its init keeps its volumes, keys and settings in one file', async (t) => {
+/** Follows the steps that `init` prints for a directory with a `mindmesh.yaml`, up to the commands. */
+function moveToOneFile(dir: string, added: object): void {
+  const read = (file: string) => readFileSync(join(dir, file), 'utf8');
+  const shared = read('mindmesh.yaml').replaceAll(/^(?=.)/gm, '    ');
+  const moved = read('values.yaml').replace(/^settings:.*\n( .*\n)*/m, () => `settings:\n  shared:\n${shared}`);
+  const more = Object.entries(added).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
+  writeFileSync(join(dir, 'values.yaml'), moved + more.join(''));
+  for (const file of ['mindmesh.yaml', 'keys/values.yaml']) rmSync(join(dir, file));
+}
+
+test(`chart / a directory of ${DIRECTORY_RELEASE} keeps its volumes, keys and settings in one file`, async (t) => {
   const { init, read, write, dir } = createInitFolder(t);
   const { target } = await startEnterprise(t);
   write(ACCOUNTS.alice.token, 'token');
   write('tskey-joins', 'auth');
-  const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
+  const { command, args } = await daemonOfRelease(DIRECTORY_RELEASE);
   const line = `init ${target} --helm acme --provider none --token-file token --tailnet-key auth --headscale ${HEADSCALE}`;
   await promisify(execFile)(command, [...args, ...line.split(' ')], { cwd: dir, env: {} });
 
@@ -69,16 +80,21 @@ test('chart / released / a directory of its init keeps its volumes, keys and set
   assert.deepEqual(parse(read('acme/values.yaml')).org.publicKeys, JSON.parse(read('acme/keys/issuer.json')).keys);
 });
 
-test(`chart / one file of ${NEWEST_RELEASE} gets fingerprints, which change no Secret and no object`, async (t) => {
-  const { init, read, write, dir } = createInitFolder(t);
-  const { target } = await startEnterprise(t);
-  write(ACCOUNTS.alice.token, 'token');
-  const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
-  const line = `init ${target} --helm acme/values.yaml --provider none --token-file token`;
-  await promisify(execFile)(command, [...args, ...line.split(' ')], { cwd: dir, env: {} });
-  const install = () => [render(parse(read('acme/values.yaml'))), kustomize(join(dir, 'acme/keys'))];
-  const before = install();
+for (const [release, outcome, printed] of [
+  [DIRECTORY_RELEASE, 'gets fingerprints', /Recorded the fingerprints/],
+  [NEWEST_RELEASE, 'stays as it is', /No changes to/],
+] as const) {
+  test(`chart / one file of ${release} ${outcome}, and no Secret or object changes`, async (t) => {
+    const { init, read, write, dir } = createInitFolder(t);
+    const { target } = await startEnterprise(t);
+    write(ACCOUNTS.alice.token, 'token');
+    const { command, args } = await daemonOfRelease(release);
+    const line = `init ${target} --helm acme/values.yaml --provider none --token-file token`;
+    await promisify(execFile)(command, [...args, ...line.split(' ')], { cwd: dir, env: {} });
+    const install = () => [render(parse(read('acme/values.yaml'))), kustomize(join(dir, 'acme/keys'))];
+    const before = install();
 
-  assert.match(await init(0, '--helm acme/values.yaml'), /Recorded the fingerprints/);
-  assert.deepEqual(install(), before);
-});
+    assert.match(await init(0, '--helm acme/values.yaml'), printed);
+    assert.deepEqual(install(), before);
+  });
+}

@@ -28,8 +28,6 @@ import {
 
 const RELEASED = await releasedChart(NEWEST_RELEASE);
 const [home, eu] = blocksOf(read('docs/tutorials/two-clusters.md'), 'yaml').map((block) => parse(block));
-// The released chart requires this setting, which the tutorial omits because it is the default.
-home.settings.ops.org = { ...home.settings.ops.org, requireCredentials: true };
 const EXISTING = readAdvice().forExistingInstall;
 const keys = { 'alert-secret': 'signs', 'model-key': 'pays' };
 
@@ -78,11 +76,12 @@ function listIdentities(objects: readonly (Manifest & { spec?: Record<string, un
   );
 }
 
-for (const [name, values] of Object.entries(INSTALLS)) {
+for (const [name, given] of Object.entries(INSTALLS)) {
   test(`chart / released / ${name}: the objects of the release, and the same text every time`, () => {
-    const text = renderText(followAdvice(values));
+    const values = followAdvice(given);
+    const text = renderText(values);
     assert.deepEqual(listIdentities(parseObjects(text)), listIdentities(render(values, { chart: RELEASED })));
-    assert.equal(renderText(followAdvice(values)), text);
+    assert.equal(renderText(values), text);
   });
 }
 
@@ -118,7 +117,7 @@ test('chart / released / values that allow too much keep their meaning, with a w
   }
 });
 
-test('chart / released / an upgrade grants only the reading of metrics, also where a sandbox or pull requests were enabled', () => {
+test('chart / released / an upgrade grants no further right, also where a sandbox or pull requests were enabled', () => {
   const listRights = (objects: readonly Manifest[]) =>
     objects.flatMap((object): object[] => {
       if (/Role|ServiceAccount/.test(object.kind)) return [{ ...object, metadata: refOf(object) }];
@@ -127,13 +126,7 @@ test('chart / released / an upgrade grants only the reading of metrics, also whe
       return [{ metadata: refOf(object), serviceAccountName, automountServiceAccountToken }];
     });
   const agents = { sandbox: { enabled: 'always' }, effects: { pullRequests: 'on' } };
-  const metrics = { apiGroups: ['metrics.k8s.io'], resources: ['pods', 'nodes'], verbs: ['get', 'list'] };
-  const addMetrics = (object: Manifest & { rules?: readonly object[] }) =>
-    object.kind === 'ClusterRole' && object.metadata.name.endsWith('cluster-reader')
-      ? { ...object, rules: [...(object.rules ?? []), metrics] }
-      : object;
-  for (const values of [...Object.values(INSTALLS), { ...HOME, settings: { agents } }]) {
-    const before = render(values, { chart: RELEASED });
-    assert.deepEqual(listRights(render(followAdvice(values))), listRights(before.map(addMetrics)));
+  for (const values of [...Object.values(INSTALLS), { ...HOME, settings: { agents } }].map(followAdvice)) {
+    assert.deepEqual(listRights(render(values)), listRights(render(values, { chart: RELEASED })));
   }
 });

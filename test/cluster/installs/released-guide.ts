@@ -1,6 +1,4 @@
 // A Helm install without `mindmesh init`: the values are written by hand, and the keys are passed as values.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { parse } from 'yaml';
 import { NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import type { Forge } from '../clusters/forge.ts';
@@ -59,14 +57,4 @@ export function toReleasedValues({ settings, keys }: Forge, modelUrl: string) {
   Object.assign(values.settings.ops, settings.ops);
   values.settings.agents.gitea = settings.agents.gitea;
   return { ...values, keys: { ...keys, anthropic: 'the-key-of-the-model' } };
-}
-
-/** Follows the steps that `init` prints for a directory with a `mindmesh.yaml`, up to the commands. */
-export function moveToOneFile(dir: string, added: object = {}): void {
-  const read = (file: string) => readFileSync(join(dir, file), 'utf8');
-  const shared = read('mindmesh.yaml').replaceAll(/^(?=.)/gm, '    ');
-  const moved = read('values.yaml').replace(/^settings:.*\n( .*\n)*/m, () => `settings:\n  shared:\n${shared}`);
-  const more = Object.entries(added).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
-  writeFileSync(join(dir, 'values.yaml'), moved + more.join(''));
-  for (const file of ['mindmesh.yaml', 'keys/values.yaml']) rmSync(join(dir, file));
 }

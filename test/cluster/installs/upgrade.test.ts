@@ -21,7 +21,7 @@ import { kubectl } from '../kubectl.ts';
 import { giveImage } from '../own-images.ts';
 import { MODEL_KEY, startKeyedModel } from './keyed-model.ts';
 import { awaitImage, manual, ROOT, shell, whileWebhooksArrive } from './operator.ts';
-import { moveToOneFile, RELEASED_UPGRADE } from './released-guide.ts';
+import { RELEASED_UPGRADE } from './released-guide.ts';
 
 const SECRET = 'what GitHub signs with';
 const dir = mkdtempSync(join(tmpdir(), 'mindmesh-upgrade-'));
@@ -106,45 +106,44 @@ describe(`cluster / installs / upgrade from ${NEWEST_RELEASE}`, { timeout: 1_800
     assert.doesNotMatch(atob(kept), new RegExp(`${SECRET}|${MODEL_KEY}|PRIVATE KEY`));
   });
 
-  test('a directory of its init keeps its namespaces, and then moves to one file with its keys and its events', async (t) => {
+  test('an install by its init keeps its namespaces, its keys and its events', async (t) => {
     const forge = await startForge();
     t.after(forge.stop);
     await forge.create('shop', { 'README.md': '# Shop\n' });
     writeFileSync(join(dir, 'forge-token'), forge.keys['gitea-token']);
     const { command, args } = await daemonOfRelease(NEWEST_RELEASE);
     const upgrade = 'helm upgrade --install mindmesh mindmesh-chart-0.7.0.tgz --wait -n team --values acme/values.yaml';
-    const withKeys = `${upgrade} --values acme/keys/values.yaml`;
+    const released = `${command} ${args.join(' ')}`;
     await type(`helm uninstall mindmesh --wait
       mkdir -p -m 700 acme/keys && cp webhook-secret acme/keys/github-webhook-secret
-      ${command} ${args.join(' ')} init ${forge.url}/acme/shop --helm acme --token-file forge-token \\
+      ${released} init ${forge.url}/acme/shop --helm acme/values.yaml --token-file forge-token \\
         --provider anthropic --model-url ${model.url} --model-key-file anthropic
-      ${withKeys.replace('mindmesh-chart-0.7.0.tgz', 'released.tgz')} --create-namespace`);
-    await assertUpgrades('team', withKeys);
-
-    const listVolumes = async () => (await listObjects()).filter((line) => line.startsWith('PersistentVolumeClaim'));
-    const volumes = await listVolumes();
-    moveToOneFile(join(dir, 'acme'), { namespaces: deriveNamespaces('team') });
-    await whileWebhooksArrive('team', SECRET, () =>
-      type(`mindmesh init --helm acme/values.yaml
-        kubectl apply -k acme/keys
-        ${upgrade}`),
+      sed -i 's/^namespaces: .*/namespaces: ${JSON.stringify(deriveNamespaces('team'))}/' acme/values.yaml
+      ${released} init --helm acme/values.yaml
+      kubectl apply -k acme/keys
+      ${upgrade.replace('mindmesh-chart-0.7.0.tgz', 'released.tgz')}`);
+    await assertUpgrades(
+      'team',
+      `mindmesh init --helm acme/values.yaml
+      kubectl apply -k acme/keys
+      ${upgrade}`,
     );
-    assert.deepEqual(await listVolumes(), volumes);
   });
 
   test('an install by helm template and kubectl apply keeps its objects and its events', async () => {
     await type('helm uninstall mindmesh --namespace team --wait');
-    // Without a cluster, the released chart renders the full profile, whose twenty Pods do not fit on a small machine.
+    // The twenty Pods of the full profile do not fit on a small machine.
     const generals = Object.fromEntries(GENERALS.map(({ name }) => [name, 0]));
-    const given = {
+    writeValues({
+      profile: 'full',
+      volumes: { enabled: false },
+      namespaces: SHIPPED_LAYOUT.namespaces,
       secret: 'the secret of the mesh, which is long enough',
       replicas: { ...generals, 'general-purpose-general': 1, 'mindos-orchestrator': 1, 'gitlens-aggregator': 1 },
       settings: { agents },
-    };
-    writeValues(given);
+    });
     const apply = (chart: string) => `set -o pipefail; helm template mindmesh ${chart} ${values} | kubectl apply -f -`;
     await type(apply('released.tgz'));
-    writeValues({ ...given, profile: 'full', volumes: { enabled: false }, namespaces: SHIPPED_LAYOUT.namespaces });
     await assertUpgrades('ops', apply('mindmesh-chart-0.7.0.tgz'));
   });
 });

@@ -62,7 +62,7 @@ export class AlertMesh {
 
   readonly #hasChat: boolean;
 
-  constructor(seed: number, { hasChat = true, keepMs = 7 * DAY_MS } = {}) {
+  constructor(seed: number, { hasChat = true, keepMs = 7 * DAY_MS, expiresOpenSubjects = false } = {}) {
     this.#hasChat = hasChat;
     const { clock, transcript } = this;
     this.#chance = chanceOf(seed).fork('outside');
@@ -91,6 +91,7 @@ export class AlertMesh {
       ),
       adapters: {},
       skipsTime: true,
+      expiresOpenSubjects: () => expiresOpenSubjects,
       forge: new MemoryForge({}),
       generals: { model, templates, manifests },
     };

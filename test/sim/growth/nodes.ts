@@ -1,4 +1,4 @@
-import { CONSTANT_FLAGS, type NodeCard, RANKING_WRITE } from '../../../protocols/presence.ts';
+import { NODE_LEVEL, type NodeCard } from '../../../protocols/presence.ts';
 import type { Syntax } from '../../../roles/ports/code/syntax.ts';
 import type { Workspace, Workspaces } from '../../../roles/ports/code/workspace.ts';
 import { buildObject, createCluster } from '../../support/node-tools/cluster.ts';
@@ -14,7 +14,8 @@ export const POD_PREFIX = 'pod-of-';
 export function toNodeSpec(node: GrowthNode): NodeSpec {
   const { name, cluster, roles, credential, generals, release } = node;
   const isOlder = release !== 'current';
-  const writes = ['comment', 'review', 'check-run', RANKING_WRITE];
+  // compat: 0.6.0 lists an entry that is no kind of effect.
+  const writes = ['comment', 'review', 'check-run', ...(isOlder ? ['review-defaults'] : [])];
   const card: Partial<NodeCard> = {
     roles: [...roles],
     asksGitHub: credential === 'none' ? undefined : true,
@@ -23,7 +24,7 @@ export function toNodeSpec(node: GrowthNode): NodeSpec {
     models: node.model ? ['scripted/reviewer'] : [],
     sandbox: node.sandbox,
     tools: node.tools ? ['kubernetes'] : undefined,
-    ...(isOlder && { ...CONSTANT_FLAGS, level: 20 }),
+    ...(isOlder && { level: NODE_LEVEL - 1 }),
   };
   return { name, cluster, role: roles[0] ?? 'general', offers: generals.map((each) => `${each}-general`), card };
 }

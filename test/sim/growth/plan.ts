@@ -4,7 +4,7 @@ import { type Chance, chanceOf } from '../whole/chance.ts';
 /** From the least to the most. `read`: no effect is enabled. */
 export const CREDENTIALS = ['none', 'read', 'write'] as const;
 
-const OLDER_RELEASES = ['0.5.0'] as const;
+const OLDER_RELEASES = ['0.6.0'] as const;
 
 export interface GrowthNode {
   readonly name: string;

@@ -53,6 +53,7 @@ import { Retention } from '../../../roles/replica/retention/retention.ts';
 import { StallWatch } from '../../../roles/replica/stall-watch.ts';
 import { LogSync, type LogSyncOptions } from '../../../roles/replica/sync/log-sync.ts';
 import { Readiness } from '../../../roles/replica/sync/readiness.ts';
+import type { Projection } from '../../../roles/replica/tables/projection.ts';
 import { listRecordPositions } from '../../../roles/replica/tables/record-positions.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { defaultParts, withHandlers } from '../../fakes/agent-parts.ts';
@@ -111,6 +112,8 @@ export interface Office {
   readonly skipsTime?: boolean;
   /** Whether this node drops no records, whatever the retention of the others. */
   readonly keepsAll?: boolean;
+  /** While this returns true, the events of open subjects expire, as they did in the releases up to 0.5.0. */
+  readonly expiresOpenSubjects?: () => boolean;
   readonly approvers?: ApproverOptions;
   /** Plants a bug in what the nodes record. */
   readonly journal?: ((journal: Journal) => Journal) | undefined;
@@ -178,7 +181,7 @@ export function simNode(options: SimNodeOptions, parts: SimNodeParts): SimNode {
   const storage = {
     disk: plant === 'stall unnoticed' ? disk : withCommit(planted, (group) => stalls.track(planted.commit(group))),
     tables: disk,
-    projections: PROJECTIONS,
+    projections: listProjections(office),
     ...(plant === 'stored epoch' && { epochAfter: lastEpoch }),
   };
   const replica = new HonestReplica(
@@ -524,4 +527,14 @@ function observed(dispatcher: MeshDispatcher, { card }: SimNodeOptions, probe: P
 export async function sweep({ replica, retention, runtime, card }: SimNode): Promise<void> {
   if (replica.lacksCredential) await replica.append({ type: 'card', at: runtime.wall(), card });
   await retention?.sweep();
+}
+
+function listProjections({ expiresOpenSubjects }: Partial<Office> = {}): readonly Projection[] {
+  if (expiresOpenSubjects === undefined) return PROJECTIONS;
+  return PROJECTIONS.map((projection) => ({
+    ...projection,
+    async *listOpenSubjects(tables, cutoff) {
+      if (!expiresOpenSubjects()) yield* projection.listOpenSubjects?.(tables, cutoff) ?? [];
+    },
+  }));
 }

@@ -29,14 +29,10 @@ function plan(
   return outcome instanceof MeshError ? outcome.message : `${outcome.command.repository} ${outcome.command.slot}`;
 }
 
-test('commands / revert / needs one node of this version with the credential, the effect and the repository (T15)', () => {
-  assert.equal(plan('revert', {}), 'acme/api triage-general@eu');
-  for (const lack of [
-    { asksGitHub: undefined },
-    { effects: [] },
-    { servesCode: ['acme/web'] },
-    { level: NODE_LEVEL - 1 },
-  ])
+test('commands / revert / needs one node with the credential, the effect and the repository (T15)', () => {
+  for (const level of [NODE_LEVEL, NODE_LEVEL - 1])
+    assert.equal(plan('revert', { level }), 'acme/api triage-general@eu');
+  for (const lack of [{ asksGitHub: undefined }, { effects: [] }, { servesCode: ['acme/web'] }])
     assert.match(plan('revert', lack), /no node may open a pull request in acme\/api/);
 });
 

@@ -80,7 +80,5 @@ test('border / own generals / sums up each cluster, without what is only passed 
     ],
     { org: 'acme', others: [{ name: 'globex' }] },
   );
-  assert.deepEqual(generals, [
-    { name: 'security-general', cluster: 'prod-us', capacity: 20, load: 0, readsDiffs: true },
-  ]);
+  assert.deepEqual(generals, [{ name: 'security-general', cluster: 'prod-us', capacity: 20, load: 0 }]);
 });

@@ -30,3 +30,9 @@ test('review / writers / nodes that may write more kinds go first; nodes that ar
     assert.deepEqual(names(`acme/app#${number}`, members), ['both', 'comments']);
   }
 });
+
+test('review / writers / a node of 0.6.0 gains no rank by its entry that is no kind of effect', () => {
+  const members = [writer('current'), writer('previous', ['comment', 'review', 'review-defaults'])];
+  const firsts = Array.from({ length: 20 }, (_, number) => names(`acme/app#${number}`, members)[0]);
+  assert.deepEqual(new Set(firsts), new Set(['current', 'previous']));
+});
