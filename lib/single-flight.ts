@@ -12,8 +12,7 @@ export class SingleFlight<T> {
 
   async run(key: string, work: (signal: AbortSignal) => Promise<T>, signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    const flight = this.#flights.get(key) ?? startFlight(work);
-    this.#flights.set(key, flight);
+    const flight = this.#flights.getOrInsertComputed(key, () => startFlight(work));
     flight.callers++;
     try {
       return await abortable(flight.result, signal);

@@ -88,7 +88,7 @@ async function verifyEvents(ids: readonly EventId[], parts: CheckParts): Promise
       );
       const located = { ...original, position: copy ?? original.position };
       const key = logKey(located.position);
-      logs.set(key, (logs.get(key) ?? new Map()).set(located.position.seq, { ...located, eventId }));
+      logs.getOrInsertComputed(key, () => new Map()).set(located.position.seq, { ...located, eventId });
     }
   }
   const checked: VerifiedPart[] = [];

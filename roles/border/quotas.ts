@@ -74,7 +74,7 @@ export class Quotas {
     const org = parseRequestingOrg(event.id);
     if (org === undefined) return;
     if (event.data.asked?.generals?.includes(APPROVAL_GENERAL) !== true) {
-      this.#working.set(org, (this.#working.get(org) ?? new Set()).add(event.id));
+      this.#working.getOrInsertComputed(org, () => new Set()).add(event.id);
     }
     // An event that follows an approval is the same task, and was counted with its first event.
     const day = toUtcDay(at);

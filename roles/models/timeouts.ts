@@ -47,7 +47,7 @@ export class TimeoutProber {
       return await this.#calls.call(paid);
     } catch (error) {
       if (isTimeout(error)) {
-        if (!this.#suspects.has(name)) this.#suspects.set(name, createSuspect());
+        this.#suspects.getOrInsertComputed(name, createSuspect);
         this.#requests.set(error, paid);
       }
       throw error;

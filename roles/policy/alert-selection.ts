@@ -11,8 +11,9 @@ const compiled = new WeakMap<readonly string[], readonly Matcher[]>();
  */
 export function selectsAlert(matchers: readonly string[] | undefined, alert: Alert): boolean {
   if (matchers === undefined) return true;
-  const parsed = compiled.get(matchers) ?? matchers.flatMap((text) => parseMatchers(text).matchers ?? []);
-  compiled.set(matchers, parsed);
+  const parsed = compiled.getOrInsertComputed(matchers, () =>
+    matchers.flatMap((text) => parseMatchers(text).matchers ?? []),
+  );
   const { id, labels } = alert;
   return parsed.every(({ name, accepts }) =>
     Object.hasOwn(labels, name) ? accepts(labels[name] ?? '') : id === undefined || accepts(''),

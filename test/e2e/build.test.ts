@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { DevMesh } from '../../daemon/commands/dev/mesh.ts';
 import { DEV_NODES, nodeFilePaths } from '../../daemon/commands/dev/plan.ts';
@@ -23,6 +24,15 @@ test('e2e / build / version names the commit, if the build has one', async () =>
   assert.equal(await mindmesh(COMMIT, '--version'), `${version}\n`);
   const json: unknown = JSON.parse(await mindmesh(COMMIT, 'version', '-o', 'json'));
   assert.deepEqual(json, { version, commit: COMMIT, node: process.versions.node });
+});
+
+test('e2e / build / the dashboard does not call the methods of Map that only the newest browsers have', async () => {
+  const [entry = ''] = (await releasedDaemon()).args;
+  const scripts = globSync(join(dirname(entry), 'dashboard/assets/*.js'));
+  assert.ok(scripts.length > 0);
+  // BoundedMap defines them itself.
+  for (const file of scripts)
+    assert.equal(/.{40}(?<!this)\.getOrInsert/.exec(readFileSync(file, 'utf8'))?.[0], undefined);
 });
 
 test('e2e / build / status and peers name the commit of each node', async (t) => {

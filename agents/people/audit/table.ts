@@ -32,7 +32,7 @@ export const PEOPLE_DECISIONS: Projection = {
 export async function loadDecisions(since: number, tables: Tables): Promise<AuditLine[]> {
   const lines = new Map<string, AuditLine>();
   for await (const [, { line }] of eachRow(tables, 'people_decisions', { after: sortable(since) })) {
-    if (!lines.has(line.id)) lines.set(line.id, line);
+    lines.getOrInsert(line.id, line);
   }
   return [...lines.values()];
 }

@@ -92,8 +92,7 @@ export class Connections {
   admission(peer: PeerId): Promise<boolean> | undefined {
     if (this.#peers.get(peer)?.rejected) return Promise.resolve(false);
     if (this.#orgs === undefined || this.isAdmitted(peer)) return undefined;
-    const waiting = this.#waiting.get(peer) ?? new Set();
-    this.#waiting.set(peer, waiting);
+    const waiting = this.#waiting.getOrInsertComputed(peer, () => new Set());
     return new Promise((resolve) => {
       const cancel = this.#runtime.after(ADMISSION_TIMEOUT_MS, () => done(false));
       const done = (isAdmitted: boolean): void => {

@@ -9,8 +9,7 @@ let isTrusted = false;
 export function trustCaCertificates(): void {
   if (isTrusted) return;
   isTrusted = true;
-  // Before 24.5, Node does not have this function, and trusts only its own CAs and NODE_EXTRA_CA_CERTS.
-  process.getBuiltinModule('node:tls').setDefaultCACertificates?.(collectAuthorities(getProcessNetwork()));
+  process.getBuiltinModule('node:tls').setDefaultCACertificates(collectAuthorities(getProcessNetwork()));
 }
 
 const bundles = new WeakMap<NetworkSettings, string>();
@@ -21,8 +20,7 @@ const bundles = new WeakMap<NetworkSettings, string>();
  */
 export function getCaBundle(settings: NetworkSettings): string | undefined {
   if (settings.caFiles.length === 0) return undefined;
-  if (!bundles.has(settings)) bundles.set(settings, collectAuthorities(settings).join(''));
-  return bundles.get(settings);
+  return bundles.getOrInsertComputed(settings, () => collectAuthorities(settings).join(''));
 }
 
 /** Whether a PEM block holds a certificate. One that does not would make its whole list unusable. */

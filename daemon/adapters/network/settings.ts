@@ -1,5 +1,4 @@
 import { readFileSync, statSync } from 'node:fs';
-import http from 'node:http';
 import { resolve } from 'node:path';
 import { errorMessage } from '#protocols/errors.ts';
 
@@ -53,7 +52,6 @@ export function readNetwork(env: Environment): NetworkSettings {
     const { name, value } = readVariable(PROXY_VARIABLES[protocol], env);
     const proxy = value === '' ? undefined : parseProxy(value);
     if (proxy === undefined && value !== '') problems.push(invalidProxyProblem(name));
-    else if (proxy !== undefined && !('setGlobalProxyFromEnv' in http)) problems.push(oldNodeProblem(name));
     else if (proxy !== undefined) proxies[protocol] = proxy;
   }
   const caFiles: CaFile[] = [];
@@ -104,12 +102,6 @@ function invalidProxyProblem(variable: string): NetworkProblem {
     problem: `${variable} is ignored: it is not a valid HTTP proxy URL`,
     fix: `Set ${variable} to a URL like http://proxy.example.com:3128. Percent-encode special characters in USER:PASSWORD@ (%2F, %23).`,
   };
-}
-
-/** Where the bundled Node does not run, mindmesh starts on the system's Node. */
-function oldNodeProblem(variable: string): NetworkProblem {
-  const problem = `${variable} is ignored: Node ${process.versions.node} cannot use a proxy`;
-  return { topic: 'proxy', problem, fix: 'Install Node 26.' };
 }
 
 /** Returns `user:password`, decoded; undefined if the proxy has neither. */

@@ -92,7 +92,7 @@ async function markRevoked(core: Core, firstSeenAt: Map<string, number>): Promis
   const { peers, credentials } = record.revoked(card.org);
   const now = runtime.monotonic();
   const unmarked = [...peers, ...credentials].filter((id) => requirement.revoked[id] === undefined);
-  for (const id of unmarked) if (!firstSeenAt.has(id)) firstSeenAt.set(id, now);
+  for (const id of unmarked) firstSeenAt.getOrInsert(id, now);
   const due = unmarked.filter((id) => now - (firstSeenAt.get(id) ?? now) >= REVOCATION_SETTLE_MS);
   if (due.length === 0) return;
   const lengths = toLogLengths(replica.have());

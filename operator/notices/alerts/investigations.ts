@@ -86,8 +86,7 @@ export class Investigations {
   }
 
   load(eventId: EventId): Promise<EventHistory> {
-    const history = this.#histories.get(eventId) ?? loadEventHistory(eventId, this.#scope);
-    this.#histories.set(eventId, history);
+    const history = this.#histories.getOrInsertComputed(eventId, () => loadEventHistory(eventId, this.#scope));
     return history;
   }
 }

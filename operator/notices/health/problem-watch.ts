@@ -42,8 +42,7 @@ export class ProblemWatch {
     this.#problems = new Map(
       [...groups].flatMap(([id, [first, ...others]]) => (first ? [[id, [first, ...others]] as const] : [])),
     );
-    for (const id of groups.keys())
-      if (!this.#episodes.has(id)) this.#episodes.set(id, { since: now, seenAt: now, balance: 0 });
+    for (const id of groups.keys()) this.#episodes.getOrInsert(id, { since: now, seenAt: now, balance: 0 });
     for (const [id, episode] of this.#episodes) {
       if (groups.has(id)) episode.seenAt = now;
       episode.balance += groups.has(id) ? 1 : -1;

@@ -141,7 +141,7 @@ function readDifferingLabels(
   const common = getObject(payload, 'commonLabels');
   const values = new Map<string, Set<string>>();
   for (const [name, value] of firing.flatMap((alert) => listLabels(getObject(alert, 'labels')))) {
-    if (!Object.hasOwn(common, name)) values.set(name, (values.get(name) ?? new Set()).add(value));
+    if (!Object.hasOwn(common, name)) values.getOrInsertComputed(name, () => new Set()).add(value);
   }
   const lists = [...values]
     .filter(([, { size }]) => size <= MAX_DIFFERING)

@@ -67,7 +67,7 @@ export class OpenTasks {
   ): void {
     if (definitions === undefined || this.#isSettled(eventId)) return;
     for (const general of generals.filter((name) => findGeneralKind(name) === undefined)) {
-      this.#events.set(eventId, (this.#events.get(eventId) ?? new Map()).set(general, definitions.id));
+      this.#events.getOrInsertComputed(eventId, () => new Map()).set(general, definitions.id);
       this.#parts.onChange(general);
     }
   }

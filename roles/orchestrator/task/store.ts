@@ -60,7 +60,7 @@ export class TaskStore {
     const priority = parsePriority(plan.priority);
     const entry = { key, slot, cluster, head, needs, repository, priority, since, assignment, state, isParked: false };
     this.#entries.set(key, entry);
-    this.#keys.set(assignment.eventId, (this.#keys.get(assignment.eventId) ?? new Set()).add(key));
+    this.#keys.getOrInsertComputed(assignment.eventId, () => new Set()).add(key);
     return entry;
   }
 

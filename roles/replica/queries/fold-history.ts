@@ -48,7 +48,7 @@ function mergeDistributions(
 ): DistributionRecord {
   const slots = new Map<string, SlotPlan>();
   for (const plan of decisions.flatMap(({ record }) => record.slots)) {
-    if (!slots.has(plan.slot)) slots.set(plan.slot, plan);
+    slots.getOrInsert(plan.slot, plan);
   }
   const deadline = Math.max(...decisions.map(({ record }) => record.deadline));
   const isAssigned = ({ general, cluster }: { readonly general: string; readonly cluster?: string }) =>

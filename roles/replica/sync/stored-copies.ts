@@ -68,7 +68,7 @@ export class StoredCopies implements Copies {
         },
       };
       const key = logKey(end);
-      this.#waiting.set(key, (this.#waiting.get(key) ?? new Set()).add(waiter));
+      this.#waiting.getOrInsertComputed(key, () => new Set()).add(waiter);
     });
   }
 
@@ -82,7 +82,7 @@ export class StoredCopies implements Copies {
       const log = { origin, epoch };
       if (origin !== this.#self || length > this.#parts.replica.lengthOf(log)) continue;
       const key = logKey(log);
-      this.#lengths.set(key, (this.#lengths.get(key) ?? new Map()).set(peer, length));
+      this.#lengths.getOrInsertComputed(key, () => new Map()).set(peer, length);
       this.#settle(key);
     }
   }

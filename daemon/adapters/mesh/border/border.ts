@@ -446,8 +446,7 @@ export class OrgBorder implements BorderNode {
     const maxConnections = Math.max(1, Math.min(LIMITS.connectionsOfOrg, fairShare));
     if (this.#listConnections(holder.org).length >= maxConnections)
       throw borderRefusedError(holder.peer, `its org has reached the limit of ${maxConnections} connections`);
-    const share = this.#limiters.get(holder.org) ?? new OrgLimiter(this.#handler, this.#parts);
-    this.#limiters.set(holder.org, share);
+    const share = this.#limiters.getOrInsertComputed(holder.org, () => new OrgLimiter(this.#handler, this.#parts));
     const admittedAt = runtime.monotonic();
     this.#obstacles.forget(holder.org);
     const ended = () => {
