@@ -4,8 +4,9 @@
 # scripts/build/images defines both images. This file runs it on Debian, and copies the one layer that it writes.
 # test/host/dockerfile.test.ts compares the settings of the final stages with that definition.
 
-# Debian or Ubuntu, with npm and Node 20 or newer. The images get the Node of package-lock.json.
-ARG BASE=docker.io/library/node:24.20.0-bookworm-slim
+# Debian or Ubuntu, with npm and Node 26 or newer. The images get the Node that scripts/build/packages/pinned-node.js
+# names: that of the base if it is the same, or else a download.
+ARG BASE=docker.io/library/node:26.15.1-bookworm-slim
 
 FROM ${BASE} AS sources
 RUN export DEBIAN_FRONTEND=noninteractive \
@@ -16,8 +17,6 @@ WORKDIR /src
 COPY package.json package-lock.json ./
 RUN npm ci --include=dev --ignore-scripts --no-audit --no-fund && rm -rf ~/.npm
 COPY . .
-# Skipped by --ignore-scripts. With npm 10, it restores the link to the packaged Node.
-RUN node scripts/prepare.js
 
 FROM sources AS agent-files
 RUN npm run image -- agent --out image.tar \

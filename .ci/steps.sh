@@ -21,12 +21,15 @@ trap print_times EXIT
 
 # Installs what the npm scripts need. Each suite installs the rest itself.
 set_up() {
-  local tool missing=() sudo=()
-  for tool in git npm; do command -v "$tool" >/dev/null || missing+=("$tool"); done
-  if [ "${#missing[@]}" -gt 0 ]; then
+  local sudo=()
+  if ! command -v npm >/dev/null; then
+    echo 'ci: npm was not found; install Node 26 from https://nodejs.org' >&2
+    return 1
+  fi
+  if ! command -v git >/dev/null; then
     [ "$(id -u)" -eq 0 ] || sudo=(sudo)
     "${sudo[@]}" apt-get update &&
-      "${sudo[@]}" apt-get install --yes --no-install-recommends ca-certificates "${missing[@]}" || return
+      "${sudo[@]}" apt-get install --yes --no-install-recommends ca-certificates git || return
   fi
   npm run --silent setup
 }

@@ -9,6 +9,7 @@ import { basename, delimiter, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { writeOneFile } from '../scripts/build/packages/one-file.ts';
 import { CURRENT_PLATFORM, platformOf } from '../scripts/build/packages/platforms.ts';
+import { installOldNode } from '../scripts/rigs/ci-runners/install.ts';
 import { sha256Of } from '../scripts/shared/hash-file.ts';
 import { runProgram } from '../scripts/shared/run-program.ts';
 import { withUsage } from '../scripts/shared/with-usage.ts';
@@ -19,7 +20,7 @@ import { childrenSeconds, cpuSeconds } from './process-cpu.ts';
 const USAGE = `node bench/ci-start.ts [--against COMMIT]
 
 Measures the download and the processor time of scripts/mindmesh.sh at HEAD until its first request to the model.
-Each job has an empty home directory and the system's Node. Requires Linux.
+Each job has an empty home directory and Node 20, except for the last. Requires Linux.
 
   --against  also measures this commit
 `;
@@ -94,7 +95,7 @@ async function main(): Promise<number> {
   try {
     await writeRelease(dir);
     const { meter, registry, forge } = await startDownloads(dir);
-    const { PATH = '' } = newcomer(dir).env;
+    const PATH = `${await installOldNode()}${delimiter}${newcomer(dir).env.PATH}`;
     const measure = async (name: string, action: string, variables: Variables = {}) => {
       const HOME = mkdtempSync(join(dir, 'home-'));
       const env = { PATH, HOME, npm_config_registry: registry, GITHUB_SERVER_URL: forge, ...variables };

@@ -3,4 +3,4 @@
 set -euo pipefail
 repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 (cd "$repository" && node scripts/ensure-install.js)
-PATH=$repository/node_modules/.bin:$PATH exec node "$repository/scripts/bootstrap/main.ts" "$@"
+exec node "$repository/scripts/bootstrap/main.ts" "$@"

@@ -1,50 +1,29 @@
 // ensure-install.js [DIRECTORY...]: installs the missing packages of the repository, and of directories with a lockfile.
-// Runs on the system's Node (>= 20) when nothing is installed yet: plain JavaScript, no packages.
+// Plain JavaScript without packages, because nothing is installed yet, and the user's Node may be too old.
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import {
-  explainFailedInstall,
-  explainOldNode,
-  findUnmet,
-  hasNodePackage,
-  linkPackagedNode,
-  WINDOWS_MESSAGE,
-} from './install-state.js';
+import { explainFailedInstall, explainUnusableNode, findUnmet, WINDOWS_MESSAGE } from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const LOCKFILE = 'package-lock.json';
-const packagedNode = join(root, 'node_modules', '.bin', 'node');
 const host = { platform: process.platform, arch: process.arch, libc: findLibc };
 
 /** NODE_ENV=production would omit the dev dependencies, and `npm run --silent` would hide the reason for a failure. */
 const CI_OPTIONS = ['--include=dev', '--include=optional', '--loglevel=error'];
 
-let problem = ensureInstall();
-for (const folder of process.argv.slice(2)) problem ??= ensureFolder(folder);
+let problem = host.platform === 'win32' ? WINDOWS_MESSAGE : explainUnusableNode();
+for (const folder of ['', ...process.argv.slice(2)]) problem ??= ensureFolder(folder);
 if (problem !== undefined) {
   // Standard output belongs to the script that follows (`npm start -- --json`).
   process.stderr.write(`${problem}\n`);
   process.exitCode = 1;
 }
 
-/** @returns {string | undefined} the error message, if the next script cannot run */
-function ensureInstall() {
-  if (host.platform === 'win32') return WINDOWS_MESSAGE;
-  const wanted = readLockfile(LOCKFILE);
-  if (wanted === undefined) return explainMissingLockfile(LOCKFILE);
-  // Check that a usable Node will exist before installing half a gigabyte.
-  if (!hasNodePackage(wanted, host) && explainOldNode(process.versions.node, host)) {
-    return explainOldNode(process.versions.node, host);
-  }
-  const unmet = findUnmetOnDisk('', wanted);
-  return unmet.length === 0 ? checkNode() : (install('', unmet) ?? useRunnableNode());
-}
-
 /**
  * @param {string} folder relative to the repository
- * @returns {string | undefined}
+ * @returns {string | undefined} the error message, if the next script cannot run
  */
 function ensureFolder(folder) {
   const wanted = readLockfile(join(folder, LOCKFILE));
@@ -113,23 +92,6 @@ function findNpm() {
   if (cli === undefined || !basename(cli).startsWith('npm-cli') || !existsSync(cli))
     return { command: 'npm', args: [] };
   return { command: process.env.npm_node_execpath ?? process.execPath, args: [cli] };
-}
-
-/**
- * npm puts node_modules/.bin first in PATH. If the packaged Node cannot run (musl instead of glibc), its link is
- * removed, so that the system's Node is used.
- */
-function useRunnableNode() {
-  if (existsSync(packagedNode) && spawnSync(packagedNode, ['-v']).status !== 0) {
-    rmSync(packagedNode, { force: true });
-  }
-  return checkNode();
-}
-
-/** @returns {string | undefined} */
-function checkNode() {
-  linkPackagedNode(root);
-  return existsSync(packagedNode) ? undefined : explainOldNode(process.versions.node, host);
 }
 
 /** @returns {string | undefined} */

@@ -3,7 +3,7 @@
 # The first call downloads the package of a release, or builds any other commit. See launch/main.js.
 root=$(CDPATH='' cd "$(dirname "$0")/.." && pwd) || exit 1
 if ! command -v node >/dev/null; then
-  echo "mindmesh: no Node was found; install Node 20 or newer, with npm, from https://nodejs.org" >&2
+  echo "mindmesh: no Node was found; install Node 26, with npm, from https://nodejs.org" >&2
   exit 1
 fi
 

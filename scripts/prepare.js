@@ -1,10 +1,10 @@
 // npm runs this before it packs the repository, which it also does to install from a git URL. It also runs it after
-// `npm ci`, where no build is needed. Plain JavaScript without packages, for the system's Node.
+// `npm ci`, where no build is needed. Plain JavaScript without packages, because the user's Node may be too old.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { linkPackagedNode } from './install-state.js';
+import { explainUnusableNode } from './install-state.js';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const { npm_command: command, npm_package_resolved: packed, npm_execpath: npm = '' } = process.env;
@@ -18,7 +18,11 @@ if (process.env._PACOTE_NO_PREPARE_ && process.env.npm_config_global === 'true')
   process.exit(1);
 }
 
-linkPackagedNode(root);
+const problem = explainUnusableNode();
+if (problem !== undefined) {
+  process.stderr.write(`${problem}\n`);
+  process.exit(1);
+}
 
 // To install from a git URL, npm runs this twice in the same clone.
 const isBuilt = command === 'install' && existsSync(join(root, 'dist/mindmesh.js'));

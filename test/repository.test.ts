@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { test } from 'node:test';
+import { PINNED_NODES } from '../scripts/build/packages/pinned-node.js';
 import { NEEDS_MORE_THAN_PACKAGES } from '../scripts/ci/collect-tests.ts';
-import { OLDEST_INSTALLING_NODE_MAJOR, OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
+import { OLDEST_NODE_MAJOR } from '../scripts/install-state.js';
 import { RELEASES } from '../scripts/rigs/surface/releases.ts';
 import { npmScriptsIn } from './host/readme-text.ts';
 
@@ -61,13 +62,14 @@ for (const { folder, foreign } of PROJECTS) {
   });
 }
 
-test('repository / package.json / the Node packages are one version, and `engines` says what the installer checks', () => {
-  const versions = Object.entries<string>(packageJson.optionalDependencies).filter(([name]) =>
-    name.startsWith('node-'),
-  );
-  assert.equal(versions.length, 5);
-  assert.equal(new Set(versions.map(([, version]) => version)).size, 1);
-  assert.equal(packageJson.engines.node, `>=${OLDEST_INSTALLING_NODE_MAJOR}`);
+test('repository / Node / `engines` says what the installer checks, and no package carries an older one', () => {
+  assert.equal(packageJson.engines.node, `>=${OLDEST_NODE_MAJOR}`);
+  for (const { version } of Object.values(PINNED_NODES)) assert.ok(Number.parseInt(version, 10) >= OLDEST_NODE_MAJOR);
+});
+
+test("repository / Node / the Dockerfile's base has the pinned Node of Linux", () => {
+  for (const { version } of [PINNED_NODES['linux-x64'], PINNED_NODES['linux-arm64']])
+    assert.ok(read('Dockerfile').includes(`/node:${version}-`), 'change scripts/build/packages/pinned-node.js too');
 });
 
 test('repository / package.json / the scripts that work in a fresh clone, and no others, have a hook that installs packages', () => {
@@ -90,10 +92,6 @@ test('repository / version / it differs from that of every release', () => {
   assert.deepEqual(rows.map(([, release]) => release).reverse(), RELEASES);
   for (const [, release, version] of rows)
     assert.notEqual(packageJson.version, version, `${release} has this version: raise it in package.json`);
-});
-
-test('repository / Node / npm scripts run on the Node of the packages or a newer one', () => {
-  assert.ok(Number.parseInt(process.versions.node, 10) >= OLDEST_NODE_MAJOR, process.version);
 });
 
 const UNSEEDED =

@@ -20,6 +20,8 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false, fetch-depth: 0 }
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
+        with: { node-version: 26, check-latest: true, package-manager-cache: false }
       - id: list
         env: { SUITES: '${{ inputs.suites }}' }
         # Naming the shell enables pipefail.
@@ -44,6 +46,8 @@ jobs:
       # Tests build the releases from the history.
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false, fetch-depth: 0 }
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
+        with: { node-version: 26, check-latest: true, package-manager-cache: false }
       # The sandbox needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/full ${{ matrix.suite }}

@@ -29,10 +29,13 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false }
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
+        with: { node-version: 26, check-latest: true, package-manager-cache: false }
       # Images are made of the runner's packages, which lack the security updates of the last days.
       - run: sudo apt-get update && sudo DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 apt-get upgrade --yes
       - run: npm ci
       - run: npm run image -- ${{ matrix.image }} --out image.tar
+        env: { NODEJS_ORG_MIRROR: 'https://nodejs.org/dist' }
       # Known holes for which there is a corrected version.
       - uses: aquasecurity/trivy-action@ed142fd0673e97e23eac54620cfb913e5ce36c25 # v0.36.0
         with: { input: image.tar, severity: 'HIGH,CRITICAL', ignore-unfixed: true, exit-code: '1' }

@@ -34,6 +34,8 @@ jobs:
     steps:
       - uses: actions/checkout@df4cb1c069e1874edd31b4311f1884172cec0e10 # v6.0.3
         with: { persist-credentials: false }
+      - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
+        with: { node-version: 26, check-latest: true, package-manager-cache: false }
       - name: check that the tag names the version of the packages
         run: |
           version=$(node -p 'require("./package.json").version')
@@ -47,7 +49,7 @@ jobs:
       # Archives are made with options of GNU tar.
       - if: runner.os == 'macOS'
         run: brew install gnu-tar && echo "$(brew --prefix gnu-tar)/libexec/gnubin" >> "$GITHUB_PATH"
-      - env: { FOR: '${{ matrix.for }}' }
+      - env: { FOR: '${{ matrix.for }}', NODEJS_ORG_MIRROR: 'https://nodejs.org/dist' }
         # The bash of macOS is too old to lower a variable's case itself.
         run: |
           # shellcheck disable=SC2086 # several options

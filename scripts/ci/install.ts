@@ -5,7 +5,7 @@ import { nodeProgram } from '../build/packages/node-program.ts';
 import { platformOf } from '../build/packages/platforms.ts';
 import { installActionlint, installCompose, installRipgrep } from '../build/packages/programs.ts';
 import { installAgents, installFormerPi, installOtherAgents } from '../rigs/agents/install.ts';
-import { fetchBuildPackages, installAct, installGitLabCiLocal } from '../rigs/ci-runners/install.ts';
+import { fetchBuildPackages, installAct, installGitLabCiLocal, installOldNode } from '../rigs/ci-runners/install.ts';
 import { prepareTests } from '../rigs/cluster/prepare-tests.ts';
 import { openToolbox } from '../rigs/cluster/toolbox.ts';
 import { installCollector } from '../rigs/collector/install.ts';
@@ -30,11 +30,19 @@ const PROGRAMS: Partial<Record<SuiteName, readonly (() => unknown)[]>> = {
   developer: [installGitea],
   agents: [installAgents, installFormerPi, installOtherAgents, installLlamaServer],
   services: [installGitea, installPythonAgents],
-  packages: [installCompose, daemonImage, agentImage, installTestBase, () => nodeProgram(platformOf('linux-arm64'))],
+  packages: [
+    installCompose,
+    installOldNode,
+    daemonImage,
+    agentImage,
+    installTestBase,
+    () => nodeProgram(platformOf('linux-arm64')),
+  ],
   recipes: [
     installAct,
     installActionlint,
     installGitLabCiLocal,
+    installOldNode,
     installPreCommit,
     installReviewdog,
     fetchBuildPackages,

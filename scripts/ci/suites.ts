@@ -180,6 +180,7 @@ const TABLE = {
       'bwrap',
       'caddy',
       'cc',
+      'curl',
       'ip',
       'mmdebstrap',
       'openssl',

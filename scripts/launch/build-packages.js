@@ -13,18 +13,19 @@ const IMPORTED_PACKAGE = /\b(?:from |import |import\()'((?:@[^/']+\/)?[^/']+)/g;
 /**
  * Returns the part of the lockfile that a build needs: the imported packages and their dependencies.
  * @param {string} root
- * @param {boolean} needsNode whether to include the Node packages, of which npm installs the one for its platform
+ * @param {import('../build/packages/pinned-node.js').PinnedNode} [node] to install as well
  * @returns {Packages}
  */
-export function selectBuildPackages(root, needsNode) {
+export function selectBuildPackages(root, node) {
   /** @type {Packages} */
   const all = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')).packages;
+  if (node) all[`node_modules/${node.npmPackage}`] = { version: node.version };
   const imported = new Set([...COPIED_PACKAGES, ...findImports(root)]);
-  const { devDependencies = {}, optionalDependencies } = all[''] ?? {};
+  const { devDependencies = {} } = all[''] ?? {};
   /** @type {LockEntry} */
   const project = {
     devDependencies: Object.fromEntries(Object.entries(devDependencies).filter(([name]) => imported.has(name))),
-    optionalDependencies: needsNode ? optionalDependencies : {},
+    dependencies: node ? { [node.npmPackage]: node.version } : {},
   };
   // Iteration also visits the entries that it adds.
   const selected = new Map([['', project]]);

@@ -7,6 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { findCommit } from '../../scripts/build/bundle/commit.ts';
 import { agentImage } from '../../scripts/build/images/agent-image.ts';
 import { DAEMON_IMAGE, daemonImage } from '../../scripts/build/images/daemon-image.ts';
+import { CURRENT_PIN } from '../../scripts/build/packages/pinned-node.js';
 import { CACHE } from '../../scripts/shared/cached.ts';
 import { runProgram } from '../../scripts/shared/run-program.ts';
 import { needRoot, needTool } from './need.ts';
@@ -108,7 +109,7 @@ describe('host / images', () => {
       const files = runProgram('find', ['usr/bin', 'usr/sbin', 'usr/lib', 'usr/lib64', '-type', 'f'], { cwd: root });
       assert.deepEqual(new Set(files.trim().split('\n')).difference(owned), new Set());
       const [node] = JSON.parse(read('usr/local/share/sbom/node.cdx.json')).components;
-      assert.equal(node.purl, `pkg:generic/node@${process.versions.node}`);
+      assert.equal(node.purl, `pkg:generic/node@${CURRENT_PIN?.version}`);
     });
   }
 });

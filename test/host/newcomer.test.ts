@@ -64,7 +64,7 @@ describe('a newcomer', { timeout: 3 * LONG.timeout }, () => {
   it('host / newcomer / npm start runs the demo in two years', LONG, async () => {
     const facts =
       '[new Date().getUTCFullYear(), process.getuid(), Intl.DateTimeFormat().resolvedOptions().locale].join()';
-    const probe = type(...shiftedDate, 'node_modules/.bin/node', '--print', facts);
+    const probe = type(...shiftedDate, 'node', '--print', facts);
     await probe.exitCode();
     const year = new Date(Date.now() + SHIFT_S * 1_000).getUTCFullYear();
     assert.equal(probe.stdout(), `${year},${NOBODY},tr-TR\n`);

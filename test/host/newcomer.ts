@@ -34,7 +34,7 @@ export function newcomer(dir: string): Newcomer {
   const env = { PATH: path.join(delimiter), TMPDIR: tmp, XDG_RUNTIME_DIR: run, npm_config_prefer_offline: 'true' };
   for (const tool of ['node', 'npm']) {
     const found = path.some((folder) => existsSync(join(folder, tool)));
-    assert.ok(found, `this test needs the system's own ${tool}: apt-get install nodejs npm`);
+    assert.ok(found, `this test needs ${tool} in PATH`);
   }
   return { env: { ...Object.fromEntries(kept), ...env }, tmp };
 }

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } f
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { installOldNode } from '../../scripts/rigs/ci-runners/install.ts';
 import { needTool } from './need.ts';
 import { type Newcomer, newcomer, startTyped, typed } from './newcomer.ts';
 import { onSystemdMachine } from './systemd-machine.ts';
@@ -27,12 +28,10 @@ describe('what people install', () => {
   });
   after(() => rmSync(dir, { recursive: true, force: true }));
 
-  /** Runs the command until its mesh has answered the sample, in an empty folder and without the system's Node. */
-  async function answersSample(command: readonly string[]): Promise<void> {
+  /** Runs the command until its mesh has answered the sample, in an empty folder. */
+  async function answersSample([command = '', ...args]: readonly string[]): Promise<void> {
     const empty = mkdtempSync(join(dir, 'empty-'));
-    const hidden = ['/usr/bin/node', '/usr/local/bin/node'].filter((path) => statSync(path, { throwIfNoEntry: false }));
-    const sandbox = ['--dev-bind', '/', '/', ...hidden.flatMap((path) => ['--ro-bind', '/dev/null', path])];
-    const mesh = startTyped('bwrap', [...sandbox, ...command, 'dev', '--ports', 'auto'], somebody, empty);
+    const mesh = startTyped(command, [...args, 'dev', '--ports', 'auto'], somebody, empty);
     try {
       await mesh.says(ANSWERED, 90_000);
       await mesh.ctrlC();
@@ -41,18 +40,22 @@ describe('what people install', () => {
     }
   }
 
-  it('host / packages / the tarball of npm pack, installed with the system’s Node', async () => {
+  it('host / packages / the tarball of npm pack, runs on the user’s Node, and refuses an older one', async () => {
     const { stdout, stderr } = typed(`npm pack --silent --pack-destination ${dir}`, somebody, ROOT);
     const prefix = join(dir, 'global');
     const line = `npm install --global --prefix ${prefix} ${join(dir, stdout.trim().split('\n').at(-1) ?? '')}`;
     const { status, stderr: reason } = typed(line, somebody, dir);
     assert.equal(status, 0, `${stderr}${reason}`);
-    const own = sizeOf(join(prefix, 'lib/node_modules/mindmesh'), 'node_modules');
-    assert.ok(own < 50 * MEGABYTE, `${own} bytes besides the npm package with Node`);
-    await answersSample([join(prefix, 'bin/mindmesh')]);
+    const size = sizeOf(prefix);
+    assert.ok(size < 50 * MEGABYTE, `${size} bytes`);
+    const mindmesh = join(prefix, 'bin/mindmesh');
+    await answersSample([mindmesh]);
+    const old = typed(`PATH=${await installOldNode()}:$PATH ${mindmesh} version`, somebody, dir);
+    assert.match(old.stderr, /^mindmesh needs Node 26 or newer, and this is Node 20\.[^\n]+; install [^\n]+\n$/);
+    assert.equal(old.status, 1);
   });
 
-  it('host / packages / a git address, installed with the system’s Node', { timeout: 300_000 }, async () => {
+  it('host / packages / a git address, installed into a project', { timeout: 300_000 }, async () => {
     const project = join(dir, 'project');
     mkdirSync(project);
     const { status, stderr } = typed(`npm install --allow-git=all git+file://${ROOT}`, somebody, project);
@@ -73,7 +76,9 @@ describe('what people install', () => {
 
   it('host / packages / the one file, without any Node', async () => {
     const cache = join(dir, 'cache');
-    await answersSample(['env', `XDG_CACHE_HOME=${cache}`, named('-linux-')]);
+    const hidden = ['/usr/bin/node', '/usr/local/bin/node'].filter((path) => statSync(path, { throwIfNoEntry: false }));
+    const sandbox = ['--dev-bind', '/', '/', ...hidden.flatMap((path) => ['--ro-bind', '/dev/null', path])];
+    await answersSample(['bwrap', ...sandbox, 'env', `XDG_CACHE_HOME=${cache}`, named('-linux-')]);
     const [unpacked = '', ...rest] = readdirSync(join(cache, 'mindmesh')).sort();
     assert.deepEqual(rest, ['code']);
     const size = sizeOf(join(cache, 'mindmesh', unpacked));
@@ -145,8 +150,8 @@ echo '== purged'; ls -d /etc/mindmesh /var/lib/mindmesh /var/cache/mindmesh /usr
 `;
 
 /** Adds up the files below a folder. */
-function sizeOf(folder: string, leftOut?: string): number {
+function sizeOf(folder: string): number {
   return readdirSync(folder, { withFileTypes: true, recursive: true })
-    .filter((entry) => entry.isFile() && !(leftOut !== undefined && entry.parentPath.includes(`/mindmesh/${leftOut}`)))
+    .filter((entry) => entry.isFile())
     .reduce((sum, entry) => sum + statSync(join(entry.parentPath, entry.name)).size, 0);
 }

@@ -31,6 +31,12 @@ export function billOfMaterials(files: readonly string[]): string {
   });
 }
 
+/** Adds the Nodes that packages carry to the bill of a bundle, which has none. */
+export function addNodes(bill: string, versions: readonly string[]): string {
+  const { components, metadata } = JSON.parse(bill);
+  return formatBom([...[...new Set(versions)].map(describeNode), ...components], metadata);
+}
+
 /** Lists only Node, which no package manager of an image knows. */
 export function nodeBillOfMaterials(version: string): string {
   return formatBom([describeNode(version)]);

@@ -3,7 +3,7 @@ import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
-import { OLDEST_NODE_MAJOR, WINDOWS_MESSAGE } from '../../install-state.js';
+import { explainOldNode, OLDEST_NODE_MAJOR, WINDOWS_MESSAGE } from '../../install-state.js';
 import { keepSourcePaths, rejectExternals, requireAscii, threadName } from './plugins.ts';
 
 export interface BundleOptions {
@@ -22,7 +22,7 @@ export interface BundleOptions {
 /**
  * Bundles the daemon into a directory that starts without node_modules:
  *
- *     bin/mindmesh    starts mindmesh.js on the Node that was installed with it
+ *     bin/mindmesh    starts mindmesh.js on bin/node, which packages add, or else on the user's Node
  *     mindmesh.js     checks the system and Node's version, and runs app/main.js
  *     loader.js       loads app/ together with its compiled code
  *     app/            the code, split so that a command loads only what it uses
@@ -97,9 +97,7 @@ if (process.platform === 'win32') {
   process.exit(1);
 }
 if (Number.parseInt(process.versions.node, 10) < ${OLDEST_NODE_MAJOR}) {
-  process.stderr.write(
-    'mindmesh needs Node ${OLDEST_NODE_MAJOR} or newer: this is Node ' + process.versions.node + '; install a newer one from https://nodejs.org.\\n',
-  );
+  console.error(${JSON.stringify(explainOldNode('VERSION'))}.replace('VERSION', process.versions.node));
   process.exit(1);
 }
 require('./loader.js').runMain(require, require.resolve('./app/main.js'), '${id}');

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts mindmesh with its bundled Node, or with the one in PATH. bundle.ts copies this file to bin/mindmesh.
+# Starts mindmesh with the Node of its package, or else with the one in PATH. bundle.ts copies this file to bin/mindmesh.
 self=$0
 while [ -L "$self" ]; do
   target=$(readlink "$self")
@@ -15,15 +15,14 @@ export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"
 # It would also keep the memory of large buffers after they are freed.
 export MALLOC_MMAP_THRESHOLD_="${MALLOC_MMAP_THRESHOLD_:-131072}"
 
-# The bundled Node is built for glibc. Alpine Linux, for example, has another C library.
-if [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ] || [ "$(uname -s)" = Darwin ]; then
-  # Node is next to the bundle in our own packages, and in a separate package after an npm install.
-  for node in "$home"/bin/node "$home"/../node_modules/node-*/bin/node "$home"/../../node-*/bin/node; do
-    [ -x "$node" ] && exec "$node" "$home/mindmesh.js" "$@"
-  done
+# The Node of our packages is built for glibc. Alpine Linux, for example, has another C library.
+if [ -x "$home/bin/node" ]; then
+  if [ -e /lib64/ld-linux-x86-64.so.2 ] || [ -e /lib/ld-linux-aarch64.so.1 ] || [ "$(uname -s)" = Darwin ]; then
+    exec "$home/bin/node" "$home/mindmesh.js" "$@"
+  fi
 fi
 if ! command -v node >/dev/null; then
-  echo "mindmesh: no Node was found; install Node 24 or newer from https://nodejs.org" >&2
+  echo "mindmesh: no Node was found; install Node 26 or newer from https://nodejs.org" >&2
   exit 1
 fi
 exec node "$home/mindmesh.js" "$@"

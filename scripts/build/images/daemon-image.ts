@@ -2,6 +2,8 @@ import { chmodSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ALLOCATOR } from '../../../daemon/commands/dev/child.ts';
 import packageJson from '../../../package.json' with { type: 'json' };
+import { sha256Of } from '../../shared/hash-file.ts';
+import { findImageNode } from '../packages/node-program.ts';
 import { releasedDaemon } from '../released-daemon.ts';
 import { cachedImage } from './cached-image.ts';
 import { gatherCertificates } from './certificates.ts';
@@ -21,11 +23,12 @@ const DATA = '/var/lib/mindmesh';
 const PACKAGES = ['dash', 'coreutils', 'findutils', 'grep', 'sed', 'tar', 'git'];
 
 /**
- * Builds the image of the daemon from this machine's Debian packages and Node, without a container engine, and returns
- * its docker archive.
+ * Builds the image of the daemon from this machine's Debian packages and the pinned Node, without a container engine,
+ * and returns its docker archive.
  */
 export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise<string> {
   const [entry = ''] = (await releasedDaemon(commit)).args;
+  const node = await findImageNode();
   const image = {
     name,
     entrypoint: ['/usr/local/bin/node', `${APP}/mindmesh.js`],
@@ -36,7 +39,7 @@ export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise
   const fill = (root: string) => {
     cpSync(dirname(entry), join(root, APP), { recursive: true });
     for (const each of PACKAGES) gatherPackage(root, each);
-    gatherProgram(root, process.execPath, '/usr/local/bin/node');
+    gatherProgram(root, node, '/usr/local/bin/node');
     gatherCertificates(root);
     const command = join(root, 'usr/local/bin/mindmesh');
     writeFileSync(command, `#!/bin/sh\nexec /usr/local/bin/node ${APP}/mindmesh.js "$@"\n`);
@@ -46,5 +49,5 @@ export async function daemonImage(name = DAEMON_IMAGE, commit?: string): Promise
     chmodSync(join(root, DATA), 0o1777);
     writeInventory(root);
   };
-  return cachedImage(image, [entry, process.version, listPackageVersions(), ...PACKAGES], fill, 'mesh-image');
+  return cachedImage(image, [entry, await sha256Of(node), listPackageVersions(), ...PACKAGES], fill, 'mesh-image');
 }

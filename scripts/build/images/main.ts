@@ -12,7 +12,7 @@ const EXAMPLE = `registry.example.org/${DAEMON_IMAGE}`;
 const USAGE = `npm run image -- [daemon|agent|editor] --push REGISTRY/NAME:TAG
 npm run image -- [daemon|agent|editor] [--name NAME:TAG] [--out FILE.tar]
 
-Builds images for this machine's architecture from its Debian packages and Node, without a container engine.
+Builds images for this machine's architecture from its Debian packages and a pinned Node, without a container engine.
   daemon   ${DAEMON_IMAGE}, the nodes of the mesh
   agent    ${AGENT_IMAGE}, in which coding agents work: Claude Code, pi and a file server, as their makers publish them
   editor   ${EDITOR_IMAGE}, the editor for those agents (jobs.editor): code-server from conda-forge

@@ -4,7 +4,7 @@ import { cached } from '../../shared/cached.ts';
 import { runProgram } from '../../shared/run-program.ts';
 
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
-const NPM = 'npm@11.19.1';
+const NPM = 'npm@11.21.3';
 
 /**
  * Returns the root directory of a stand-in for the Dockerfile's base, so that tests need no image registry. Like the

@@ -1,13 +1,15 @@
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { sha256Of } from '../../shared/hash-file.ts';
 import { withUsage } from '../../shared/with-usage.ts';
+import { addNodes } from '../bundle/bill-of-materials.ts';
 import { BILL_OF_MATERIALS } from '../bundle/daemon.ts';
 import { releasedDaemon } from '../released-daemon.ts';
 import { writeDebianPackage } from './debian.ts';
 import { installManifest, writeChart, writeChartDirectory } from './kubernetes.ts';
 import { writeOneFile } from './one-file.ts';
+import { PINNED_NODES } from './pinned-node.js';
 import { CURRENT_PLATFORM, type Platform, platformOf } from './platforms.ts';
 
 const USAGE = `npm run package -- [--for PLATFORM]... [--chart] [--image IMAGE] [--out FOLDER]
@@ -23,6 +25,8 @@ Builds packages that install without Node or npm, with checksums and an SBOM, in
   --for    linux-x64, linux-arm64, darwin-x64 or darwin-arm64. Default: this machine's
   --chart  writes only the Helm chart, as the directory mindmesh-chart. This needs no GNU tar
   --image  image of the nodes in Kubernetes. Default: mindmesh:VERSION
+
+Node comes from the npm registry, or from NODEJS_ORG_MIRROR, such as https://nodejs.org/dist. Its checksum is pinned.
 `;
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -51,7 +55,10 @@ async function main(): Promise<number> {
   await write(out, `mindmesh-chart-${version}.tgz`, (file) => writeChart(file, version, image));
   await write(out, 'install.yaml', (file) => writeFileSync(file, installManifest(image)));
   const [entry = ''] = (await releasedDaemon()).args;
-  copyFileSync(join(dirname(entry), BILL_OF_MATERIALS), join(out, `mindmesh-${version}.cdx.json`));
+  // A release publishes one bill for the packages of all platforms.
+  const nodes = Object.values(PINNED_NODES).map((node) => node.version);
+  const bill = addNodes(readFileSync(join(dirname(entry), BILL_OF_MATERIALS), 'utf8'), nodes);
+  writeFileSync(join(out, `mindmesh-${version}.cdx.json`), bill);
   await writeChecksums(out);
   return 0;
 }

@@ -9,17 +9,14 @@ import { selectBuildPackages } from '../../../scripts/launch/build-packages.js';
 const ROOT = resolve(import.meta.dirname, '../../..');
 
 test('e2e / action / a build from source installs every package of the bundle, and no tool of the tests', async () => {
-  const selected = Object.entries(selectBuildPackages(ROOT, false)).map(([path, { version }]) => ({
+  const selected = Object.entries(selectBuildPackages(ROOT)).map(([path, { version }]) => ({
     name: path.split('node_modules/').at(-1),
     version,
   }));
   const [entry = ''] = (await releasedDaemon()).args;
   const bundled: typeof selected = JSON.parse(readFileSync(join(dirname(entry), BILL_OF_MATERIALS), 'utf8')).components;
   const missing = bundled.filter((a) => !selected.some((b) => a.name === b.name && a.version === b.version));
-  assert.deepEqual(
-    missing.map(({ name }) => name),
-    ['node'],
-  );
+  assert.deepEqual(missing, []);
   const tools = ['@biomejs/biome', 'playwright-core', 'rolldown', 'typescript', 'vite'];
   assert.deepEqual(
     tools.filter((tool) => selected.some(({ name }) => name === tool)),

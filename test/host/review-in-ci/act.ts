@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { stripVTControlCharacters } from 'node:util';
 import { stringify } from 'yaml';
-import { installAct } from '../../../scripts/rigs/ci-runners/install.ts';
+import { installAct, installOldNode } from '../../../scripts/rigs/ci-runners/install.ts';
 import { issueWorkflowToken } from '../../e2e/review-command/action-step.ts';
 import { DEFECT, finding, LOGIN, STRICT_LOGIN } from '../../e2e/review-command/rig.ts';
 import { fillIn, readPage } from '../../journeys/manual.ts';
@@ -79,7 +79,8 @@ export async function startAct(t: TestContext, release: Release) {
       ...{ GITHUB_RUN_ID: String(++runs), CACHE_STORE: join(rig.home, 'cache-store'), ...env },
     };
     const { code, out, err } = await rig.shell(
-      `${await installAct()} pull_request --workflows ../review.yml --eventpath ../event.json \\
+      // GitHub chooses the Node of its runners, so every job starts on the oldest.
+      `PATH=${await installOldNode()}:$PATH ${await installAct()} pull_request --workflows ../review.yml --eventpath ../event.json \\
         --platform ubuntu-24.04=-self-hosted --container-daemon-socket - --no-cache-server --use-gitignore=false \\
         --cache-server-addr 127.0.0.1 --artifact-server-addr 127.0.0.1 \\
         ${toFlags('--local-repository', repositories)} ${toFlags('--env', variables)} \\

@@ -61,12 +61,15 @@ test('host / reviews in CI / GitHub / a package with a wrong checksum is refused
 });
 
 test(
-  'host / reviews in CI / GitHub / a pinned commit is built once, and then comes from the cache',
+  'host / reviews in CI / GitHub / a pinned commit is built once, leaves the job its Node, and then comes from the cache',
   BUILD,
   async (t) => {
     const runner = await startAct(t, release);
     const ref = release.commit;
-    assert.match((await runner.run(WORKFLOWS.pullRequest, { ref })).log, DEFECT_REPORT);
+    const later = `${WORKFLOWS.pullRequest.trimEnd()}\n      - { if: always(), run: echo "later steps have $(node -v)" }\n`;
+    const { log } = await runner.run(later, { ref });
+    assert.match(log, DEFECT_REPORT);
+    assert.match(log, /later steps have v20\./);
     runner.replaceMachine();
     assert.match((await runner.run(WORKFLOWS.pullRequest, { ref, env: runner.withoutPackages })).log, DEFECT_REPORT);
     assert.equal(runner.site.downloads, 0);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { after, test } from 'node:test';
@@ -135,19 +135,4 @@ test('scripts / ensure install / on Windows, the scripts and npm install name WS
   }
   assert.ok(!existsSync(join(folder, 'node_modules')));
   npm(folder, 'install');
-});
-
-test('scripts / ensure install / it and prepare.js restore the link to the packaged Node, which npm 10 deletes', () => {
-  const folder = makeProject('npm-10', pack('6.0.0'));
-  assertInstalls(folder, /first start/);
-  cpSync(join(scripts, 'prepare.js'), join(folder, 'scripts/prepare.js'));
-  const bin = join(folder, `node_modules/node-${process.platform}-${process.arch}/bin`);
-  mkdirSync(bin, { recursive: true });
-  symlinkSync(process.execPath, join(bin, 'node'));
-  const link = join(folder, 'node_modules/.bin/node');
-  for (const script of ['ensure-install.js', 'prepare.js']) {
-    assert.equal(run(folder, process.execPath, [`scripts/${script}`]).status, 0, script);
-    assert.equal(run(folder, link, ['-v']).stdout, `${process.version}\n`, script);
-    rmSync(link);
-  }
 });
