@@ -53,10 +53,8 @@ function describeLatest(
   const [newest, previous] = revisions;
   if (newest === undefined) return [];
   // A rollback reuses an old object, so only a lower bound of its time is known.
-  const time = revisions
-    .map(({ created }) => created)
-    .sort()
-    .at(-1);
+  // biome-ignore lint/complexity/useMathMinMax: These times are strings.
+  const time = revisions.map(({ created }) => created).reduce((a, b) => (b > a ? b : a));
   const [is, was] = [formatImages(newest.template), previous && formatImages(previous.template)];
   const text = joinParts([
     `${owner} revision ${newest.number} (${time === newest.created ? 'created' : 'a rollback, after'} ${time})`,
