@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runProgram } from '../../shared/run-program.ts';
 import { findGo } from '../go-programs.ts';
 
-const MODULE = 'sigs.k8s.io/gateway-api@v1.4.0';
+const MODULE = 'sigs.k8s.io/gateway-api@v1.7.1';
 
 /** Returns the definition of HTTPRoute, as the Gateway API publishes it. Go downloads it once per machine. */
 export async function gatewayKinds(): Promise<string> {

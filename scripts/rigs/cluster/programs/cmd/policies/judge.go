@@ -48,7 +48,10 @@ func newJudge(ctx context.Context, kubeconfig, node, podNetwork string) (*judge,
 	if err != nil {
 		return nil, err
 	}
-	provider := podinfo.NewInformerProvider(pods, namespaces, nil, []podinfo.IPResolver{byAddress})
+	provider, err := podinfo.NewInformerProvider(pods, namespaces, nil, nil, []podinfo.IPResolver{byAddress})
+	if err != nil {
+		return nil, err
+	}
 	standard := networkpolicy.NewStandardNetworkPolicy(node, namespaces, pods, policies)
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
