@@ -1,4 +1,5 @@
 import { folderOf } from '#lib/repository-paths.ts';
+import { PYTEST_FILES } from '#protocols/repositories/pytest.ts';
 import { isRunnerConfig } from './runner-config.ts';
 
 /** What the test rules read: the paths of a repository and the texts of a few files. */
@@ -22,7 +23,7 @@ const MANIFESTS = new Set([
   'setup.py',
   'tox.ini',
   'tox.toml',
-  'pytest.ini',
+  ...PYTEST_FILES,
   'Pipfile',
 ]);
 const REQUIREMENTS = /^requirements[^/]*\.txt$/;

@@ -1,17 +1,19 @@
 import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { joinShellWords } from '#lib/shell-words.ts';
+import { PYTEST_FILES } from '#protocols/repositories/pytest.ts';
 import { readToxEnvironment } from '#protocols/repositories/tox.ts';
 import { findFoldersWith, isPythonTest, isRequirements, isWithin, joinPath, type RepositoryFacts } from './facts.ts';
 import { JUNIT_OPTION, type TestSuite } from './suite.ts';
 import { buildToxCommand, type ShellCommand, withToxVariables } from './tox-commands.ts';
 
-const PROJECT_FILE =
-  /^(?:pyproject\.toml|setup\.py|setup\.cfg|tox\.(?:ini|toml)|pytest\.ini|Pipfile|manage\.py|requirements[^/]*\.txt)$/;
+const PROJECT_FILE = new RegExp(
+  String.raw`^(?:pyproject\.toml|setup\.py|setup\.cfg|tox\.(?:ini|toml)|${PYTEST_FILES.map(RegExp.escape).join('|')}|Pipfile|manage\.py|requirements[^/]*\.txt)$`,
+);
 /** Requirements in these directories belong to a project further up. */
 const SUPPORT_FOLDER = /(?:^|\/)(?:tests?|requirements|docs?|ci)$/;
 const PYTEST_SECTION = /^\[(?:tool\.pytest|tool:pytest|pytest\])/m;
 /** Test functions outside a class need pytest; unittest would find none and exit with 0. */
-const PYTEST_STYLE = /^(?:async )?def test_|^(?:import|from) pytest\b/m;
+const PYTEST_STYLE = /^(?:async )?def test_|^(?:[a-z]+ )?(?:import|from) pytest\b/m;
 
 /** Returns one suite per project with tests, run by tox, pytest, Django or unittest. */
 export function detectPythonSuites(facts: RepositoryFacts): readonly TestSuite[] {
@@ -40,7 +42,7 @@ interface Project {
 }
 
 function detectSuite({ folder, names, text, tests }: Project, facts: RepositoryFacts): TestSuite | undefined {
-  const configured = names.find((name) => name === 'pytest.ini' || PYTEST_SECTION.test(text(name)));
+  const configured = names.find((name) => PYTEST_FILES.includes(name) || PYTEST_SECTION.test(text(name)));
   const inShell = ({ shown, script }: ShellCommand, because: string) => ({
     folder,
     argv: ['sh', '-c', script],
