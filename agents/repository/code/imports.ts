@@ -11,19 +11,42 @@ export interface Imports {
 type Binding = readonly [name: string, source: string];
 
 const WILDCARD = '*';
+/**
+ * Words before the keyword of an import, such as `lazy` or `pub(crate)`. Languages keep adding modifiers, so the patterns
+ * know where one can stand, and not which ones exist.
+ */
+const MODIFIERS = String.raw`(?:(?!(?:from|import|export|use) )[a-z]+(?:\([\w: ]+\))? ){0,2}`;
+const START = String.raw`^[ \t]*${MODIFIERS}`;
+/** Matches the first line of an import in any language. */
+export const IMPORT_LINE = new RegExp(
+  String.raw`^\s*(?:(?:from|use|using)\s|${MODIFIERS}(?:import\s|from \S+ import\b|use \w+(?:::|\\)))`,
+);
 // A list of names ends before the next statement, so that unclosed lists do not take quadratic time.
-const JS_IMPORT =
-  /^[ \t]*(?:import|export)\b((?:(?!\b(?:import|export)\b)[\w$\s{},*]|\/\/.*\r?\n|\/\*[^*]*\*\/){1,3000}?)\bfrom ?['"]([^'"\n]+)['"]/gm;
+const JS_IMPORT = new RegExp(
+  String.raw`${START}(?:import|export)\b((?:(?!\b(?:import|export)\b)[\w$\s{},*]|\/\/.*\r?\n|\/\*[^*]*\*\/){1,3000}?)\bfrom ?['"]([^'"\n]+)['"]`,
+  'gm',
+);
 const JS_COMMENT = /\/\/.*|\/\*[^*]*\*\//g;
+/** A word directly before a name or a list, such as `type` or `defer`. */
+const JS_MODIFIER = /(?<![\w$])(?!as\b)[\w$]+\s+(?!as\b)(?=[\w$*{])/g;
 const JS_REQUIRE =
-  /\b(?:const|let|var|import) ([\w$]+|\{[^{}]{1,2000}\}) = (?:require|await import)\(['"]([^'"\n]+)['"]/g;
-const PYTHON_FROM = /^[ \t]*from (\.*)([\w.]*) import (\((?:[^()#]|#.*\r?\n){1,5000}\)|(?:\\\n|.)+)/gm;
-const PYTHON_IMPORT = /^[ \t]*import ([\w., ]+)/gm;
+  /\b(?:const|let|var|import) ([\w$]+|\{[^{}]{1,2000}\}) = (?:require|await import(?:\.\w+)?)\(['"]([^'"\n]+)['"]/g;
+const PYTHON_FROM = new RegExp(
+  String.raw`${START}from (\.*)([\w.]*) import (\((?:[^()#]|#.*\r?\n){1,5000}\)|(?:\\\n|.)+)`,
+  'gm',
+);
+const PYTHON_IMPORT = new RegExp(String.raw`${START}import ([\w., ]+)`, 'gm');
+/** A sentence in a docstring can start like an import, but does not continue like one. */
+const PYTHON_MODULE = /^\w+(?:\.\w+)*(?: as \w+)?$/;
 const GO_IMPORTS = /^import (?:\([ \t]*(?:\/\/.*)?$(?:(?!^import)[\s\S]){0,20000}?^\)|.*)/gm;
 const GO_IMPORT = /(?:^|^import|\()[ \t]*(?:([\w.]+) +)?"([^"\n]+)"/gm;
 /** `import a.b.C`, `use a::b::{c, d}` and `use A\B\C`. */
-const QUALIFIED_IMPORT =
-  /^[ \t]*(?:pub )?(?:import|use) (?:static |function )?\\?(\w+(?:(?:\.|::|\\)\w+)*)(?:(?:\.|::|\\)(\*|\{(?:(?!\b(?:import|use) )[^;]){1,2000}?\}(?=;|$))| as (\w+))?/gm;
+const QUALIFIED_IMPORT = new RegExp(
+  String.raw`${START}(?:import|use) (?:([a-z]+) (?!as\b))?\\?(\w+(?:(?:\.|::|\\)\w+)*)(?:(?:\.|::|\\)(\*|\{(?:(?!\b(?:import|use) )[^;]){1,2000}?\}(?=;|$))| as (\w+))?`,
+  'gm',
+);
+/** After any other modifier, as in Java's `import module a.b`, a path may supply any name. */
+const NAME_MODIFIER = /^(?:static|function|const)?$/;
 
 /** Recognises imports by patterns, which needs no grammar to be loaded. */
 export function parseImports(text: string, { family }: Language): Imports {
@@ -42,7 +65,7 @@ const PARSERS: Partial<Record<Language['family'], (text: string) => Binding[]>> 
 
 function parseJavaScript(text: string): Binding[] {
   return [...text.matchAll(JS_IMPORT), ...text.matchAll(JS_REQUIRE)].flatMap(([, names = '', source = '']) =>
-    bindNames(names.replace(JS_COMMENT, ''), () => source),
+    bindNames(names.replace(JS_COMMENT, '').replace(JS_MODIFIER, ''), () => source),
   );
 }
 
@@ -56,6 +79,7 @@ function parsePython(text: string): Binding[] {
   });
   const modules = [...text.matchAll(PYTHON_IMPORT)]
     .flatMap(([, list = '']) => list.split(','))
+    .filter((item) => PYTHON_MODULE.test(item.trim()))
     .map((item): Binding => {
       const [module = '', alias] = item.trim().split(' as ');
       return [alias ?? module.replace(/.*\./, ''), module.replaceAll('.', '/')];
@@ -71,10 +95,10 @@ function parseGo(text: string): Binding[] {
 }
 
 function parseQualified(text: string): Binding[] {
-  return [...text.matchAll(QUALIFIED_IMPORT)].flatMap(([, path = '', list, alias]): Binding[] => {
+  return [...text.matchAll(QUALIFIED_IMPORT)].flatMap(([, modifier = '', path = '', list, alias]): Binding[] => {
     const source = path.replace(/\.|::|\\/g, '/');
     const last = source.replace(/.*\//, '');
-    if (list === WILDCARD) return [[WILDCARD, source]];
+    if (list === WILDCARD || (list === undefined && !NAME_MODIFIER.test(modifier))) return [[WILDCARD, source]];
     if (list === undefined) return [[alias ?? last, source]];
     return bindNames(list.replace(/\bself\b/, last), (name) => (name === last ? source : `${source}/${name}`));
   });
@@ -83,7 +107,7 @@ function parseQualified(text: string): Binding[] {
 /** A renamed import binds both names, so that its line counts as a use of the original. */
 function bindNames(list: string, toSource: (name: string) => string): Binding[] {
   return list.split(/[,{}()]/).flatMap((item) => {
-    const words = item.match(/[\w$]+/g)?.filter((word) => word !== 'as' && word !== 'type') ?? [];
+    const words = item.match(/[\w$]+/g)?.filter((word) => word !== 'as') ?? [];
     const original = item.includes('::') && !item.includes(' as ') ? words.at(-1) : words[0];
     return words.map((word): Binding => [word, toSource(original ?? word)]);
   });

@@ -1,6 +1,7 @@
 import type { LineMatch } from '#roles/ports/code/git-reader.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { type ChangedName, isTestPath } from './changed-names.ts';
+import { IMPORT_LINE } from './imports.ts';
 import { toDirectory } from './modules.ts';
 import { parseQualifier, type Reference } from './resolver.ts';
 
@@ -14,8 +15,8 @@ export interface Use extends LineMatch {
 
 /** `#total` is a private member, and `$total` a variable of PHP: both differ from `total`. */
 export const WORD = /#?[\w$]+/g;
-const IMPORT =
-  /^\s*(?:import|from|use|using|export (?:type )?\{)\s|^export default [\w$]+;?$|^\s*(?:type )?[\w$]+,$|\brequire\(/;
+/** Lines that only pass a name on: an export, an item of a list, or a `require`. */
+const IMPORT_PART = /^\s*export (?:[a-z]+ )?\{\s|^export default [\w$]+;?$|^\s*(?:type )?[\w$]+,$|\brequire\(/;
 /** An apostrophe after a word, `&` or `<` is prose or a lifetime of Rust. */
 const STRING = /(["`])(?:\\.|(?!\1)[^\\])*\1|(?:(?<![\w&<])|(?<=\b[bfru]))'(?:\\.|[^\\'])*'/g;
 /** The rest of a string from where it may have an expression. */
@@ -39,7 +40,7 @@ export function classifyLine({ path, text }: LineMatch, name: string): UseKind {
   if (ends.length === 0) return 'mention';
   if (code.includes(`<${name} `) || ends.some((end) => /^(?:\?\.|!|(?:::)?<[^()]*>)?\(/.test(code.slice(end))))
     return 'call';
-  return IMPORT.test(text) ? 'import' : 'reference';
+  return IMPORT_LINE.test(text) || IMPORT_PART.test(text) ? 'import' : 'reference';
 }
 
 /** Returns each place at which the code of a line has a name. */

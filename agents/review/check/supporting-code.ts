@@ -4,6 +4,7 @@ import { splitLines } from '#roles/text/diff/hunks.ts';
 import { parseDiffLines, splitHunks } from '#roles/text/diff/lines.ts';
 import { isTestPath } from '../../repository/code/changed-names.ts';
 import { detectLanguage, findEnclosing, findFunctions, parseDefinition } from '../../repository/code/definitions.ts';
+import { IMPORT_LINE } from '../../repository/code/imports.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import { isFoundIn, type Remark, type Review } from '../remarks/remarks.ts';
 import { getFindingText, locateDefinitions, resolvePaths } from './cited-code.ts';
@@ -39,8 +40,6 @@ interface Clues {
 /** Each file costs a request to the forge. */
 const MAX_SUPPORT_FILES = 15;
 const PASSAGE_LINES = 20;
-/** An import has a name, but shows nothing about it. A row of a diff starts with its sign. */
-const IMPORT = /^[+-]?\s*(?:import|from \S+ import|(?:pub )?use|using|#include) /;
 /** A name in more passages than this does not show which of them a finding relies on. */
 const MAX_PASSAGES_PER_NAME = 4;
 const MAX_PASSAGES_PER_FINDING = 6;
@@ -213,6 +212,12 @@ function measure(rows: readonly string[]): Pick<Passage, 'chars' | 'words'> {
   // Each row is shown with its number.
   return {
     chars: sumBy(rows, (row) => row.length + '1234\t \n'.length),
-    words: listWords(rows.filter((row) => !IMPORT.test(row)).join('\n')),
+    words: listWords(rows.filter((row) => !isImport(row)).join('\n')),
   };
+}
+
+/** An import has a name, but shows nothing about it. A row of a diff starts with its sign. */
+function isImport(row: string): boolean {
+  const code = row.replace(/^[+-]/, '').trimStart();
+  return IMPORT_LINE.test(code) || code.startsWith('#include ');
 }

@@ -9,6 +9,7 @@ import { isTrustedAuthor } from '../../context/task/author-trust.ts';
 import { hasOwnManifest, readSharedPull, type StepContext } from '../../context/task/step-context.ts';
 import { toIssueRef } from '../../context/task/tool-context.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { IMPORT_LINE } from '../../repository/code/imports.ts';
 import { findSkipReason } from '../../repository/diff/changed-files.ts';
 import type { ReviewScope } from '../../repository/diff/scope.ts';
 import { type LineFinding, NewLines } from '../../runtime/rules/facts/change.ts';
@@ -115,11 +116,14 @@ function containsAny(texts: readonly string[], text: string): boolean {
   return texts.length > 0 && PATTERNS.getOrInsertComputed(texts, compile).test(text);
 }
 
-const IMPORT = /^(?:import|from|use|using) /;
+/** An indented `using` or `use` may be a statement. */
+function isImport(line: string): boolean {
+  return /^\S/.test(line) && IMPORT_LINE.test(line);
+}
 
 /** A moved line counts, because a check may then guard other code. One that is only indented does not. */
 function changesText({ patch = '' }: ChangedFile, hasText: (line: string) => boolean): boolean {
-  const isMatch = (line: string) => hasText(line.slice(1)) && !IMPORT.test(line.slice(1));
+  const isMatch = (line: string) => hasText(line.slice(1)) && !isImport(line.slice(1));
   if (changesContinuation(patch, isMatch)) return true;
   return patch.split(/\n[ @].*/).some((block) => {
     const lines = block.split('\n').filter(isMatch);

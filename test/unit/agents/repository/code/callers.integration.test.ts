@@ -185,3 +185,21 @@ test('general / callers / the names share the size of the list', async () => {
   assert.equal(names.length, 12);
   assert.deepEqual([...new Set(names.map(({ uses }) => uses.length))], [4, 3]);
 });
+
+test('general / callers / definitions and calls are found in files that the grammar cannot parse', async () => {
+  using checkout = new Checkout();
+  const define = (parameter: string) => ({
+    'shop/prices.py': `lazy import json\nclass Box[T = int]: pass\ndef total(${parameter}):\n    pass\n`,
+    'limit.go': `package shop\nvar Most = new(42)\nfunc Limit(${parameter} int) {\n}\n`,
+  });
+  checkout.commit({
+    ...define('a'),
+    'shop/stock.py': 'def total():\n    pass\n',
+    'cart.py': 'import os\nlazy from shop.prices import total\ntotal(1)\n',
+    'use.go': 'package shop\nvar a = new(Limit(1) + 1)\n',
+  });
+  checkout.commit(define('b'));
+  const { names } = await findCallers(checkout.listChanges(), checkout.toToolContext(), syntax);
+  const places = names.flatMap(({ uses }) => uses.map(({ path, line }) => `${path}:${line}`));
+  assert.deepEqual(places.sort(), ['cart.py:3', 'use.go:2']);
+});
