@@ -9,6 +9,9 @@ export const MAX_TEST_BYTES = 6_000;
 /** Safe as an argument of a shell command. */
 const PLAIN_PATH = /^\w[\w@+.-]*(?:\/[\w@][\w@+.-]*)*$/;
 const RUST_TEST_MODULE = /^\s*#\[cfg\(test\)\]\s*mod \w+\s*\{(.*)\}\s*$/s;
+/** The tokens of Rust that can hide a brace or a quote, words, and the delimiters that are left. */
+const RUST_TOKEN =
+  /\/\/[^\n]*|(?:[bc]?r(#*)".*?"\1|"(?:\\.|[^"\\])*"|'(?:\\.[^']*|[^'\\])')\p{XIDC}*|'?\p{XIDC}+|\/\*|["{}]/gsu;
 /** Ways to set the exit code or the report in place of the runner. */
 const BYPASS =
   /\b(?:process\.(?:exit|abort)|os\._exit|os\.Exit|(?:sys|pytest|System)\.exit|process::(?:exit|abort))\s*\(|\bprocess\.exitCode\s*=[^=]|\bfunc TestMain\b|\bTEST-\S*\.xml/;
@@ -55,8 +58,19 @@ function readsFile(line: string, path: string): boolean {
   return FILE_READ.test(line) && line.includes(fileNameOf(path)) && !/^\s*import \{/.test(line);
 }
 
-/** A body that parses alone cannot close the module early. */
+/** A body that parses alone cannot close the module early. If the grammar doubts it, its braces decide. */
 async function isRustTestModule({ path, code }: ProposedTest, syntax: Syntax): Promise<boolean> {
   const body = RUST_TEST_MODULE.exec(code)?.[1];
-  return body !== undefined && (await syntax.problems(path, body))?.length === 0;
+  return body !== undefined && ((await syntax.problems(path, body))?.length === 0 || hasBalancedBraces(body));
+}
+
+/** False for code with a block comment, because those nest and a pattern cannot find their end. */
+function hasBalancedBraces(code: string): boolean {
+  let depth = 0;
+  for (const [token] of code.matchAll(RUST_TOKEN)) {
+    if (token === '{') depth += 1;
+    if (token === '}') depth -= 1;
+    if (depth < 0 || token === '/*' || token === '"') return false;
+  }
+  return depth === 0;
 }

@@ -158,3 +158,19 @@ test('host / prover / tests that only look like a reproduction are not accepted'
     }
   });
 });
+
+test('host / prover / a test or a fix with a syntax error shows nothing', SLOW, async () => {
+  await withBuilds(NODE.files, async ({ open }) => {
+    const workspace = await open();
+    const { path, name, source, write } = NODE;
+    const proveWith = async (expected: string, replace: string) => {
+      const fix = { path: source, search: 'n + 2', replace };
+      const turns = [answerWithTest({ path, name, code: write('double(3)', expected) }, [fix])];
+      return (await prove(workspace, { claim: { path: source }, turns })).proof;
+    };
+    const [brokenTest, brokenFix] = [await proveWith('(6', 'n * 2'), await proveWith('6', '(n * 2')];
+    assert.equal(brokenTest.result, 'not-run', brokenTest.reason);
+    assert.match(brokenTest.test?.output ?? '', /SyntaxError/);
+    assert.equal(showsBehaviour(brokenFix), false, brokenFix.reason);
+  });
+});

@@ -17,13 +17,13 @@ export const promptOf = (request: TurnRequest | undefined) =>
   request?.messages.findLast(({ role }) => role === 'user')?.text ?? '';
 
 /** Lets a model develop the approved issue, and returns the result and the records. */
-export async function developWith(model: Model, { event, boot }: DeveloperWorld) {
+export async function developWith(model: Model, { event, boot }: DeveloperWorld, deadlineMs?: number) {
   const disk = new MemoryDisk();
   const node = await boot(disk, 'work', undefined, model);
   await begun(event, node);
   await node.general.start();
   await node.general.offer(OWNER, offered(event));
-  const done = await finished(node);
+  const done = await finished(node, undefined, deadlineMs);
   assert.equal(done.type, 'done');
   return { result: done.result, records: await recordsOn(disk) };
 }

@@ -103,7 +103,7 @@ test('host / developer / tools / bad edits are refused with their reason, and se
         planning(),
         calling(
           edit('a - b', 'a'),
-          edit('a + b;', 'a + (;'),
+          write('a.json', '{,}'),
           write('.github/workflows/x.yml'),
           write('../x'),
           write('sum.js/x'),
@@ -133,6 +133,25 @@ test('host / developer / tools / bad edits are refused with their reason, and se
     },
     { 'old/key.txt': `${TOKEN}\n` },
   );
+});
+
+test('host / developer / tools / an edit that the grammar doubts is made, and the model hears of it once', async () => {
+  await withWorld(async (world) => {
+    const write: Call = ['write_file', { path: 'types.ts', code: "export type * from 'node:fs';\n" }];
+    const model = new ScriptedModel(
+      planning(),
+      calling(write),
+      calling(running('sed -i "1i // Types." types.ts')),
+      changing(),
+    );
+    await developWith(model, world);
+    assert.equal(model.requests.length, 4);
+    const [written = '', moved = ''] = resultsOf(model.requests.at(-1));
+    assert.match(written, /^Done\.\n.*parser cannot read.*types\.ts: line 1, column 8/s);
+    assert.doesNotMatch(moved, /parser/);
+    assert.equal(world.git('show', `${BRANCH}:types.ts`), "// Types.\nexport type * from 'node:fs';");
+    assert.match(world.pulls[0]?.text ?? '', /^- `types\.ts`, line 2$/m);
+  });
 });
 
 test('host / developer / tools / what a command changes is kept byte for byte, unless a guard refuses it', async () => {

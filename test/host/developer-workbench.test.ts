@@ -53,7 +53,7 @@ test('host / developer / the first patch fails the real tests of the repository,
     const attempt = async (...changes: Change[]) =>
       tryChanges(changes, { suites, limits, signal: never }, { workspace: await open(), syntax, redact: maskSecrets });
 
-    const broken = change([{ path: 'mean.js', code: 'export const mean = (all => 0;\n', edits: [] }]);
+    const broken = change([{ path: 'mean.json', code: '{"mean": 0,}\n', edits: [] }]);
     const refused = await attempt(broken);
     assert.equal(refused.outcome, 'refused');
 

@@ -13,6 +13,7 @@ import { markQuestion } from '../../repository/issues/own-questions.ts';
 import { formatTestResults } from '../../repository/testing/summary.ts';
 import { performPlan } from '../../review/default-workflow/publish.ts';
 import { recordGeneration } from '../tables/generations.ts';
+import { formatUnconfirmed } from './doubts/texts.ts';
 import { describeChanges, findNewDescription, formatCommitMessage } from './names.ts';
 import { formatRefusedFiles } from './protected-paths.ts';
 import {
@@ -65,7 +66,13 @@ export async function publishAnswer(
   const details = joinBlocks([
     refused,
     formatAddedPackages(state.added, parts.redact),
-    formatTestResults(state.tests ?? [], state.lacking ?? [], parts.redact),
+    formatTestResults(
+      state.tests ?? [],
+      state.lacking ?? [],
+      parts.redact,
+      false,
+      formatUnconfirmed(state, parts.redact),
+    ),
     formatWaiver(state, parts.redact),
   ]);
   const { merge } = state.review;

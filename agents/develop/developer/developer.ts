@@ -12,10 +12,14 @@ import { renderInline } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { traceRuleFiles } from '../../repository/briefing/rule-paths.ts';
+import { createFileReader } from '../../repository/file-reader.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
 import { loadRepositoryContext } from './context.ts';
+import { findUnconfirmed } from './doubts/confirm.ts';
+import { listDoubtedFiles, selectUnheardDoubts } from './doubts/doubted-files.ts';
+import { formatDoubtFeedback } from './doubts/texts.ts';
 import { CHANGE_FORM, type Change, type Decline, PLAN_FORM, UPDATE_FORM } from './form.ts';
 import {
   describeDecline,
@@ -44,7 +48,13 @@ import { authoriseProposal, isProposalWork, withoutAppliedInstructions } from '.
 import { formatRefusedFiles, isProtectedFile } from './protected-paths.ts';
 import { type AssignedTask, publishPullRequest } from './publish.ts';
 import { type DeveloperState, remainingPaths } from './state.ts';
-import { evaluateTestAttempt, formatFeedback, formatSkipFeedback, type TestVerdict } from './test-run.ts';
+import {
+  evaluateTestAttempt,
+  formatFeedback,
+  formatSkipFeedback,
+  listPassedSuites,
+  type TestVerdict,
+} from './test-run.ts';
 import { callWorkTools } from './tools/call-tools.ts';
 import { dropRepeatedEdits, EMPTY_DRAFT, toChanges } from './tools/conversation.ts';
 import type { WorkbenchParts } from './workbench.ts';
@@ -218,7 +228,11 @@ async function callTools(
   const acted = await callWorkTools(state.dialogue, state, step, step.parts);
   if (isWait(acted)) return acted;
   const noted = await withRefused(state, acted.refused, step.parts);
-  return { to, state: { ...noted, dialogue: acted.conversation }, actions: acted.actions };
+  return {
+    to,
+    state: { ...noted, dialogue: acted.conversation, heardDoubts: acted.heardDoubts },
+    actions: acted.actions,
+  };
 }
 
 async function selectRefused(
@@ -294,12 +308,22 @@ async function testChanges(
     const actions = [{ type: 'tried', name: `trial-${state.trials + 1}`, payload: { outcome: 'failed', feedback } }];
     return { ...(await retryOrGiveUp({ ...state, feedback }, NOT_INSTALLED, context, parts)), actions };
   }
-  if (isWhole && (await applyToWorkspaceBase(state.changes, bench)).files.size === 0)
+  const applied = await applyToWorkspaceBase(state.changes, bench);
+  if (isWhole && applied.files.size === 0)
     return {
       to: state.review === undefined ? 'decline' : 'publish',
       state: { ...state, tests: [] },
       skipCheckpoint: true,
     };
+  const trials = state.trials + 1;
+  // The last attempt is left to the tests.
+  const unheard = isWhole && trials < MAX_TEST_ATTEMPTS ? selectUnheardDoubts(applied.doubts, state) : [];
+  if (unheard.length > 0) {
+    const feedback = parts.redact(formatDoubtFeedback(unheard));
+    const heardDoubts = [...(state.heardDoubts ?? []), ...unheard.map(({ id }) => id)];
+    const actions = [{ type: 'tried', name: `trial-${trials}`, payload: { outcome: 'doubted', feedback } }];
+    return { to: 'write', state: { ...state, feedback, trials, heardDoubts }, actions };
+  }
   // A partial change is only parsed: its tests would fail without the rest.
   const { toolContext } = createStepContext(context, parts);
   const suites = isPartial ? [] : (await loadRepositoryContext(workspace, toolContext)).suites;
@@ -309,13 +333,23 @@ async function testChanges(
     return { to: 'write', state: { ...state, feedback: '' }, skipCheckpoint: true };
   const attempt = await evaluateTestAttempt(first, state.baseline ?? [], plan, { workspace, redact: parts.redact });
   if (context.signal.aborted) throw shutdownError();
-  const trials = state.trials + 1;
-  const { outcome, baseline, tests, lacking } = attempt;
-  const isPassed = outcome !== 'failed' && outcome !== 'refused';
+  const { baseline, tests, lacking } = attempt;
+  const isPassed = attempt.outcome !== 'failed' && attempt.outcome !== 'refused';
   // The skipped tests of a merge are those of the pull request.
   const mayAsk = state.passedChanges === undefined && trials < MAX_TEST_ATTEMPTS && state.review?.merge === undefined;
-  const problems = outcome === 'refused' ? `${formatFeedback(attempt)}\n${NOT_APPLIED}` : formatFeedback(attempt);
+  const problems =
+    attempt.outcome === 'refused' ? `${formatFeedback(attempt)}\n${NOT_APPLIED}` : formatFeedback(attempt);
   const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
+  const isFinal = isPassed && feedback === '';
+  const doubted = isFinal ? await listDoubtedFiles(state, applied, createFileReader(toolContext), bench) : [];
+  const unconfirmed = await findUnconfirmed(
+    doubted,
+    applied.files,
+    { ...plan, suites: listPassedSuites(first) },
+    bench,
+  );
+  if (context.signal.aborted) throw shutdownError();
+  const outcome = unconfirmed.length > 0 && attempt.outcome === 'passed' ? 'untested' : attempt.outcome;
   const payload = { outcome, feedback, ...(tests.length > 0 && { tests }), ...(state.refused && { isPartial: true }) };
   const actions = [{ type: 'tried', name: `trial-${trials}`, payload }];
   if (isPassed && feedback !== '') {
@@ -323,7 +357,7 @@ async function testChanges(
     return { to: 'write', state: { ...state, baseline: [...baseline], feedback, trials, passedChanges }, actions };
   }
   if (isPassed) {
-    const results = { tests: [...tests], lacking: [...lacking] };
+    const results = { tests: [...tests], lacking: [...lacking], unconfirmed };
     return { to: 'publish', state: { ...state, ...results, dialogue: undefined }, actions };
   }
   // Later changes must not build on a rejected one.

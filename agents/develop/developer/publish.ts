@@ -17,6 +17,7 @@ import { formatTestResults } from '../../repository/testing/summary.ts';
 import { type Generation, recordGeneration } from '../tables/generations.ts';
 import { listReviewers } from './conventions/approver.ts';
 import { applyCommitConventions, loadCommitConventions } from './conventions/commit-conventions.ts';
+import { formatUnconfirmed } from './doubts/texts.ts';
 import type { Change } from './form.ts';
 import { buildBranchName, describeChanges, formatCommitMessage } from './names.ts';
 import type { DevelopmentParts } from './parts.ts';
@@ -139,7 +140,7 @@ export function formatPullDescription(state: DeveloperState, redact: Redact): st
     hasManualWork ? 'That issue also lists changes that a person must make, so merging leaves it open.' : '',
     formatRefusedFiles(state, redact),
     formatAddedPackages(added, redact),
-    formatTestResults(tests ?? [], lacking ?? [], redact),
+    formatTestResults(tests ?? [], lacking ?? [], redact, false, formatUnconfirmed(state, redact)),
     DRAFT_NOTE,
     `Written by the AI model ${renderCode(model, redact)} for the ${state.waivedBy === undefined ? 'approved ' : ''}text of the issue.`,
     formatWaiver(state, redact),

@@ -2,6 +2,7 @@ import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import { ALLOW_IN_TESTS_FIX } from '#protocols/repositories/repository-settings.ts';
 import type { Syntax } from '#roles/ports/code/syntax.ts';
 import { detectBlockedSecrets, findMasks, type Redact } from '#roles/text/secrets/redact.ts';
+import { checkSyntax, type Doubt, describeSyntaxProblem } from '../../repository/code/syntax-errors.ts';
 import { applyEdit } from './apply-edits.ts';
 import type { Change, FileEdit } from './form.ts';
 import { findProtectionReason } from './protected-paths.ts';
@@ -18,6 +19,8 @@ export interface AppliedChanges {
   /** Every file that differs from the base after all changes: its text, or null if it was removed. */
   readonly files: ReadonlyMap<string, string | null>;
   readonly problems: readonly ChangeProblem[];
+  /** These do not reject the changes. */
+  readonly doubts: readonly Doubt[];
 }
 
 export interface ApplyChangesParts {
@@ -44,9 +47,9 @@ export async function applyChanges(changes: readonly Change[], parts: ApplyChang
     for (const path of change.remove) await overlay.remove(path);
   }
   await overlay.dropUnchanged();
-  await overlay.checkSyntax();
+  const doubts = await overlay.checkSyntax();
   await overlay.checkSecrets();
-  return { files: overlay.files, problems: overlay.problems };
+  return { files: overlay.files, problems: overlay.problems, doubts };
 }
 
 class FileOverlay {
@@ -78,17 +81,16 @@ class FileOverlay {
     }
   }
 
-  /** Checks changed files; skips those that were already broken at the base. */
-  async checkSyntax(): Promise<void> {
+  /** Reports the certain errors of changed files, and returns the doubts. */
+  async checkSyntax(): Promise<Doubt[]> {
+    const found: (readonly Doubt[])[] = [];
     for (const [path, text] of this.files) {
       if (text === null) continue;
-      const found = (await this.#parts.syntax.problems(path, text)) ?? [];
-      const before = await this.#parts.base(path);
-      const wasBroken = before !== undefined && ((await this.#parts.syntax.problems(path, before)) ?? []).length > 0;
-      if (wasBroken) continue;
-      for (const { line, column, what } of found)
-        this.problems.push({ path, what: `line ${line}, column ${column}: ${what}` });
+      const { errors, doubts } = await checkSyntax({ path, text }, () => this.#parts.base(path), this.#parts.syntax);
+      for (const error of errors) this.problems.push({ path, what: describeSyntaxProblem(error) });
+      found.push(doubts);
     }
+    return found.flat();
   }
 
   /** Checks new lines. The agent sees masks instead of secrets; written back, the masks would replace the secrets. */

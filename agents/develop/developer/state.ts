@@ -28,6 +28,9 @@ const BaselineSchema = z.object({
 });
 export type Baseline = z.infer<typeof BaselineSchema>;
 
+const UnconfirmedLinesSchema = z.object({ path: z.string(), line: z.int(), endLine: z.int() });
+export type UnconfirmedLines = z.infer<typeof UnconfirmedLinesSchema>;
+
 /**
  * State of the development of one issue: everything that a later step needs, so that another process or node can
  * continue.
@@ -85,6 +88,10 @@ export const StateSchema = z.object({
     .optional(),
   /** Number of changes that passed with newly skipped tests. Set when the model gets them back, once. */
   passedChanges: z.int().optional(),
+  /** Ids of the doubts about syntax that the model has heard of. */
+  heardDoubts: z.array(z.string()).optional(),
+  /** Lines that a grammar doubts, and that the tests did not confirm. */
+  unconfirmed: z.array(UnconfirmedLinesSchema).optional(),
   /** Packages that could not be installed for the tests. */
   lacking: z.array(z.string()).optional(),
   /** Packages that the change adds to manifests. */

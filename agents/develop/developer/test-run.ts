@@ -1,6 +1,7 @@
 import { plural } from '#lib/plural.ts';
 import type { TestRun } from '../../repository/testing/report.ts';
 import { countNewSkips } from '../../repository/testing/skipped.ts';
+import type { TestSuite } from '../../repository/testing/suite.ts';
 import type { ChangeProblem } from './rework.ts';
 import type { Baseline } from './state.ts';
 import {
@@ -58,6 +59,12 @@ function classifyAttempt(runs: readonly SuiteRun[], isWorse: boolean): TestVerdi
   const ends = runs.map(({ report }) => report.end);
   if (ends.length > 0 && ends.every((end) => end === 'passed')) return 'passed';
   return ends.includes('failed') ? 'as-before' : 'untested';
+}
+
+export function listPassedSuites(attempt: TestAttempt): readonly TestSuite[] {
+  return attempt.outcome === 'ran'
+    ? attempt.runs.flatMap(({ suite, report }) => (report.end === 'passed' ? suite : []))
+    : [];
 }
 
 /** Describes for the model the tests that are skipped only with its changes; empty if there are none. */

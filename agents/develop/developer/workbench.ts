@@ -199,11 +199,13 @@ function explainRegression({ report, output, why }: SuiteRun, before: Baseline |
   }
 }
 
+export type AppliedToBase = AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> };
+
 /** Returns the files after applying the changes to the workspace's base, and that base. */
 export async function applyToWorkspaceBase(
   changes: readonly Change[],
   { workspace, ...guards }: WorkbenchParts,
-): Promise<AppliedChanges & { readonly base: ReadonlyMap<string, BaseFile> }> {
+): Promise<AppliedToBase> {
   const base = new Map((await workspace.baseFiles()).map((file) => [file.path, file]));
   const read = async (path: string) => base.get(path)?.read();
   const isHidden = (path: string) => base.get(path)?.isHidden === true;

@@ -22,14 +22,17 @@ export function formatUntested(why: string): string {
 /**
  * Describes in a pull request which test commands ran, and their results.
  * @param isWorse something that passed without the change no longer does
+ * @param unconfirmed names lines that may not even parse, which rules out every headline that claims a pass
  */
 export function formatTestResults(
   runs: readonly TestRun[],
   lacking: readonly string[],
   redact: Redact,
   isWorse = false,
+  unconfirmed = '',
 ): string {
-  if (runs.length === 0) return formatUntested(NO_TEST_COMMAND);
+  const warnings = unconfirmed === '' ? [] : [unconfirmed];
+  if (runs.length === 0) return [...warnings, formatUntested(NO_TEST_COMMAND)].join('\n\n');
   const rows = runs.map(({ folder, command, before, after }) => {
     const where = folder === '' ? '' : ` in ${escapeCell(renderCode(folder, redact))}`;
     return `| ${escapeCell(renderCode(command, redact))}${where} | ${formatTestReport(before, redact)} | ${formatTestReport(after, redact)} |`;
@@ -47,7 +50,8 @@ export function formatTestResults(
     .join('\n');
   const unavailable = new Set(runs.flatMap(({ before, after }) => after.unavailable ?? before.unavailable ?? []));
   return [
-    formatHeadline(runs, isWorse),
+    ...warnings,
+    formatHeadline(runs, isWorse, unconfirmed === ''),
     table,
     ...[...unavailable].map((reason) => renderInline(describeUnavailable(reason), redact)),
     ...(reasons === '' ? [] : [`Problems during setup:\n\n${reasons}`]),
@@ -56,8 +60,10 @@ export function formatTestResults(
   ].join('\n\n');
 }
 
-function formatHeadline(runs: readonly TestRun[], isWorse: boolean): string {
-  const headline = selectHeadline(runs, isWorse);
+function formatHeadline(runs: readonly TestRun[], isWorse: boolean, mayClaimPass: boolean): string {
+  const selected = selectHeadline(runs, isWorse);
+  const claimsPass = selected === PASSED_HEADLINE || selected === PARTIAL_HEADLINE;
+  const headline = claimsPass && !mayClaimPass ? INCONCLUSIVE_HEADLINE : selected;
   const skipped = countNewSkips(runs);
   if (skipped === 0) return headline;
   const fact = hasRunMoreTests(runs) ? 'Not every new test ran' : 'No new test ran';

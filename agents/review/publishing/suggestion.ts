@@ -6,6 +6,7 @@ import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { maskKeys } from '#roles/text/secrets/mask-keys.ts';
 import { findMasks, type Redact } from '#roles/text/secrets/redact.ts';
 import { renderSuggestion } from '../../context/markdown/outgoing.ts';
+import { checkSyntax } from '../../repository/code/syntax-errors.ts';
 import type { ReadFile } from '../../repository/file-reader.ts';
 import { createLineMapper } from '../remarks/follow-line.ts';
 import type { Remark } from '../remarks/remarks.ts';
@@ -20,8 +21,8 @@ export interface Suggestion {
 }
 
 /**
- * `useless`: is for lines that do not exist, changes nothing or breaks the syntax, and is dropped. `unverified`: may be
- * right, and is shown as plain code.
+ * `useless`: is for lines that do not exist, changes nothing or breaks JSON or YAML, and is dropped. `unverified`: may be
+ * right, like code that only a grammar doubts, and is shown as plain code.
  */
 export type SuggestionProblem = 'useless' | 'unverified';
 
@@ -39,8 +40,6 @@ export interface SuggestionSource {
 const PROSE = /\.(md|markdown|rst|adoc|txt)$/i;
 const BUILD_TEXT = /(^|\/)(CMakeLists|requirements[^/]*|constraints)\.txt$/i;
 const MAX_RANGE_LINES = 50;
-/** A parser stops reporting at some point, and a new problem may lie beyond it. */
-const MAX_KNOWN_PROBLEMS = 10;
 
 /** Returns the fix of a remark as a suggestion, if it applies byte for byte and the file parses no worse than before. */
 export async function validateSuggestion(
@@ -117,14 +116,7 @@ async function findSyntaxProblem(
     .toSpliced(from - 1, to - from + 1, ...lines)
     .join('\n');
   if (/\.ya?ml$/i.test(path)) return isYaml(changed) ? undefined : isYaml(text) ? 'useless' : 'unverified';
-  const after = await syntax?.problems(path, changed);
-  if (after === undefined) return 'unverified';
-  if (after.length === 0) return undefined;
-  const before = (await syntax?.problems(path, text)) ?? [];
-  if (after.length > before.length) return 'useless';
-  // The JSON parser stops at the first error.
-  const isComparable = before.length <= MAX_KNOWN_PROBLEMS && !path.endsWith('.json');
-  const isOld = ({ line, what }: (typeof after)[number]) =>
-    (line < from || line >= from + lines.length) && before.some((each) => each.what === what);
-  return isComparable && after.every(isOld) ? undefined : 'unverified';
+  const { errors, isAccepted } = await checkSyntax({ path, text: changed }, async () => text, syntax);
+  if (errors.length > 0) return 'useless';
+  return isAccepted ? undefined : 'unverified';
 }

@@ -24,4 +24,8 @@ export interface SourcePlace {
 export interface SyntaxProblem extends SourcePlace {
   /** For people: what is missing or unexpected. */
   readonly what: string;
+  /** The last line of the code that could not be parsed. */
+  readonly endLine: number;
+  /** Set for the error of a grammar, which may be older than the language. Only a compiler can decide on it. */
+  readonly isDoubt?: true;
 }

@@ -43,7 +43,7 @@ const UNGATED: Readonly<Record<string, string>> = {
   'agents/develop/checks/failed-checks.ts': 'reads logs, and applies the file rules and the mask of keys',
   'agents/develop/developer/begin-review.ts': 'uses only paths',
   'agents/develop/developer/context.ts': 'reads a workspace; prompts apply the file rules',
-  'agents/develop/developer/developer.ts': 'traces the paths of guidelines',
+  'agents/develop/developer/developer.ts': 'traces the paths of guidelines, and compares the syntax of files',
   'agents/develop/developer/fix/offer.ts': 'validates suggestions',
   'agents/develop/developer/fix/proven-tests.ts': 'compares tests with their proofs',
   'agents/develop/developer/prompts/pull-code.ts': 'reads a workspace, and applies the file rules',

@@ -7,7 +7,7 @@ import type { WorkContext } from './work-context.ts';
 export const EDIT_FILE = defineTool({
   access: 'write',
   description:
-    'Applies replacements to an existing file, in order and atomically. Copy each search text exactly from the file, without line numbers, and long enough to be unique. The file must parse afterwards.',
+    'Applies replacements to an existing file, in order and atomically. Copy each search text exactly from the file, without line numbers, and long enough to be unique.',
   arguments: z.strictObject({ path: EditPathSchema, edits: z.array(ReplacementSchema).min(1).max(50) }),
   run: async ({ path, edits }, context: WorkContext) =>
     toOutcome(await context.copy.edit({ path, code: null, edits }), context),
@@ -37,7 +37,7 @@ export const REMOVE_FILE = defineTool({
 });
 
 /** A problem may quote the file. */
-function toOutcome(problem: string | undefined, { redact }: WorkContext): ToolOutcome {
-  if (problem === undefined) return { text: 'Done.', wrote: true };
+function toOutcome(problem: string | undefined, { redact, withDoubts }: WorkContext): ToolOutcome {
+  if (problem === undefined) return { text: withDoubts('Done.'), wrote: true };
   return { refusal: `nothing was changed.\n${formatTextResult('PROBLEM', problem, redact)}` };
 }

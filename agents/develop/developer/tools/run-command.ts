@@ -14,7 +14,7 @@ const KEEP_BYTES = 65_536;
 const MAX_LIST_CHARS = 4_000;
 const NOT_RUN = 'The command could not be run. That says nothing about the code: continue without running commands.';
 
-export type CommandContext = Omit<WorkContext, 'hasSeen' | 'noteWritten'>;
+export type CommandContext = Omit<WorkContext, 'hasSeen' | 'noteWritten' | 'withDoubts'>;
 
 const CommandSchema = z.strictObject({
   command: z
@@ -34,7 +34,7 @@ export const RUN_COMMAND = defineTool({
     const ran = await runCommand(command, keepChanges, context);
     if ('refusal' in ran) return ran;
     if (!keepChanges || ran.result.unavailable !== undefined) return { text: ran.text };
-    return { text: `${ran.text}\n${await adoptChanges(ran.result, context)}`, wrote: true };
+    return { text: context.withDoubts(`${ran.text}\n${await adoptChanges(ran.result, context)}`), wrote: true };
   },
 });
 

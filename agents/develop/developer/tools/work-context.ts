@@ -15,6 +15,8 @@ export interface WorkContext extends ToolContext {
   hasSeen(path: string): boolean;
   /** The model knows the text that it wrote, but not that of a command. */
   noteWritten(path: string, by: 'model' | 'command'): void;
+  /** Adds to the result of a tool the doubts about syntax that its edits raised, unless the model has heard of them. */
+  withDoubts(result: string): string;
   /** Milliseconds that commands may still take. */
   remainingMs(): number;
 }

@@ -1,6 +1,7 @@
 import { sumBy } from '#lib/sum.ts';
 import { hasCode } from '#protocols/errors.ts';
 import type { BaseFile, Workspace } from '#roles/ports/code/workspace.ts';
+import type { Doubt } from '../../../repository/code/syntax-errors.ts';
 import type { Change, FileEdit } from '../form.ts';
 import { isProtectedFile } from '../protected-paths.ts';
 import { applyChanges } from '../rework.ts';
@@ -10,7 +11,7 @@ import { type Draft, toChanges } from './conversation.ts';
 /** Every checkpoint holds the whole change. */
 export const MAX_CHANGED_FILES = 300;
 const MAX_DRAFT_CHARS = 6_000_000;
-const MAX_FILE_BYTES = 2 * 2 ** 20;
+export const MAX_FILE_BYTES = 2 * 2 ** 20;
 export const TOO_LARGE = `the file has more than ${MAX_FILE_BYTES} bytes`;
 
 /**
@@ -24,6 +25,7 @@ export class WorkingCopy {
   readonly #files: Map<string, string | null>;
   readonly #parts: WorkbenchParts;
   #draft: Draft;
+  #doubts: readonly Doubt[] = [];
   #isCheckedOut = false;
 
   static async open(changes: readonly Change[], draft: Draft, parts: WorkbenchParts): Promise<WorkingCopy> {
@@ -88,6 +90,13 @@ export class WorkingCopy {
     return this.#apply(path, { edits: [], remove: [path] }, draft);
   }
 
+  /** Returns the doubts about syntax that edits have raised since the last call. */
+  takeDoubts(): readonly Doubt[] {
+    const doubts = this.#doubts;
+    this.#doubts = [];
+    return doubts;
+  }
+
   /** Returns the workspace with exactly these files in its directory. */
   async checkOut(): Promise<Workspace> {
     if (!this.#isCheckedOut) await writeFiles(this.#files, this.#parts.workspace);
@@ -104,7 +113,7 @@ export class WorkingCopy {
     const isHidden = (each: string) => this.#base.get(each)?.isHidden === true;
     const findWriteObstacle = (each: string) => this.#parts.workspace.findWriteObstacle(each);
     const parts = { ...this.#parts, base, isHidden, findWriteObstacle };
-    const { files, problems } = await applyChanges(toChanges(step, ''), parts);
+    const { files, problems, doubts } = await applyChanges(toChanges(step, ''), parts);
     if (problems.length > 0) return problems.map(({ what }) => what).join('; ');
     const text = files.get(path);
     if (text === undefined) return undefined;
@@ -121,6 +130,7 @@ export class WorkingCopy {
     }
     this.#files.set(path, text);
     this.#draft = draft;
+    this.#doubts = [...this.#doubts, ...doubts];
     return undefined;
   }
 }

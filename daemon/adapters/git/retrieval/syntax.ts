@@ -3,8 +3,6 @@ import { errorMessage } from '#protocols/errors.ts';
 import type { Literal, SourcePlace, Syntax, SyntaxProblem } from '#roles/ports/code/syntax.ts';
 import type { Grammars } from './grammars.ts';
 
-/** Further problems usually follow from the first ones. */
-const MAX_PROBLEMS = 20;
 const EXCERPT_CHARS = 60;
 /** Types of the innermost node, in all grammars. An expression within a string has nodes of its own. */
 const TEXT_NODE = /string|comment|heredoc|regex|^(?:jsx_)?text$/;
@@ -29,7 +27,7 @@ export class GrammarSyntax implements Syntax {
   async problems(path: string, text: string): Promise<readonly SyntaxProblem[] | undefined> {
     // TypeScript's configuration files are JSON with comments.
     if (path.endsWith('.json') && !/(^|\/)[jt]sconfig[^/]*$/.test(path)) return findJsonProblems(text);
-    return this.#grammars.parse(path, text, ({ rootNode }) => collectProblems(rootNode).slice(0, MAX_PROBLEMS));
+    return this.#grammars.parse(path, text, ({ rootNode }) => collectProblems(rootNode));
   }
 
   filterCode<T extends SourcePlace>(path: string, text: string, places: readonly T[]): Promise<T[] | undefined> {
@@ -68,8 +66,10 @@ function collectProblems(node: Node): SyntaxProblem[] {
   return [toProblem(node, `invalid syntax: ${node.text.slice(0, EXCERPT_CHARS).replaceAll(/\s+/g, ' ')}`), ...inner];
 }
 
-function toProblem({ startPosition }: Node, what: string): SyntaxProblem {
-  return { line: startPosition.row + 1, column: startPosition.column + 1, what };
+function toProblem({ startPosition: start, endPosition: end }: Node, what: string): SyntaxProblem {
+  // A node that ends with its line ends at column 0 of the next.
+  const lastRow = end.column === 0 && end.row > start.row ? end.row - 1 : end.row;
+  return { line: start.row + 1, column: start.column + 1, endLine: lastRow + 1, what, isDoubt: true };
 }
 
 function findJsonProblems(text: string): SyntaxProblem[] {
@@ -77,6 +77,6 @@ function findJsonProblems(text: string): SyntaxProblem[] {
     JSON.parse(text);
     return [];
   } catch (error) {
-    return [{ line: 1, column: 1, what: errorMessage(error) }];
+    return [{ line: 1, column: 1, endLine: 1, what: errorMessage(error) }];
   }
 }

@@ -208,7 +208,6 @@ const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>>
   'a path that is an option': [withTest({ path: 'web/--help.test.js' }), /its path must be/],
   'an excluded path': [{ ...withTest({ path: 'private/a.test.js' }), settings: EXCLUDING }, /excluded/],
   'the name of another test': [withTest({ name: 'old' }), /name does not occur/],
-  'a syntax error': [withTest({ code: "test('doubles', (" }), /rejected: line 1/],
   'a test that exits': [withTest({ code: "test('doubles', () => process.exit(1));" }), /ends the process/],
   'a test that reads the source': [
     withTest({ code: "test('doubles', () => readFileSync('double.js'));" }),
@@ -218,6 +217,14 @@ const REJECTED: Readonly<Record<string, readonly [Partial<ProofScene>, RegExp]>>
   'a test with a secret': [withTest({ code: `${TEST.code} // ${TOKEN}` }), /must not be committed/],
   'Rust outside a test module': [inRust('fn is_one() {}'), /only get one/],
   'Rust after a test module': [inRust(`${RUST_MODULE}\nfn two() {}`), /only get one/],
+  'Rust between braces that strings seem to balance': [
+    inRust(`#[cfg(test)]\nmod proof { const A: (&str, char) = (r#""{"#, '{'); // {\n} fn is_one() { "}"; }`),
+    /only get one/,
+  ],
+  'Rust between braces that comments seem to balance': [
+    inRust('#[cfg(test)]\nmod proof { /* /* */ { */ } fn is_one() { /* } */ }'),
+    /only get one/,
+  ],
   'a fix of a Rust test': [
     inRust(RUST_MODULE, [{ path: 'src/lib.rs', search: '= 1', replace: '= 2' }]),
     /changes tests/,
@@ -255,6 +262,20 @@ suite('developer / proof', () => {
       assert.deepEqual([proof.result, proof.test?.command, requests.length], ['reproduced', command, 1], proof.reason);
     });
   }
+
+  test('a test and a fix in syntax that is newer than the grammar are run', async () => {
+    const newer = "import defer * as fs from 'node:fs';";
+    const fix = { ...FIX, search: WRONG, replace: `${RIGHT}\n${newer}` };
+    const turns = [answerWithTest({ ...TEST, code: `${newer}\n${TEST.code}` }, [fix])];
+    const { proof } = await proveWith(script(), { claim: { path: 'double.js' }, turns, changed: CHANGED });
+    assert.deepEqual([proof.result, proof.passedWith?.kind], ['reproduced', 'fix'], proof.reason);
+  });
+
+  test('a Rust test module in syntax that is newer than the grammar is run', async () => {
+    const code = RUST_MODULE.replace('{}', `{ let _: &'static str = "}"; }\n    unsafe extern "C" { safe fn f(); }`);
+    const { runs, proof } = await proveWith(() => passing(), inRust(code));
+    assert.ok(runs[0]?.files.get('src/lib.rs')?.includes(code), proof.reason);
+  });
 
   test('a test that passes at the head is the result, and the model cannot search for another', async () => {
     const { proof, requests } = await proveWith(script({ head: passing() }));

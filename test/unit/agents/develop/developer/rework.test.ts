@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Change } from '../../../../../agents/develop/developer/form.ts';
 import { applyChanges } from '../../../../../agents/develop/developer/rework.ts';
-import type { Syntax } from '../../../../../roles/ports/code/syntax.ts';
+import { Grammars } from '../../../../../daemon/adapters/git/retrieval/grammars.ts';
+import { GrammarSyntax } from '../../../../../daemon/adapters/git/retrieval/syntax.ts';
 import { createRedactor, maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
-const BASE: Readonly<Record<string, string>> = { 'a.ts': 'one\ntwo\n', 'old.ts': 'BROKEN\n', 'gone.ts': 'x\n' };
-/** A language in which BROKEN is a syntax error. */
-const syntax: Syntax = {
-  problems: async (_path, text) => (text.includes('BROKEN') ? [{ line: 1, column: 1, what: 'BROKEN' }] : []),
-  filterCode: async () => undefined,
-  findLiterals: async () => undefined,
+const BASE: Readonly<Record<string, string>> = {
+  'a.ts': 'one\ntwo\n',
+  'old.json': '{ // A comment.\n}\n',
+  'gone.ts': 'x\n',
 };
+const syntax = new GrammarSyntax({ grammars: new Grammars() });
 const change = (part: Partial<Change>): Change => ({
   files: [],
   tests: [],
@@ -51,7 +51,7 @@ describe('consecutive changes', () => {
   test('developer / rework / files whose changes were taken back are not part of the result', async () => {
     const first = change({ files: [place('a.ts', 'one', '1'), whole('new.ts', 'new')], remove: ['gone.ts'] });
     const second = change({ files: [place('a.ts', '1', 'one'), whole('gone.ts', 'x')], remove: ['new.ts'] });
-    assert.deepEqual(await made(first, second), { files: new Map(), problems: [] });
+    assert.deepEqual(await made(first, second), { files: new Map(), problems: [], doubts: [] });
   });
 
   test('developer / rework / a file that is given whole keeps the line endings that most of its lines have', async () => {
@@ -86,7 +86,7 @@ describe('consecutive changes', () => {
       [change({ files: [whole('a.ts', 'one\n[an API key]\n')] })],
       /\[an API key\] masks a secret that you cannot see/,
     ],
-    ['a syntax error', [change({ files: [place('a.ts', 'one', 'BROKEN')] })], /line 1, column 1/],
+    ['invalid JSON', [change({ files: [whole('a.json', '{"a": 1,}')] })], /line 1, column 1/],
   ] as const;
   for (const [what, changes, problem] of REFUSED) {
     test(`developer / rework / ${what} is reported with its file`, async () => {
@@ -101,6 +101,25 @@ describe('consecutive changes', () => {
   }
 
   test('developer / rework / files that were already broken are not reported', async () => {
-    assert.deepEqual((await made(change({ files: [whole('old.ts', 'BROKEN still')] }))).problems, []);
+    assert.deepEqual((await made(change({ files: [place('old.json', 'A comment', 'Another')] }))).problems, []);
   });
+
+  const LAZY = 'lazy import json\n'.repeat(30);
+  const DOUBTED: Readonly<Record<string, readonly [path: string, before: string, after: string, lines: number[]]>> = {
+    'a lazy import of Python': ['a.py', '', 'lazy import json\n', [1]],
+    'a default type of Python': ['a.py', '', 'class Box[T = int]: pass\n', [1]],
+    'a value in Go’s new': ['a.go', '', 'package a\n\nvar Limit = new(42)\n', [3]],
+    'a module import of Java': ['A.java', '', 'import module java.base;\n', [1]],
+    'a type export of TypeScript': ['a.ts', '', "export type * from 'node:fs';\n", [1]],
+    'doubted lines that only move': ['a.py', LAZY, `a = 1\n${LAZY}`, []],
+    'a mistake below many doubted lines': ['a.py', LAZY, `${LAZY}def f(:\n    pass\n`, [31]],
+    'a doubted line that changes': ['a.py', 'lazy import json\n', 'lazy import os\n', [1]],
+  };
+  for (const [what, [path, before, after, lines]] of Object.entries(DOUBTED)) {
+    test(`developer / rework / a change with ${what} is applied, and only new doubts are reported`, async () => {
+      const changes = [change({ files: [whole(path, after)] })];
+      const { files, problems, doubts } = await applyChanges(changes, { base: async () => before, syntax, redact });
+      assert.deepEqual([files.get(path), problems, doubts.map(({ line }) => line)], [after, [], lines]);
+    });
+  }
 });

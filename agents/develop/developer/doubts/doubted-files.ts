@@ -1,0 +1,41 @@
+import { checkSyntax, type Doubt } from '../../../repository/code/syntax-errors.ts';
+import type { ReadFile } from '../../../repository/file-reader.ts';
+import { type DeveloperState, listOwnChanges } from '../state.ts';
+import { MAX_FILE_BYTES } from '../tools/working-copy.ts';
+import type { AppliedToBase, WorkbenchParts } from '../workbench.ts';
+import type { DoubtedFile } from './confirm.ts';
+
+/** Returns the doubts about files that the model wrote, unless it has heard of them. */
+export function selectUnheardDoubts(doubts: readonly Doubt[], state: DeveloperState): readonly Doubt[] {
+  const written = new Set(
+    listOwnChanges(state).flatMap(({ files, tests }) => [...files, ...tests].map(({ path }) => path)),
+  );
+  const heard = new Set(state.heardDoubts);
+  return doubts.filter(({ path, id }) => written.has(path) && !heard.has(id));
+}
+
+/**
+ * Returns the files with doubts that the test results must account for. The results of a further commit replace those in
+ * the description, so on the developer's own pull request the files of its earlier commits count too.
+ */
+export async function listDoubtedFiles(
+  { review }: DeveloperState,
+  { files, base }: AppliedToBase,
+  read: ReadFile,
+  { syntax }: Pick<WorkbenchParts, 'syntax'>,
+): Promise<DoubtedFile[]> {
+  // A merge starts from the base branch, and its changes include the earlier commits.
+  const pull = review?.generationId && review.merge?.seeds === undefined ? review : undefined;
+  const doubted: DoubtedFile[] = [];
+  for (const path of new Set([...files.keys(), ...(pull?.paths ?? [])])) {
+    const committed = base.get(path);
+    const isWritable = committed !== undefined && !committed.isHidden && (committed.bytes ?? 0) <= MAX_FILE_BYTES;
+    const text = files.has(path) ? files.get(path) : isWritable && (await committed.read());
+    if (typeof text !== 'string') continue;
+    const readBefore = async () =>
+      pull?.paths.includes(path) ? pull.commits && read({ path, ref: pull.commits.base }) : committed?.read();
+    const { doubts } = await checkSyntax({ path, text }, readBefore, syntax);
+    if (doubts.length > 0) doubted.push({ path, text, doubts });
+  }
+  return doubted;
+}
