@@ -1,8 +1,11 @@
 // Stand-ins for official images, so that tests need no image registry. Each has the user, the entry point and the
-// variables that https://hub.docker.com/_/NAME documents, and its language from npm's registry or conda-forge.
+// variables that https://hub.docker.com/_/NAME documents, and its language from npm's registry, Go's module
+// proxy or conda-forge.
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { DEFAULT_VERSIONS } from '../../../daemon/adapters/sandbox/workspace/packages/default-versions.ts';
 import { condaPrefix } from '../../rigs/conda.ts';
+import { findGo } from '../../rigs/go-programs.ts';
 import { cached } from '../../shared/cached.ts';
 import { runProgram } from '../../shared/run-program.ts';
 import { cachedImage } from './cached-image.ts';
@@ -11,13 +14,15 @@ import { gatherShell } from './gather-shell.ts';
 import { listPackageVersions } from './inventory.ts';
 
 export const LANGUAGE_IMAGES = {
-  node: `node:${process.versions.node.split('.')[0]}`,
-  go: 'golang:1.26',
-  python: 'python:3.13',
+  node: `node:${DEFAULT_VERSIONS.node}`,
+  go: `golang:${DEFAULT_VERSIONS.go}`,
+  python: `python:${DEFAULT_VERSIONS.python}`,
   postgres: 'postgres:18',
 } as const;
 
-const NPM = 'npm@11.19.1';
+const NPM = 'npm@11.21.3';
+const GO_TOOLCHAIN = 'go1.27.5';
+const PYTHON = { python: '3.15.1' };
 const WHEELS = ['pg8000==1.31.8', 'scramp==1.5.0', 'asn1crypto==1.5.1', 'python-dateutil==4.0.0', 'tzdata==2026.6'];
 const ROOT_USER = '0:0';
 const PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
@@ -51,17 +56,23 @@ export function nodeImage(): Promise<string> {
 }
 
 export async function goImage(): Promise<string> {
-  const prefix = await condaPrefix('go', { 'go-nocgo': '1.26.3' });
+  // Go downloads this toolchain unless it is the installed one.
+  const goRoot = runProgram(await findGo(), ['env', 'GOROOT'], { env: { ...process.env, GOTOOLCHAIN: GO_TOOLCHAIN } });
   const env = { PATH: `/go/bin:/usr/local/go/bin:${PATH}`, GOPATH: '/go', GOTOOLCHAIN: 'local' };
   const image = { name: LANGUAGE_IMAGES.go, user: ROOT_USER, entrypoint: [], workdir: '/go', env };
-  return cachedImage(image, [prefix, listPackageVersions()], (root) => {
-    copyPrefix(prefix, root);
+  return cachedImage(image, [GO_TOOLCHAIN, listPackageVersions()], (root) => {
+    gatherShell(root);
+    const target = join(root, 'usr/local/go');
+    mkdirSync(target, { recursive: true });
+    runProgram('cp', ['--recursive', '--dereference', `${goRoot.trim()}/.`, target]);
+    // A downloaded toolchain is read-only, so its copy could not be removed.
+    runProgram('chmod', ['--recursive', 'u+w', target]);
     runProgram('install', ['--directory', '--mode=1777', join(root, 'go')]);
   });
 }
 
 export async function pythonImage(): Promise<string> {
-  const prefix = await condaPrefix('python', { python: '3.13.16' });
+  const prefix = await condaPrefix('python', PYTHON);
   const image = { name: LANGUAGE_IMAGES.python, user: ROOT_USER, entrypoint: [], env: { PATH } };
   return cachedImage(image, [prefix, listPackageVersions()], (root) => {
     copyPrefix(prefix, root);
@@ -92,7 +103,7 @@ export async function postgresImage(): Promise<string> {
 
 /** Returns a directory with the wheels of a client for PostgreSQL, for a package index inside a cluster's network. */
 export async function pythonWheels(): Promise<string> {
-  const python = join(await condaPrefix('python', { python: '3.13.16' }), 'bin/python3');
+  const python = join(await condaPrefix('python', PYTHON), 'bin/python3');
   return cached('wheels', WHEELS, (part) => {
     runProgram(python, ['-m', 'pip', 'download', '--quiet', '--no-deps', '--dest', part, ...WHEELS]);
   });

@@ -91,7 +91,7 @@ describe('cluster / clusters / sandboxes', { timeout: 1_800_000 }, () => {
     assert.match(problem, /builds no issue.*bubblewrap cannot run in a Pod/);
     assert.match(fix, /sandbox: \{ jobs: \{ enabled: true \} \}/);
     await office.forge.create('till', {
-      'go.mod': 'module example.com/till\n\ngo 1.26\n',
+      'go.mod': 'module example.com/till\n\ngo 1.27\n',
       'half.go': 'package till\n\nfunc Half(n int) int { return n / 2 }\n',
       'half_test.go': toGoTest('Half'),
     });

@@ -109,8 +109,8 @@ const schema = z
         repository: repositoryPattern.describe('`owner/name`, with `*` for any part.'),
         image: z
           .string()
-          .regex(/^\S+$/, 'is not an image like golang:1.26')
-          .describe('Image with the repository’s toolchain, bash, git and glibc, e.g. `golang:1.26`.'),
+          .regex(/^\S+$/, 'is not an image like golang:1.27')
+          .describe('Image with the repository’s toolchain, bash, git and glibc, e.g. `golang:1.27`.'),
       }),
     )
       .default([])

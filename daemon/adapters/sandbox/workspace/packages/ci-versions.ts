@@ -33,7 +33,7 @@ export async function readCiVersions(
     .slice(0, MAX_WORKFLOWS)
     .flatMap((text) => listInputs(parseYaml(text, 'failsafe'), input));
   if (values.some((value) => ALIAS.test(value))) return [LATEST];
-  const series = { node: MAJOR, bun: MINOR, java: MAJOR, python: MINOR, go: MINOR, rust: RUST }[kind];
+  const series = { node: MAJOR, java: MAJOR, python: MINOR, go: MINOR, rust: RUST }[kind];
   return [...new Set(values.flatMap((value) => series.exec(value)?.[1] ?? []))].sort((a, b) => compareVersions(b, a));
 }
 

@@ -1,41 +1,35 @@
 import { compareVersions } from '#lib/versions.ts';
 import type { Snapshot } from '../../../git/snapshots.ts';
-import type { InstalledRuntime, RuntimeKind } from '../../shared/runtimes.ts';
+import type { InstalledRuntime } from '../../shared/runtimes.ts';
 import { CARGO } from './cargo.ts';
 import { LATEST } from './ci-versions.ts';
+import { DEFAULT_VERSIONS } from './default-versions.ts';
 import type { Ecosystem, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, SOURCE_FILES } from './ecosystems.ts';
 import { GO } from './go.ts';
 import { findGoVersion } from './go-toolchain.ts';
-import { JAVA } from './java/java.ts';
+import { findMainFolder, JAVA } from './java/java.ts';
+import { listNamedJdks } from './java/jdk.ts';
 import { selectNodeMajor } from './javascript/runtime-pins.ts';
 import { JAVASCRIPT } from './javascript.ts';
 import { readProject } from './projects.ts';
+import { listNamedPythons } from './python/interpreter.ts';
 import { PYTHON } from './python/python.ts';
 import { findRustVersion } from './rust-toolchain.ts';
 
 /** For other languages. It has git, make and a C compiler. */
 const FALLBACK_IMAGE = 'buildpack-deps:bookworm';
-/** Each list starts with the version for a repository that names none. */
-const PYTHONS = ['3.13', '3.14', '3.12', '3.11', '3.10', '3.9', '3.8', '3.7'];
-const JDKS = ['21', '25', '17', '11', '8'];
+/** Temurin has no builds of these JDKs. */
+const JDKS_WITHOUT_IMAGE = /^(?:[0-79]|1[02-5])$/;
 /** The first Go that can download the toolchain which a module requires. */
 const OLDEST_GO = '1.21';
 
 const IMAGES: ReadonlyMap<Ecosystem, (project: Project) => string> = new Map([
   [JAVASCRIPT, (project: Project) => `node:${selectNodeMajor(project)}`],
-  [PYTHON, (project) => `python:${selectVersion(PYTHON, 'python', PYTHONS, project)}`],
+  [PYTHON, (project) => `python:${selectVersion(PYTHON, 'python', listNamedPythons(project), project)}`],
   [GO, (project) => `golang:${toGoTag(findGoVersion(project))}`],
-  [CARGO, (project) => `rust:${findRustVersion(project) ?? '1'}`],
-  [
-    JAVA,
-    (project) => {
-      const jdk = selectVersion(JAVA, 'java', JDKS, project);
-      return project.manifests.some(({ path }) => path.endsWith('pom.xml'))
-        ? `maven:3-eclipse-temurin-${jdk}`
-        : `gradle:jdk${jdk}`;
-    },
-  ],
+  [CARGO, (project) => `rust:${findRustVersion(project).replace(LATEST, '1')}`],
+  [JAVA, selectJavaImage],
 ]);
 
 /**
@@ -61,16 +55,30 @@ export async function selectOfficialImage(snapshot: Snapshot | undefined, focus 
   );
 }
 
-/** Lets the ecosystem choose among the images, as it does among installed versions. */
-function selectVersion(ecosystem: Ecosystem, kind: RuntimeKind, versions: readonly string[], project: Project): string {
-  const runtimes = versions.map(
-    // An image has the newest patch release.
-    (tag, index): InstalledRuntime => ({ kind, version: `${tag}.99`, program: tag, isDefault: index === 0 }),
-  );
-  return ecosystem.selectRuntime?.({ ...project, runtimes })?.program ?? versions[0] ?? '';
+function selectJavaImage(project: Project): string {
+  const named = listNamedJdks(project, findMainFolder(project)).filter((each) => !JDKS_WITHOUT_IMAGE.test(each));
+  const jdk = selectVersion(JAVA, 'java', named, project);
+  if (!project.manifests.some(({ path }) => path.endsWith('pom.xml'))) return `gradle:jdk${jdk}`;
+  // A release of Maven has images only for the JDKs of its time, but the tag 3 exists for each JDK.
+  return `maven:${jdk === DEFAULT_VERSIONS.java ? DEFAULT_VERSIONS.maven : '3'}-eclipse-temurin-${jdk}`;
 }
 
-function toGoTag(version: string | undefined): string {
-  if (version === undefined || version === LATEST) return '1';
+/** Lets the ecosystem choose among the default and the named versions, as it does among installed ones. */
+function selectVersion(
+  ecosystem: Ecosystem,
+  kind: 'python' | 'java',
+  named: readonly string[],
+  project: Project,
+): string {
+  const runtimes = [DEFAULT_VERSIONS[kind], ...named].map((tag, index): InstalledRuntime => {
+    // The image of a series has its newest patch release.
+    const version = tag.split('.').length < 3 ? `${tag}.99` : tag;
+    return { kind, version, program: tag, isDefault: index === 0 };
+  });
+  return ecosystem.selectRuntime?.({ ...project, runtimes })?.program ?? DEFAULT_VERSIONS[kind];
+}
+
+function toGoTag(version: string = DEFAULT_VERSIONS.go): string {
+  if (version === LATEST) return '1';
   return compareVersions(version, OLDEST_GO) < 0 ? OLDEST_GO : version.split('.', 2).join('.');
 }

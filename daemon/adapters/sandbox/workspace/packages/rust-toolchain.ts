@@ -3,7 +3,8 @@ import { listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
 import { compareVersions } from '#lib/versions.ts';
 import type { InstalledRuntime } from '../../shared/runtimes.ts';
-import { findNewestOfCi, isUsedByCi } from './ci-versions.ts';
+import { findNewestOfCi, isUsedByCi, LATEST } from './ci-versions.ts';
+import { DEFAULT_VERSIONS } from './default-versions.ts';
 import type { Project } from './ecosystem.ts';
 import { findNearest, matchesPin, type Pin, parseVersion, readToolPin } from './pins.ts';
 
@@ -42,9 +43,12 @@ export function chooseRust(project: Project, folders: readonly string[]): RustCh
   return { runtime, notes: [`${required}, but ${actual}. Run \`rustup toolchain install ${unmet.version}\`.`] };
 }
 
-/** Returns the release that the root pins, else that of CI; undefined for a channel. */
-export function findRustVersion(project: Project): string | undefined {
-  return parseVersion(readPin(project, '')?.version ?? findNewestOfCi(project, readMinimum(project, '')?.version));
+/** Returns the release that the root pins, else that of CI, else one that is new enough; `LATEST` for a channel. */
+export function findRustVersion(project: Project): string {
+  const minimum = readMinimum(project, '')?.version ?? '0';
+  const named = readPin(project, '')?.version ?? findNewestOfCi(project, minimum);
+  if (named !== undefined) return parseVersion(named) ?? LATEST;
+  return compareVersions(minimum, DEFAULT_VERSIONS.rust) > 0 ? minimum : DEFAULT_VERSIONS.rust;
 }
 
 function readPin(project: Project, folder: string): Pin | undefined {

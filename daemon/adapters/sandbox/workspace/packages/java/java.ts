@@ -81,7 +81,7 @@ function detectBuild(project: Project, root: string): JavaBuild {
 }
 
 /** Returns the directory of the selected module, else of the first build. */
-function findMainFolder(project: Project): string {
+export function findMainFolder(project: Project): string {
   return (project.selected ?? findRoots(project).slice(0, 1)).filter((part) => part !== '').join('/');
 }
 

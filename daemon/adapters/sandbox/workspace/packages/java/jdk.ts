@@ -1,10 +1,10 @@
 import { posix } from 'node:path';
 import { listAncestors } from '#lib/repository-paths.ts';
-import { parseXml, selectTexts } from '#lib/xml.ts';
 import type { InstalledRuntime } from '../../../shared/runtimes.ts';
 import { isUsedByCi } from '../ci-versions.ts';
 import type { Project } from '../ecosystem.ts';
 import { describeMismatch, findNearest, type Pin, parseVersion, readToolPin } from '../pins.ts';
+import { findPomVersion } from './pom-version.ts';
 
 export const JDK_PIN_FILE = /(?:^|\/)\.(?:java-version|sdkmanrc)$/;
 
@@ -15,15 +15,6 @@ interface Requirement extends Pin {
 
 type Reader = (text: string) => string | undefined;
 
-/** Not those in profiles, which often apply only to certain JDKs. */
-const POM_VERSION_PATHS = [
-  ...['release', 'source', 'target'].map((name) => `properties/maven.compiler.${name}`),
-  'properties/java.version',
-  ...['build', 'build/pluginManagement'].flatMap((parent) => [
-    `${parent}/plugins/plugin/configuration/release`,
-    `${parent}/plugins/plugin/executions/execution/configuration/release`,
-  ]),
-];
 /** By file name. Gradle's toolchains require exactly that version. */
 const REQUIREMENTS: readonly (readonly [name: string, read: Reader, isMinimum: boolean])[] = [
   ['.java-version', capture(/(\d[\d.]*)/), false],
@@ -32,7 +23,6 @@ const REQUIREMENTS: readonly (readonly [name: string, read: Reader, isMinimum: b
     [name, capture(/(?:JavaLanguageVersion\.of|jvmToolchain)\((\d+)\)/), false] as const,
     [name, capture(/sourceCompatibility *= *(?:JavaVersion\.VERSION_|['"])?(\d[\d._]*)/), true] as const,
   ]),
-  ['pom.xml', readPomVersion, true],
 ];
 /** How compilers, Gradle and the JVM report a JDK that is too old or too new. */
 const WRONG_JDK =
@@ -44,6 +34,12 @@ export function selectJdk(project: Project, folder: string): InstalledRuntime | 
   const fitting = (project.runtimes ?? []).filter((each) => required === undefined || fits(each, required));
   const tested = fitting.find(({ version }) => isUsedByCi(project, toMajor(version)));
   return tested ?? fitting.find(({ isDefault }) => isDefault) ?? fitting.at(-1);
+}
+
+/** Returns the major version that the directory requires, and those of CI. The newest is first. */
+export function listNamedJdks(project: Project, folder: string): string[] {
+  const named = [findRequirement(project, folder)?.version, ...(project.ciVersions ?? [])];
+  return named.flatMap((version) => parseVersion(version) ?? []).sort((a, b) => Number(b) - Number(a));
 }
 
 /**
@@ -69,16 +65,12 @@ function findRequirement(project: Project, folder: string): Requirement | undefi
       if (version !== undefined) return { version: toMajor(version), path, isMinimum };
     }
   }
-  return undefined;
+  const release = findPomVersion(project, folder);
+  return release && { ...release, version: toMajor(release.version), isMinimum: true };
 }
 
 function capture(pattern: RegExp): Reader {
   return (text) => pattern.exec(text)?.[1];
-}
-
-function readPomVersion(text: string): string | undefined {
-  const { root } = parseXml(text);
-  return POM_VERSION_PATHS.flatMap((path) => selectTexts(root, path)).find((each) => /^\d[\d.]*$/.test(each));
 }
 
 function fits({ version }: InstalledRuntime, required: Requirement): boolean {

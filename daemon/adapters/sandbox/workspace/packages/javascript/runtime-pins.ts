@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
-import { intersects, subset, validRange } from 'semver';
+import { intersects, minVersion, subset, validRange } from 'semver';
 import { asObject } from '#lib/json.ts';
 import { folderOf, listAncestors } from '#lib/repository-paths.ts';
 import { isUsedByCi } from '../ci-versions.ts';
+import { DEFAULT_VERSIONS } from '../default-versions.ts';
 import type { Project } from '../ecosystem.ts';
-import { readToolPin } from '../pins.ts';
+import { parseVersion, readToolPin } from '../pins.ts';
 import { parseFields } from './registry-only.ts';
 
 export type RuntimeName = 'node' | 'bun';
@@ -42,13 +43,17 @@ export function findRuntimePin(
   );
 }
 
-/** Returns the newest major version with long-term support that fits the root's pin, preferably one of CI. */
-export function selectNodeMajor(project: Project): number {
+/**
+ * Returns a major version that fits the root's pin, preferably one of CI. The default and the earlier releases with
+ * long-term support come before any other version that the repository names.
+ */
+export function selectNodeMajor(project: Project): string {
   const { range = '*' } = findRuntimePin(project, 'node', '') ?? {};
-  const majors = LTS_NAMES.map((_, index) => 4 + 2 * index).reverse();
-  const fitting = majors.filter((major) => intersects(String(major), range));
-  // An installation fetches any other version.
-  return fitting.find((major) => isUsedByCi(project, String(major))) ?? fitting[0] ?? Math.max(...majors);
+  const supported = LTS_NAMES.map((_, index) => 4 + 2 * index).reverse();
+  const named = [...(project.ciVersions ?? []), minVersion(range)?.major];
+  const majors = [DEFAULT_VERSIONS.node, ...supported, ...named].flatMap((each) => parseVersion(each) ?? []);
+  const fitting = majors.filter((major) => intersects(major, range));
+  return fitting.find((major) => isUsedByCi(project, major)) ?? fitting[0] ?? DEFAULT_VERSIONS.node;
 }
 
 function isNarrower({ range }: RangePin, { range: other }: RangePin): boolean {

@@ -2,6 +2,7 @@
 declare module 'semver' {
   export function valid(version: string): string | null;
   export function validRange(range: string): string | null;
+  export function minVersion(range: string): { readonly major: number } | null;
   export function satisfies(version: string, range: string): boolean;
   export function intersects(a: string, b: string): boolean;
   export function subset(range: string, of: string): boolean;

@@ -31,8 +31,7 @@ const MAX_RANGE_CHARS = 200;
  * otherwise the nearest version is likeliest to have wheels.
  */
 export function chooseInterpreter(project: Project): InterpreterChoice {
-  const [folder = ''] = project.selected ?? limitFolders(findFolders(project, PROJECT_FILE)).kept;
-  const [pin, range] = [readPin(project, folder), readRange(project, folder)];
+  const [pin, range] = readConstraints(project);
   const installed = (project.runtimes ?? []).filter(({ version }) => version.startsWith('3.'));
   const minorOf = (runtime?: InstalledRuntime) => Number(runtime?.version.split('.')[1]);
   const distance = (runtime: InstalledRuntime) => Math.abs(minorOf(runtime) - minorOf(installed[0]));
@@ -49,11 +48,27 @@ export function chooseInterpreter(project: Project): InterpreterChoice {
   };
 }
 
+/** Returns the versions that the repository and its CI name, and those next to a bound. The oldest is first. */
+export function listNamedPythons(project: Project): string[] {
+  const texts = [...readConstraints(project).map((each) => each?.text), ...(project.ciVersions ?? [])];
+  const text = texts.join(' ');
+  // Only a range can require a patch release.
+  return [...listMinors(text).sort((a, b) => compareVersions(a, b)), ...(text.match(/\b3\.\d+\.\d+/g) ?? [])];
+}
+
+function listMinors(text: string): string[] {
+  const named = text.match(/\b3\.\d+/g) ?? [];
+  return [...named, ...named.flatMap((each) => [1, -1].map((step) => `3.${Number(each.split('.')[1]) + step}`))];
+}
+
+function readConstraints(project: Project): readonly [pin: Constraint | undefined, range: Constraint | undefined] {
+  const [folder = ''] = project.selected ?? limitFolders(findFolders(project, PROJECT_FILE)).kept;
+  return [readPin(project, folder), readRange(project, folder)];
+}
+
 function describeUnmet({ path, text, accepts }: Constraint, runtime: InstalledRuntime | undefined): string {
   const actual = runtime === undefined ? 'no Python is installed' : `the tests run with Python ${runtime.version}`;
-  const named = text.match(/\d+\.\d+/g) ?? [];
-  const neighbours = named.flatMap((each) => [1, -1].map((step) => `3.${Number(each.split('.')[1]) + step}`));
-  const example = [...named, ...neighbours].find((each) => accepts(`${each}.99`));
+  const example = listMinors(text).find((each) => accepts(`${each}.99`));
   const command = example === undefined ? '' : `, for example with \`uv python install ${example}\``;
   return `${path} requires Python ${text}, but ${actual}. Install that version on this machine${command}.`;
 }

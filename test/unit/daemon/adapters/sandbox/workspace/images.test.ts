@@ -40,19 +40,44 @@ test('sandbox / images / a mirror replaces only Docker Hub', () => {
 });
 
 const DJANGO = { 'requirements.txt': '', 'a.py': '', 'web/package.json': '{}', 'web/a.js': '', 'web/b.js': '' };
+const RELEASE = `<maven.compiler.release>\${jdk}</maven.compiler.release>`;
+const toPom = (properties: string) => `<project><properties>${properties}</properties></project>`;
+const requiring = (range: string) => ({ 'pyproject.toml': `[project]\nrequires-python = "${range}"\n`, 'a.py': '' });
 const OFFICIAL: readonly (readonly [image: string, files: Record<string, string>, focus?: string])[] = [
   ['node:26', { 'package.json': '{"engines":{"node":">=18"}}', 'a.js': '' }],
   ['node:20', { '.nvmrc': 'v20.11.0\n', 'a.ts': '' }],
-  ['python:3.13', DJANGO],
+  ['python:3.15', DJANGO],
   ['node:26', DJANGO, 'web/a.js'],
   ['python:3.11', { '.python-version': '3.11.4\n', 'a.py': '' }],
-  ['python:3.14', { 'pyproject.toml': '[project]\nrequires-python = ">=3.14"\n', 'a.py': '' }],
+  ['python:3.15', requiring('>=3.14')],
+  ['python:3.17', requiring('>=3.17')],
+  ['python:3.12', requiring('>=3.9,<3.13')],
+  ['python:3.12.4', requiring('==3.12.4')],
+  ['python:3.16', { '.python-version': '3.16\n', 'a.py': '' }],
+  ['node:23', { '.nvmrc': '23\n', 'a.ts': '' }],
+  ['node:29', { 'package.json': '{"engines":{"node":">=29.1"}}', 'a.js': '' }],
+  ['golang:1.27', { 'a.go': '' }],
+  ['golang:1.31', { 'go.mod': 'module a\ngo 1.31.2\n', 'a.go': '' }],
+  ['rust:1.100', { 'Cargo.toml': '[package]\nrust-version = "1.85"\n', 'a.rs': '' }],
+  ['rust:1.104', { 'Cargo.toml': '[package]\nrust-version = "1.104"\n', 'a.rs': '' }],
   ['golang:1.24', { 'go.mod': 'module a\ngo 1.23.1\ntoolchain go1.24.2\n', 'a.go': '', 'package.json': '{}' }],
   ['golang:1.21', { 'go.mod': 'module a\ngo 1.16\n', 'a.go': '' }],
   ['rust:1.85', { 'Cargo.toml': '', 'rust-toolchain.toml': '[toolchain]\nchannel = "1.85"\n', 'a.rs': '' }],
   ['rust:1', { 'Cargo.toml': '', 'rust-toolchain': 'stable\n', 'a.rs': '' }],
   ['maven:3-eclipse-temurin-17', { 'pom.xml': '<project/>', '.java-version': '17\n', 'A.java': '' }],
-  ['gradle:jdk21', { 'build.gradle': '', 'A.java': '' }],
+  ['maven:3.10-eclipse-temurin-25', { 'pom.xml': '<project/>', 'A.java': '' }],
+  ['maven:3.10-eclipse-temurin-25', { 'pom.xml': toPom(`<jdk>17</jdk>${RELEASE}`), 'A.java': '' }],
+  ['maven:3.10-eclipse-temurin-25', { 'pom.xml': toPom(`<jdk>\${jdk}</jdk>${RELEASE}`), 'A.java': '' }],
+  ['maven:3-eclipse-temurin-29', { 'pom.xml': toPom(`<jdk>\${next}</jdk><next>29</next>${RELEASE}`), 'A.java': '' }],
+  ['maven:3-eclipse-temurin-27', { 'pom.xml': toPom('<jdk>27</jdk>'), 'a/pom.xml': toPom(RELEASE) }, 'a/A.java'],
+  [
+    'maven:3-eclipse-temurin-28',
+    { 'pom.xml': toPom(`<jdk>21</jdk>${RELEASE}`), 'a/pom.xml': toPom('<jdk>28</jdk>') },
+    'a/A.java',
+  ],
+  ['gradle:jdk25', { 'build.gradle': '', 'A.java': '' }],
+  ['gradle:jdk25', { 'build.gradle': '', '.java-version': '13\n', 'A.java': '' }],
+  ['gradle:jdk29', { 'build.gradle': 'kotlin { jvmToolchain(29) }', 'A.java': '' }],
   ['buildpack-deps:bookworm', { Gemfile: '', 'a.rb': '' }],
 ];
 for (const [image, texts, focus] of OFFICIAL) {
