@@ -17,6 +17,7 @@ import { addModuleFiles } from './narrow/rust-features.ts';
 import { reproduce } from './reproduction.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
+import { nameRuntime } from './runtime.ts';
 import type { Claim, ProofState } from './state.ts';
 import { findTestProblem, isPlainPath, placeTest } from './test-file.ts';
 import {
@@ -111,7 +112,10 @@ export async function judgeTest(
     return { result: 'not-reproduced', atBase, reason, test: shown };
   }
   const { result, about = failing, tried, isFinal, isEnvironment } = reproduction;
-  const why = result === 'not-run' ? describeSandbox(reproduction.reason, about) : reproduction.reason;
+  const why =
+    result === 'not-run'
+      ? await nameRuntime(describeSandbox(reproduction.reason, about), test.path, suite, run)
+      : reproduction.reason;
   const reason = tried !== undefined && rejection !== undefined ? `${rejection} ${why}` : why;
   return { result, reason, test: shown, output: `$ ${about.suite.shown}\n${about.output}`, isFinal, isEnvironment };
 }

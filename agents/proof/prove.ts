@@ -32,6 +32,7 @@ import { type Judgement, judgeTest } from './judge.ts';
 import { buildProofPrompt, describeIntention } from './prompt.ts';
 import { createTestRunner } from './run-tests.ts';
 import { notRun } from './runs.ts';
+import { nameRuntime } from './runtime.ts';
 import type { ProofState } from './state.ts';
 
 /** Limits of one proof. The time includes that of its commands. */
@@ -123,8 +124,11 @@ async function prepare(state: ProofState, step: ProofStep): Promise<ProofState['
   const parts = { run: createTestRunner(Number.POSITIVE_INFINITY, step), onProgress: step.parts.onProgress };
   const { result, reason, attempt } = await checkEnvironment({ path: claim.path, suite }, checkout, parts);
   const command = attempt && formatCommand(attempt.command);
-  const problem = step.parts.redact(`${reason} The command was \`${command}\`.`);
-  const check = result === 'not-run' ? { problem } : { command: result === 'works' ? command : undefined };
+  const explain = () => nameRuntime(`${reason} The command was \`${command}\`.`, claim.path, suite, parts.run);
+  const check =
+    result === 'not-run'
+      ? { problem: step.parts.redact(await explain()) }
+      : { command: result === 'works' ? command : undefined };
   return { state: { ...state, checks: { ...checks, [key]: check } }, actions: [] };
 }
 

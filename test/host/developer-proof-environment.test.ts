@@ -1,5 +1,6 @@
 // The check of the environment and the judgement, with the built program, the sandbox and real test runners.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { on } from 'node:events';
 import { chmodSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
@@ -93,6 +94,39 @@ test(
     assert.equal(proofs[0]?.result, 'reproduced', JSON.stringify(proofs));
   },
 );
+
+test("review --prove / a crate is linked with the shell's C compiler", SLOW, async (t) => {
+  needTool('cargo');
+  const rustTest = (name: string, check: string) => `#[test]\nfn ${name}() {\n    assert_eq!(${check});\n}\n`;
+  const double = (body: string) => `pub fn double(n: i32) -> i32 {\n    ${body}\n}\n`;
+  const base = {
+    'Cargo.toml': '[package]\nname = "a"\nversion = "0.1.0"\nedition = "2021"\n',
+    'src/lib.rs': double('n * 2'),
+    'tests/double.rs': rustTest('two', 'a::double(2), 4'),
+  };
+  const written = { path: 'tests/double.rs', name: 'three', code: rustTest('three', 'a::double(3), 6') };
+  const defects = [{ ...DEFECT, where: 'src/lib.rs', line: 2 }];
+  const { proofs } = await proveChange(t, base, { 'src/lib.rs': double('n + 2') }, written, defects);
+  assert.equal(proofs[0]?.result, 'reproduced', JSON.stringify(proofs));
+});
+
+test("review --prove / a proof that could not run names its runtime, which is the shell's Python", SLOW, async (t) => {
+  needTool('python3');
+  const version = execFileSync('python3', ['--version'], { cwd: '/', encoding: 'utf8' }).trim();
+  const existing = `import unittest\nfrom half import half\n\n\nclass Half(unittest.TestCase):\n    def test_even(self):\n        self.assertEqual(half(4), 2)\n`;
+  const code = 'class Odd(unittest.TestCase):\n    def test_odd(self):\n        import absent\n';
+  const written = { path: 'test_half.py', name: 'test_odd', code };
+  // Either the existing test or the new one cannot run.
+  for (const start of ['import absent\n', '']) {
+    const base = { 'half.py': `${start}half = lambda n: n / 2\n`, 'test_half.py': existing };
+    const change = { 'half.py': `${start}half = lambda n: n // 2\n` };
+    const { proofs } = await proveChange(t, base, change, written, [
+      { ...DEFECT, where: 'half.py', line: start ? 2 : 1 },
+    ]);
+    assert.equal(proofs[0]?.result, 'not-run', JSON.stringify(proofs));
+    assert.ok(proofs[0].reason.includes(`The runtime was ${version}.`), proofs[0].reason);
+  }
+});
 
 test('review --prove / the tests of a change allow no false proof', SLOW, async (t) => {
   const withLimit = (value: number) => `${BASE['half.test.js']}const EXPECTED = ${value};\n`;

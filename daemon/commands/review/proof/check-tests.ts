@@ -9,11 +9,11 @@ import { checkEnvironment, type EnvironmentCheck } from '#agents/proof/check.ts'
 import { type Checkout, loadCheckout } from '#agents/proof/checkout.ts';
 import { selectSuite } from '#agents/proof/commands.ts';
 import { selectTypicalFile } from '#agents/proof/existing-tests.ts';
-import { detectTestLanguage, isTestFile } from '#agents/proof/file-roles.ts';
+import { isTestFile } from '#agents/proof/file-roles.ts';
 import { TEST_FILE_VARIABLE } from '#agents/proof/narrow/variable.ts';
 import { openProofWorkspace } from '#agents/proof/open-workspace.ts';
 import { createTestRunner, type RunTests } from '#agents/proof/run-tests.ts';
-import type { TestSuite } from '#agents/repository/testing/suite.ts';
+import { readRuntime } from '#agents/proof/runtime.ts';
 import { SandboxUnavailableError } from '#agents/repository/testing/unavailable.ts';
 import { abortable } from '#lib/timeout.ts';
 import type { TestCheckView } from '#protocols/api/test-check.ts';
@@ -49,13 +49,6 @@ type CheckOptions = Pick<ReviewOptions, 'config' | 'env' | 'signal' | 'onProgres
 type Checked = Omit<TestCheckView, 'durationMs'>;
 
 const MAX_OUTPUT_CHARS = 4_000;
-const VERSION_COMMANDS: Readonly<Record<string, string>> = {
-  JavaScript: 'echo Node $(node --version)',
-  Python: 'python3 --version',
-  Go: 'go version',
-  Rust: 'rustc --version',
-  Java: 'java -version',
-};
 const UNCOMMITTED_NOTE =
   'The check used your uncommitted settings. Commit them to the base branch: proofs read them from there.';
 const IGNORED_SETTINGS = {
@@ -181,15 +174,4 @@ function selectFile(named: string | undefined, checkout: Checkout): string {
   if (checkout.facts.paths.includes(file)) return file;
   const fix = 'Name a source file that git does not ignore, and reviews.paths does not exclude.';
   throw new MeshError('not-found', { what: 'file', id: file }, { fix });
-}
-
-async function readRuntime(path: string, suite: TestSuite, run: RunTests): Promise<string | undefined> {
-  const shown = /\bbun\b/.test(suite.shown)
-    ? 'echo Bun $(bun --version)'
-    : VERSION_COMMANDS[detectTestLanguage(path) ?? ''];
-  if (shown === undefined) return undefined;
-  const { report, output } = await run({ ...suite, argv: ['sh', '-c', shown], shown }, new Map());
-  return report.exitCode === 0
-    ? output.split('\n').find((line) => /^\w+ .*\d/.test(line) && !line.startsWith('Picked up'))
-    : undefined;
 }

@@ -122,7 +122,8 @@ const NOT_RUN: Readonly<Record<string, readonly [Runner, RegExp]>> = {
   'is skipped in an existing file': [script({ head: passing(2, 1), control: passing(2) }), /is skipped/],
   'times out with the fix': [script({ fixed: { timedOut: true } }), /with the suggestion, it timed out/],
   'times out when it is repeated': [
-    (files, at) => (at % 8 === 6 ? { timedOut: true } : script()(files, at)),
+    // An attempt has nine runs, of which the last asks for the runtime.
+    (files, at) => (at % 9 === 6 ? { timedOut: true } : script()(files, at)),
     /repeated run timed out/,
   ],
   'is named only in the message of a Mocha failure': [script({ head: inMocha('old') }), /does not report the new test/],
