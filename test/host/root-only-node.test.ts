@@ -27,5 +27,5 @@ test('host / sandbox / Node runs from a directory that only root may enter, or t
   assert.equal(run(), `${process.version}\nhidden`);
   const withoutMounts = run('--bounding-set=-sys_admin');
   assert.ok(withoutMounts.includes(`only root may access ${dir},`), withoutMounts);
-  assert.match(withoutMounts, /Install Node and mindmesh where every user/);
+  assert.match(withoutMounts, /Install Node where every user/);
 });

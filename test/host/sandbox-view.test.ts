@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempDisposableSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findToolchains } from '../../daemon/adapters/sandbox/shared/toolchains.ts';
+import { listMountedPaths } from '../../daemon/adapters/sandbox/shared/bubblewrap-args.ts';
+import { findShellPrograms } from '../../daemon/adapters/sandbox/shared/shell-programs.ts';
+import { findLoaderMounts } from '../../daemon/adapters/sandbox/shared/toolchains.ts';
 import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { needTool } from './need.ts';
 
@@ -39,7 +41,9 @@ async function run(script: string, hidden: readonly string[] = []): Promise<stri
 }
 
 test('host / sandbox / has no other mount and no other network interface than those listed here', async () => {
-  const toolchains = (await findToolchains([])).flatMap(({ mountPath }) => mountPath ?? []);
+  const host = { path: process.env.PATH ?? '', home: homedir(), hidden: [] };
+  const installations = (await findShellPrograms(host)).flatMap(({ provision }) => provision?.mounts ?? []);
+  const toolchains = [...installations, ...(await findLoaderMounts(host))].flatMap(listMountedPaths);
   const isBelow = (path: string, parents: readonly string[]) => parents.some((each) => path.startsWith(`${each}/`));
   // The machine's own mounts below a mounted directory come with it.
   const mounts = (await run('cut -d " " -f 5 /proc/self/mountinfo')).filter(

@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+
 /** Limits for the processes of one sandbox. Higher limits leave less for everything else on the machine. */
 export interface BubblewrapLimits {
   /** Anonymous memory of all processes together; also the limit for each single process. */
@@ -9,14 +11,21 @@ export interface BubblewrapLimits {
   readonly openFiles: number;
 }
 
+/** A file or an installation that a sandbox gets read-only, at the path that it has on this machine. */
+export interface Mount {
+  readonly path: string;
+  /** Only these entries of the directory are mounted. */
+  readonly parts?: readonly string[];
+  /** Only root can reach the path (`SandboxCommand.rootOnlyPaths`). */
+  readonly isRootOnly?: boolean;
+}
+
 /** Toolchain of a programming language. */
 export interface Toolchain {
   /** Directory with its programs. */
   readonly bin: string;
-  /** Directory to mount for them; absent if it is mounted anyway. */
-  readonly mountPath?: string;
-  /** Only root can enter the directory (`SandboxCommand.rootOnlyPaths`). */
-  readonly isRootOnly?: boolean;
+  /** Absent if every sandbox has the toolchain. */
+  readonly mount?: Mount;
 }
 
 /** Paths of this machine that a sandbox mounts or hides. */
@@ -31,8 +40,12 @@ export interface SandboxPaths {
   readonly hidden: readonly string[];
   /** Additional entries of /etc, without which a program in /usr does not start. Default: none. */
   readonly etc?: readonly string[];
-  /** Toolchains that are not in /usr/bin. Default: none. */
-  readonly toolchains?: readonly Toolchain[];
+  /** Installations and programs outside /usr. Default: none. */
+  readonly mounts?: readonly Mount[];
+  /** Maps each link to create to its target. Default: none. */
+  readonly links?: Readonly<Record<string, string>>;
+  /** Searched before the system's directories, whose programs may be older. Default: none. */
+  readonly binDirs?: readonly string[];
 }
 
 export interface SandboxRoot {
@@ -73,6 +86,8 @@ const NETWORK_ETC_ENTRIES = ['resolv.conf', 'hosts'];
 const UID = '1000';
 export const SANDBOX_HOME = '/home/agent';
 const NODE_FOLDER = '/opt/node/bin';
+/** Has a link for each program of the user's shell. */
+export const SHELL_PROGRAMS_DIR = '/opt/shell/bin';
 const PATH = '/usr/local/bin:/usr/bin:/bin';
 const SHM_BYTES = 64 * 2 ** 20;
 
@@ -99,9 +114,8 @@ export const GROUP = `agent:x:${UID}:\n`;
 export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir, env = {} }: SandboxRoot): string[] {
   const etc = [...ETC_ENTRIES, ...(places.etc ?? []), ...(network === 'none' ? [] : NETWORK_ETC_ENTRIES)];
   const baseEnv = { HOME: SANDBOX_HOME, TMPDIR: '/tmp', LANG: 'C.UTF-8', CI: 'true' };
-  const { toolchains = [] } = places;
-  // A detected toolchain comes before the system's, which may be older.
-  const path = [...(env.PATH === undefined ? [] : [env.PATH]), NODE_FOLDER, ...toolchains.map(({ bin }) => bin), PATH];
+  const { links = {}, binDirs = [] } = places;
+  const path = [...(env.PATH === undefined ? [] : [env.PATH]), NODE_FOLDER, ...binDirs, PATH];
   return [
     '--unshare-user',
     '--unshare-ipc',
@@ -146,7 +160,8 @@ export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir
     '--ro-bind-try',
     toMountSource(places.node, places),
     `${NODE_FOLDER}/node`,
-    ...toolchains.flatMap(({ mountPath: path }) => (path ? ['--ro-bind', toMountSource(path, places), path] : [])),
+    ...mountArgs(places),
+    ...Object.entries(links).flatMap(([link, target]) => ['--symlink', target, link]),
     ...places.hidden
       .filter((path) => path.startsWith('/usr/'))
       .flatMap((path) => ['--tmpfs', path, '--remount-ro', path]),
@@ -168,15 +183,30 @@ function rootArgs({ path, linksTo }: SandboxPaths['roots'][number]): string[] {
   return linksTo === undefined ? ['--ro-bind', path, path] : ['--symlink', linksTo, path];
 }
 
+/** Several programs may share an installation, which is mounted once. */
+function mountArgs(places: SandboxPaths): string[] {
+  const sources = (places.mounts ?? []).flatMap((mount) =>
+    listMountedPaths(mount).map(
+      (path) => [path, toMountSource(mount.path, places) + path.slice(mount.path.length)] as const,
+    ),
+  );
+  // The user may remove an installation while the node runs.
+  return [...new Map(sources)].flatMap(([path, source]) => ['--ro-bind-try', source, path]);
+}
+
+export function listMountedPaths({ path, parts = [''] }: Mount): string[] {
+  return parts.map((part) => join(path, part));
+}
+
 function toMountSource(path: string, places: SandboxPaths): string {
   const index = listRootOnlyPaths(places).indexOf(path);
   return index < 0 ? path : `${MOUNT_POINT}/${index}`;
 }
 
 /** Returns the paths that root must mount where other users can read them. */
-export function listRootOnlyPaths({ node, isNodeRootOnly, toolchains = [] }: SandboxPaths): string[] {
-  const dirs = toolchains.flatMap(({ mountPath, isRootOnly }) => (isRootOnly === true ? (mountPath ?? []) : []));
-  return isNodeRootOnly === true ? [...dirs, node] : dirs;
+export function listRootOnlyPaths({ node, isNodeRootOnly, mounts = [] }: SandboxPaths): string[] {
+  const dirs = new Set(mounts.flatMap(({ path, isRootOnly }) => (isRootOnly === true ? [path] : [])));
+  return isNodeRootOnly === true ? [...dirs, node] : [...dirs];
 }
 
 /** Mount point that only the command and its child processes see. */

@@ -1,7 +1,7 @@
 import { lstat, readdir, readlink, realpath } from 'node:fs/promises';
 import { MeshError } from '#protocols/errors.ts';
 import { MOUNT_POINT, type SandboxPaths } from './bubblewrap-args.ts';
-import { canMount, findRootOnlyPart } from './toolchains.ts';
+import { canMount, findRootOnlyPart } from './root-only.ts';
 
 const ROOTS = ['/bin', '/sbin', '/lib', '/lib32', '/lib64', '/libx32'];
 
@@ -25,7 +25,7 @@ export async function resolveSandboxPaths(hidden: readonly string[]): Promise<Sa
   if (closed !== undefined && (closed === node || node.startsWith(`${MOUNT_POINT}/`) || !(await canMount()))) {
     const problem = `commands do not run as root, and only root may access ${closed}, so they cannot run Node`;
     const fix =
-      'Install Node and mindmesh where every user may read and execute them, such as below /opt, or run mindmesh as another user.';
+      'Install Node where every user may read and execute it, such as below /opt, or run mindmesh as another user.';
     throw new MeshError('sandbox-missing', { problem }, { fix });
   }
   return { node, isNodeRootOnly: closed !== undefined, roots, etc, hidden: real };

@@ -101,7 +101,8 @@ export class GitWorkspace implements Workspace {
         (await run?.(command)) ?? { exitCode: 1, timedOut: false, output: '' },
       );
       const hidden = [...(await this.#states.listHidden()), ...state.submodules.hidden];
-      const whole = { ...result, ...missing, ...(hidden.length > 0 && { hidden }) };
+      const notes = [...(result.notes ?? []), ...(missing.notes ?? [])];
+      const whole = { ...result, ...missing, ...(notes.length > 0 && { notes }), ...(hidden.length > 0 && { hidden }) };
       const masked = await maskResult(whole, await this.#states.loadKeyMask(state), state.working);
       return explainResult(masked, this.#parts.sandbox.image, this.#options.unsupported);
     });

@@ -75,7 +75,7 @@ export interface SandboxContent {
   /** Directory whose content is copied last, over the repository's files. */
   readonly overlay?: string;
   readonly env?: Readonly<Record<string, string>>;
-  /** Mounted besides the default ones. Their programs come after those in `PATH`. */
+  /** Mounted besides the default ones. `env` puts their programs into `PATH`. */
   readonly toolchains?: readonly Toolchain[];
 }
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import * as z from 'zod';
 import { parseJson } from '#lib/json.ts';
 import type { SandboxResult } from '#roles/ports/code/workspace.ts';
-import { isReachable } from '../../shared/toolchains.ts';
+import { isReachable } from '../../shared/root-only.ts';
 import { ENDED_STEP, type InstallationPlan, type Installed, MAX_REPLY_CHARS, type SendStep } from '../sandbox.ts';
 import { CONTROL_SOCKET, GATE_SOCKET } from './bridge.ts';
 

@@ -7,11 +7,10 @@ import type { SandboxCommand, SandboxResult } from '#roles/ports/code/workspace.
 import { splitSafePath } from '../../../git/safe-path.ts';
 import { Bubblewrap } from '../../shared/bubblewrap.ts';
 import { listRootOnlyPaths, type SandboxPaths } from '../../shared/bubblewrap-args.ts';
+import { PROGRAM_KINDS } from '../../shared/program-kinds.ts';
 import { findRuntimes, type InstalledRuntime, type RuntimeKind } from '../../shared/runtimes.ts';
-import { resolveSandboxPaths } from '../../shared/sandbox-paths.ts';
 import { explainSetupFailure } from '../../shared/setup-failure.ts';
 import { Tail } from '../../shared/tail.ts';
-import { findToolchains, STANDARD_BIN_DIRS } from '../../shared/toolchains.ts';
 import { buildChangeScripts, readCollected } from '../changed-files.ts';
 import {
   type InstallationPlan,
@@ -35,6 +34,7 @@ import {
 import { estimateTmpfsBytes, packInput } from '../sandbox-input.ts';
 import { BRIDGE_SCRIPT } from './bridge.ts';
 import { type BridgeSockets, runBridgeSession } from './bridge-session.ts';
+import { createShellView, describeLostPrograms, type ShellView } from './shell-view.ts';
 
 export interface SandboxOptions {
   readonly limits?: Partial<SandboxLimits>;
@@ -48,6 +48,12 @@ export interface SandboxOptions {
 interface InstallationAccess {
   readonly sockets: BridgeSockets;
   onArchive(chunk: Buffer): void;
+}
+
+/** The files of this machine that one command gets, and its limits. */
+interface Confinement {
+  readonly places: SandboxPaths;
+  readonly limits: SandboxLimits;
 }
 
 /** Above the ids that systems assign to users (65 535) and to containers (systemd: up to 1 879 048 191). */
@@ -66,7 +72,7 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
   readonly #programs: string | undefined;
   readonly #runtimes = new Map<RuntimeKind, Promise<readonly InstalledRuntime[]>>();
   #runs = 0;
-  #paths: Promise<SandboxPaths> | undefined;
+  #view: Promise<ShellView> | undefined;
 
   constructor({ limits, hidden, programs }: SandboxOptions) {
     const fileBytes = Math.max(DEFAULT_SANDBOX_LIMITS.fileBytes, Math.floor((limits?.diskBytes ?? 0) / 2));
@@ -114,14 +120,27 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
     tree: string | undefined,
     command: SandboxCommand,
     signal: AbortSignal,
-    { archives = [], folders = [], overlay, env = {}, toolchains = [] }: SandboxContent = {},
+    content: SandboxContent = {},
+    installation?: InstallationAccess,
+  ): Promise<SandboxResult> {
+    const view = await this.#getView();
+    const selected = (content.toolchains ?? []).flatMap(({ mount }) => mount ?? []);
+    const places = { ...view.places, mounts: [...(view.places.mounts ?? []), ...selected] };
+    const result = await this.#runIn({ places, limits: this.#limits }, tree, command, signal, content, installation);
+    const notes = describeLostPrograms(view, command.argv, result.exitCode === 0 ? '' : result.output);
+    return notes.length === 0 ? result : { ...result, notes };
+  }
+
+  async #runIn(
+    { places, limits }: Confinement,
+    tree: string | undefined,
+    command: SandboxCommand,
+    signal: AbortSignal,
+    { archives = [], folders = [], overlay, env = {} }: SandboxContent = {},
     installation?: InstallationAccess,
   ): Promise<SandboxResult> {
     const folder = command.folder === undefined ? undefined : splitSafePath(command.folder).join('/');
-    const limits = this.#limits;
     const timeoutMs = Math.min(command.timeoutMs ?? limits.timeMs, limits.timeMs);
-    const standard = await this.#getPaths();
-    const places = { ...standard, toolchains: [...(standard.toolchains ?? []), ...toolchains] };
     const layers = [...folders, tree, overlay].filter((each) => each !== undefined);
     const treeBytes = sumBy(archives, (each) => each.treeBytes) + (await estimateTmpfsBytes(layers, limits.timeMs));
     const packageBytes = sumBy(archives, (each) => each.packageBytes);
@@ -189,23 +208,33 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
     }
   }
 
-  /** Returns the `PATH` of commands in the sandbox. */
   async identify(): Promise<string> {
-    const { toolchains = [] } = await this.#getPaths();
-    return [...toolchains.map(({ bin }) => bin), ...STANDARD_BIN_DIRS].join(':');
+    return JSON.stringify((await this.#getView()).places.links);
   }
 
   listRuntimes(kind: RuntimeKind): Promise<readonly InstalledRuntime[]> {
-    return this.#runtimes.getOrInsertComputed(kind, async () =>
-      findRuntimes(kind, (await this.#getPaths()).hidden, { path: await this.identify(), home: homedir() }),
-    );
+    return this.#runtimes.getOrInsertComputed(kind, async () => {
+      if (kind === 'node') return [{ kind, version: process.versions.node, program: 'node', isDefault: true }];
+      const { programs, host } = await this.#getView();
+      const standard = programs.find(({ name }) => name === PROGRAM_KINDS[kind].names[0]);
+      return findRuntimes(kind, standard?.provision?.file, host);
+    });
   }
 
-  #getPaths(): Promise<SandboxPaths> {
-    this.#paths ??= Promise.all([resolveSandboxPaths(this.#hidden), findToolchains(this.#hidden)]).then(
-      ([places, toolchains]) => ({ ...places, toolchains }),
-    );
-    return this.#paths;
+  #getView(): Promise<ShellView> {
+    const shell = { path: process.env.PATH ?? '', home: homedir(), hidden: this.#hidden };
+    this.#view ??= createShellView(shell, async (script, places) => {
+      // Under the node's own limits, a program could fail for lack of memory.
+      const confinement = { places, limits: DEFAULT_SANDBOX_LIMITS };
+      const signal = AbortSignal.timeout(SELF_TEST_TIMEOUT_MS);
+      return (await this.#runIn(confinement, undefined, { argv: ['sh', '-c', script] }, signal)).output;
+    }).catch((error: unknown) => {
+      // The user may install bubblewrap without restarting the node.
+      this.#view = undefined;
+      this.#runtimes.clear();
+      throw error;
+    });
+    return this.#view;
   }
 
   /** Returns an unused user id for each run if this process is root, so that runs cannot see or disturb one another. */

@@ -22,9 +22,9 @@ test('sandbox / runtimes / lists what version managers installed, and never moun
   await symlink(join(home, old), join(home, '.pyenv/versions/3.9'));
   await symlink(join(home, '.local'), join(home, '.pyenv/versions/own'));
   const find = async (...hidden: string[]) =>
-    (await findRuntimes('python', hidden, { path: join(home, 'standard/bin'), home }))
+    (await findRuntimes('python', join(home, 'standard/bin/python3'), { path: '', home, hidden }))
       .filter(({ program }) => program.startsWith(home))
-      .map(({ version, isDefault, toolchain }) => [version, isDefault, toolchain?.mountPath]);
+      .map(({ version, isDefault, toolchain }) => [version, isDefault, toolchain?.mount?.path]);
   const expected = [
     ['3.11.0', true, undefined],
     ['3.12.4', false, join(home, recent)],

@@ -3,13 +3,14 @@ import { mkdir, mkdtemp, realpath, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { findToolchains } from '../../../../../../daemon/adapters/sandbox/shared/toolchains.ts';
+import { findShellPrograms } from '../../../../../../daemon/adapters/sandbox/shared/shell-programs.ts';
 
 const PROGRAMS = [
   'go/bin/go',
   'go/pkg/tool/vet',
   // A lone program among the user's other files.
   '.local/bin/gradle',
+  '.local/lib/gradle-launcher.jar',
   '.nvm/v26/lib/node_modules/npm/bin/npm-cli.js',
 ];
 
@@ -25,8 +26,10 @@ test('sandbox / toolchains / finds whole toolchains in the home folder; of a lon
   await symlink('../lib/node_modules/npm/bin/npm-cli.js', join(node, 'npm'));
   const path = [join(home, '.local/bin'), node, join(home, 'go/bin')].join(':');
   const found = async (...hidden: string[]) => {
-    const toolchains = await findToolchains(hidden, { path, home });
-    return toolchains.filter(({ bin }) => bin.startsWith(home)).map(({ bin, mountPath }) => [bin, mountPath]);
+    const programs = await findShellPrograms({ path, home, hidden });
+    return programs
+      .flatMap(({ provision }) => provision?.mounts.map((mount) => [provision.bin, mount.path]) ?? [])
+      .filter(([, mounted]) => mounted?.startsWith(home));
   };
   const [go, npm] = [
     [join(home, 'go/bin'), join(home, 'go')],

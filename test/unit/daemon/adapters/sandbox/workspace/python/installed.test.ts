@@ -25,11 +25,15 @@ test('workspace / Python is found in version managers and PATH, without exposing
     await create('python/.local', '3.8.2'),
     await create('python', '3.8.3'),
   ];
-  const found = await findRuntimes('python', [], { path: dir, home: join(dir, 'python') }, ownPath.join(':'));
+  const found = await findRuntimes('python', undefined, {
+    path: ownPath.join(':'),
+    home: join(dir, 'python'),
+    hidden: [],
+  });
   assert.deepEqual(
     found
       .filter(({ program }) => program.startsWith(dir))
-      .map(({ toolchain }) => relative(dir, toolchain?.mountPath ?? '')),
+      .map(({ toolchain }) => relative(dir, toolchain?.mount?.path ?? '')),
     [
       'python/.local/share/uv/python/cpython-3.13.2',
       'tools/Python/3.12.1/x64',
