@@ -5,8 +5,14 @@ import { PACKAGES_DIR } from '../../sandbox-args.ts';
 import type { Dependency } from '../ecosystem.ts';
 import { type BuildOutcome, type BuildTarget, describeCause } from './build.ts';
 
-/** Build caches would carry the output of the base into a run of the head. */
-export const MAVEN_OPTS = `-Dmaven.repo.local=${PACKAGES_DIR}/maven -Dmaven.build.cache.enabled=false -Ddevelocity.cache.local.enabled=false`;
+export const MAVEN_OPTS = [
+  `-Dmaven.repo.local=${PACKAGES_DIR}/maven`,
+  // Build caches would carry the output of the base into a run of the head.
+  '-Dmaven.build.cache.enabled=false',
+  '-Ddevelocity.cache.local.enabled=false',
+  // Maven 3.10 would request an index from every repository that a dependency names, even from those that are denied.
+  '-Daether.remoteRepositoryFilter.prefixes=false',
+].join(' ');
 /** Plugins that check style or policy. They would reject a generated test, and say nothing about a finding. */
 const CHECKS = [
   'animal.sniffer',
