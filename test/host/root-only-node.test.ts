@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { copyFile, mkdtemp, realpath, rm } from 'node:fs/promises';
+import { chmod, copyFile, mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { needRoot, needTool } from './need.ts';
+import { Machine } from './shell-machine.ts';
 
 const SANDBOX = import.meta.resolve('../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts');
 const SCRIPT = `
@@ -28,4 +29,13 @@ test('host / sandbox / Node runs from a directory that only root may enter, or t
   const withoutMounts = run('--bounding-set=-sys_admin');
   assert.ok(withoutMounts.includes(`only root may access ${dir},`), withoutMounts);
   assert.match(withoutMounts, /Install Node where every user/);
+});
+
+test('host / sandbox / an installation that only root may enter is replaced, and the sandbox still starts', async (t) => {
+  needRoot('a sandbox of another user');
+  const machine = new Machine(t);
+  machine.installCompiler('tools/gcc');
+  machine.link('home/bin/cc', 'tools/gcc/bin/cc');
+  await chmod(join(machine.dir, 'tools/gcc'), 0o700);
+  assert.match(String((await machine.run('cc --version')).notes), /^The sandbox uses \/usr\/\S+ as cc/);
 });

@@ -160,8 +160,8 @@ export function buildBubblewrapArgs({ places, hostname, network, mounts, workDir
     '--ro-bind-try',
     toMountSource(places.node, places),
     `${NODE_FOLDER}/node`,
-    ...mountArgs(places),
     ...Object.entries(links).flatMap(([link, target]) => ['--symlink', target, link]),
+    ...mountArgs(places),
     ...places.hidden
       .filter((path) => path.startsWith('/usr/'))
       .flatMap((path) => ['--tmpfs', path, '--remount-ro', path]),

@@ -68,7 +68,7 @@ export const PROGRAM_KINDS = {
     locate: ['mvn', '--batch-mode', '--version'],
     isSlow: true,
   },
-  gradle: { names: ['gradle'], marker: 'lib/gradle-*.jar', isSlow: true },
+  gradle: { names: ['gradle'], marker: '{init.d,lib/gradle-*.jar}', isSlow: true },
   c: {
     names: ['cc', 'c++', 'cpp', 'gcc', 'g++', 'gfortran', 'clang', 'clang++'],
     marker: 'lib{,64,exec}/{gcc,clang}',

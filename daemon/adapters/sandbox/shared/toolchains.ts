@@ -3,7 +3,7 @@ import { glob, readFile, realpath } from 'node:fs/promises';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import type { Mount, Toolchain } from './bubblewrap-args.ts';
 import { PROGRAM_KINDS, type ProgramKind } from './program-kinds.ts';
-import { canMount, isReachable } from './root-only.ts';
+import { canMount, findRootOnlyPart, isReachable } from './root-only.ts';
 
 /** Searched by every command in a sandbox. */
 export const STANDARD_BIN_DIRS = ['/usr/local/bin', '/usr/bin', '/bin'];
@@ -30,7 +30,7 @@ export function listPathDirs({ path }: Host): string[] {
 
 /** Whether every sandbox has this path. */
 export function isSystemPath(path: string): boolean {
-  return /^\/(?:usr|s?bin|lib(?:32|64|x32)?)\//.test(path);
+  return /^\/(?:usr|etc\/alternatives|s?bin|lib(?:32|64|x32)?)\//.test(path);
 }
 
 export function isAtOrInside(path: string, dir: string): boolean {
@@ -48,9 +48,9 @@ export async function toToolchain(program: string, kind: ProgramKind, host: Host
   if (isSystemPath(program)) return { bin };
   if (!bin.endsWith('/bin') || (await isPrivate(root, host))) return undefined;
   const parts: string[] = [];
-  // A mount follows links, which may lead anywhere.
   for (const part of await listMatches([USUAL_PARTS, ...(kind.parts ?? [])], root))
-    if ((await realpath(join(root, part)).catch(() => '')).startsWith(`${root}/`)) parts.push(part);
+    if (await isOpenPart(join(root, part), root)) parts.push(part);
+  if (!parts.includes('bin')) return undefined;
   const mount = await toMount(root, host);
   return mount && { bin, mount: { ...mount, parts: parts.sort() } };
 }
@@ -73,6 +73,14 @@ export async function findLoaderMounts(host: Host): Promise<Mount[]> {
     if (toolchain?.mount) mounts.push(toolchain.mount);
   }
   return mounts;
+}
+
+/** A mount follows links, which may lead anywhere. It fails behind a directory that only root may enter. */
+async function isOpenPart(path: string, root: string): Promise<boolean> {
+  const real = await realpath(path).catch(() => '');
+  if (!real.startsWith(`${root}/`)) return false;
+  const closed = await findRootOnlyPart(dirname(real));
+  return closed === undefined || !isAtOrInside(closed, root);
 }
 
 /** A home or a checkout remains private even if a toolchain was installed into it. */
