@@ -7,7 +7,7 @@ import { listFiles, SOURCES } from './bundle/sources.js';
 
 const ROOT = join(import.meta.dirname, '../..');
 /**
- * Number of bundles to keep, 38 MB each. With more, a mesh that runs for days still finds its files after further
+ * Number of bundles to keep, 20 MB each. With more, a mesh that runs for days still finds its files after further
  * changes of the sources.
  */
 const KEPT = 20;

@@ -47,7 +47,7 @@ describe('what people install', () => {
     const { status, stderr: reason } = typed(line, somebody, dir);
     assert.equal(status, 0, `${stderr}${reason}`);
     const size = sizeOf(prefix);
-    assert.ok(size < 50 * MEGABYTE, `${size} bytes`);
+    assert.ok(size < 40 * MEGABYTE, `${size} bytes`);
     const mindmesh = join(prefix, 'bin/mindmesh');
     await answersSample([mindmesh]);
     const old = typed(`PATH=${await installOldNode()}:$PATH ${mindmesh} version`, somebody, dir);

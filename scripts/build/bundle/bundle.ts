@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, relative } from 'node:path';
+import { cp, glob, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gzipSync } from 'node:zlib';
 import { type BuildOptions, build, type OutputChunk, type Plugin } from 'rolldown';
 import { explainOldNode, OLDEST_NODE_MAJOR, WINDOWS_MESSAGE } from '../../install-state.js';
 import { keepSourcePaths, rejectExternals, requireAscii, threadName } from './plugins.ts';
@@ -28,7 +29,7 @@ export interface BundleOptions {
  *     app/            the code, split so that a command loads only what it uses
  *     daemon/         entry points of threads, which load their code from app/
  *     app/prebuilds/  classic-level's addon for every platform it is built for
- *     grammars/       WebAssembly that parses source code, one file per language
+ *     grammars/       WebAssembly that parses source code, one compressed file per language
  *     templates/      as in the repository, like deploy/
  *     package.json    name and version
  *     COMMIT          added afterwards: see commit.ts
@@ -126,14 +127,16 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   for (const folder of ['templates', 'deploy']) {
     await cp(join(root, folder), join(outdir, folder), { recursive: true });
   }
-  await copyGrammars(join(outdir, 'grammars'));
+  await writeGrammars(join(outdir, 'grammars'));
 }
 
-/** daemon/adapters/git/retrieval/grammars.ts looks for the grammars here first. */
-async function copyGrammars(dir: string): Promise<void> {
-  const isGrammar = (path: string) => !/\.(js|d\.ts)$/.test(path);
-  await cp(findPackage('@vscode/tree-sitter-wasm'), dir, { recursive: true, filter: isGrammar });
-  await cp(join(findPackage('web-tree-sitter'), 'web-tree-sitter.wasm'), join(dir, 'web-tree-sitter.wasm'));
+/** daemon/adapters/git/retrieval/grammars.ts looks for them here first. Uncompressed, they are half of the bundle. */
+async function writeGrammars(dir: string): Promise<void> {
+  const cwd = findPackage('@vscode/tree-sitter-wasm');
+  const grammars = await Array.fromAsync(glob('tree-sitter-*.wasm', { cwd }), (name) => join(cwd, name));
+  await mkdir(dir);
+  for (const file of [...grammars, join(findPackage('web-tree-sitter'), 'web-tree-sitter.wasm')])
+    await writeFile(join(dir, `${basename(file)}.gz`), gzipSync(await readFile(file)));
 }
 
 /** @param name one of `COPIED_PACKAGES` */

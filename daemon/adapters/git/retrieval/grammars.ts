@@ -1,6 +1,7 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { Language, Parser, type Tree } from 'web-tree-sitter';
 
 /** File extension → grammar of @vscode/tree-sitter-wasm. */
@@ -32,7 +33,7 @@ const GRAMMARS: Readonly<Record<string, string>> = {
   ps1: 'powershell',
 };
 
-/** Directory of the grammars in a release. In a source checkout they are loaded from their package. */
+/** Directory of the compressed grammars in a release. In a source checkout they are loaded from their package. */
 const RELEASE_GRAMMARS_DIR = fileURLToPath(new URL('../../../../grammars/', import.meta.url));
 
 function findGrammar(path: string): string | undefined {
@@ -67,17 +68,16 @@ export class Grammars {
   }
 
   async #load(grammar: string): Promise<Parser> {
-    initialized ??= Parser.init({ locateFile: () => resolveWasmPath('web-tree-sitter/web-tree-sitter.wasm') });
+    initialized ??= Parser.init({ wasmBinary: readWasm('web-tree-sitter/web-tree-sitter.wasm') });
     await initialized;
     const parser = new Parser();
     return parser.setLanguage(
-      await Language.load(resolveWasmPath(`@vscode/tree-sitter-wasm/wasm/tree-sitter-${grammar}.wasm`)),
+      await Language.load(readWasm(`@vscode/tree-sitter-wasm/wasm/tree-sitter-${grammar}.wasm`)),
     );
   }
 }
 
-function resolveWasmPath(specifier: string): string {
-  if (existsSync(RELEASE_GRAMMARS_DIR))
-    return join(RELEASE_GRAMMARS_DIR, specifier.slice(specifier.lastIndexOf('/') + 1));
-  return fileURLToPath(import.meta.resolve(specifier));
+function readWasm(specifier: string): Buffer {
+  if (!existsSync(RELEASE_GRAMMARS_DIR)) return readFileSync(new URL(import.meta.resolve(specifier)));
+  return gunzipSync(readFileSync(join(RELEASE_GRAMMARS_DIR, `${basename(specifier)}.gz`)));
 }
