@@ -11,13 +11,13 @@ export type ParseResult<T> =
  * pays off after hundreds of values: until then, small ones are parsed by the schema itself.
  */
 export function createParser<T extends z.ZodType>(schema: T): (value: unknown) => ParseResult<z.output<T>> {
-  let compiledSchema: T | undefined;
+  let compiledSchema: z.ZodType<z.output<T> | typeof REJECTED> | undefined;
   let parseCount = 0;
   return (value) => {
     if (compiledSchema === undefined && (++parseCount >= COMPILE_THRESHOLD || !isSmall(value)))
-      compiledSchema = compile(schema);
+      compiledSchema = z.compile(z.union([schema, RejectedSchema]));
     const parsed = compiledSchema === undefined ? schema.safeParse(value, JITLESS) : compiledSchema.safeParse(value);
-    if (parsed.success) return parsed;
+    if (parsed.success && parsed.data !== REJECTED) return parsed as ParseResult<z.output<T>>;
     return {
       success: false,
       get problem() {
@@ -47,15 +47,13 @@ function isSmall(value: unknown): boolean {
   return true;
 }
 
-/** Compiled code passes an invalid value to the `safeParse` of its schema, which would parse it again in full. */
-function compile<T extends z.ZodType>(schema: T): T {
-  const source = schema.clone();
-  const error = new z.ZodError([]) as z.ZodError<z.output<T>>;
-  source.safeParse = () => ({ success: false, error });
-  const compiledSchema = z.compile(source);
-  // Where Node forbids code generation, fall back to the schema itself.
-  return compiledSchema === source ? schema : compiledSchema;
-}
+const REJECTED = Symbol('rejected');
+/**
+ * When compiled code fails, zod parses the value again in full to list its problems. With this as the last option of a
+ * union it never fails, and leaves the first option at its first problem. An intersection defeats this: zod always parses
+ * it again.
+ */
+const RejectedSchema = z.unknown().transform((): typeof REJECTED => REJECTED);
 
 /** More items than any tuple has. */
 const MAX_ITEMS = 5;
