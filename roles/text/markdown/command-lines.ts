@@ -1,4 +1,5 @@
 import MarkdownIt, { type MarkdownIt as Parser, type StateInline, type Token } from 'markdown-it';
+import { hasAmbiguousSpace } from './forge-syntax.ts';
 import { OpenHtmlTracker } from './open-html.ts';
 
 const COMMAND_PREFIX = '/mindmesh';
@@ -15,7 +16,7 @@ let parser: Parser | undefined;
  */
 export function findCommandLines(comment: string): readonly string[] {
   // Anybody may comment: most comments are not parsed.
-  if (!comment.includes(COMMAND_PREFIX)) return [];
+  if (!comment.includes(COMMAND_PREFIX) || hasAmbiguousSpace(comment)) return [];
   parser ??= createParser();
   const tokens = parser.parse(comment, {});
   const html = new OpenHtmlTracker();

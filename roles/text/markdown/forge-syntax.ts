@@ -9,6 +9,8 @@ export type ParseState = { readonly budget: StepBudget; mayHaveLinks?: boolean }
 const MAX_NESTING = 40;
 const FOOTNOTE = /^\[\^([^\]]+)\]:[ \t]*/;
 const FOOTNOTE_REFERENCE = /\[\^([^\s[\]<`\\]+)\]/y;
+/** A comment, CDATA, a declaration or a processing instruction. Its end may be anywhere in the rest of the paragraph. */
+const OPEN_UNTIL_CLOSED = /<(?:!(?:--|\[CDATA\[|[a-zA-Z])|\?)/y;
 /** Neither the underline of a heading nor the item of a list. */
 const DELIMITER_ROW = /^(?!- )[- \t]*[|:]/;
 const DELIMITER = /^\|?[ \t]*:?-+:?[ \t]*$/;
@@ -31,6 +33,7 @@ export function parseBlocks(text: string, state: ParseState): Token[] {
 /** Returns the link definitions at the start of a paragraph, and adds them to the state. */
 export function parseDefinitions(paragraph: string, state: ParseState): Token[] {
   const tokens: Token[] = [];
+  if (hasAmbiguousSpace(paragraph)) throw new TooComplexError();
   const { definitions } = getParsers();
   if (paragraph.startsWith('['))
     definitions.block.parse(paragraph.replaceAll(/\n[ \t]+/g, '\n'), definitions, state, tokens);
@@ -44,10 +47,16 @@ export function parseDefinitions(paragraph: string, state: ParseState): Token[] 
 export function parseInline(paragraph: string, state: ParseState): Token[] {
   const tokens: Token[] = [];
   if (!/[<\]&]/.test(paragraph)) return tokens;
+  if (hasAmbiguousSpace(paragraph)) throw new TooComplexError();
   const { main } = getParsers();
   state.mayHaveLinks = /!\[|\][([]/.test(paragraph);
   main.inline.parse(paragraph, main, state, tokens);
   return tokens;
+}
+
+/** In a tag or a link label, GitHub reads a form feed or a vertical tab as a space. markdown-it reads them as text. */
+export function hasAmbiguousSpace(text: string): boolean {
+  return /[\f\v]/.test(text) && /[<\]]/.test(text);
 }
 
 function getParsers(): NonNullable<typeof parsers> {
@@ -62,7 +71,7 @@ function getParsers(): NonNullable<typeof parsers> {
   const { ruler } = new MarkdownIt().inline;
   for (const name of ['link', 'image', 'html_inline', 'entity']) {
     ruler.enableOnly(name);
-    for (const rule of ruler.getRules('')) main.inline.ruler.at(name, withPosition(rule));
+    for (const rule of ruler.getRules('')) main.inline.ruler.at(name, withPosition(rule, name === 'html_inline'));
   }
   main.inline.ruler.after('link', 'footnote_reference', readFootnoteReference);
   parsers = {
@@ -72,7 +81,7 @@ function getParsers(): NonNullable<typeof parsers> {
   return parsers;
 }
 
-function withPosition(rule: typeof readFootnoteReference): typeof rule {
+function withPosition(rule: typeof readFootnoteReference, isHtml: boolean): typeof rule {
   return (state, isSilent) => {
     const { pos, tokens, src } = state;
     const env = state.env as ParseState;
@@ -80,9 +89,9 @@ function withPosition(rule: typeof readFootnoteReference): typeof rule {
     // Open brackets alone hide nothing, and a pasted log with colour codes has many.
     if (state.level >= MAX_NESTING && env.mayHaveLinks) throw new TooComplexError();
     const isFound = rule(state, isSilent);
-    env.budget.spendChars((state.skipHtmlSpecial ? src.length : state.pos) - pos);
-    // After searching in vain for the end of a `<?`, markdown-it would take every comment for text.
-    state.skipHtmlSpecial = false;
+    OPEN_UNTIL_CLOSED.lastIndex = pos;
+    const hasSearchedRest = isHtml && !isFound && OPEN_UNTIL_CLOSED.test(src);
+    env.budget.spendChars((hasSearchedRest ? src.length : state.pos) - pos);
     const last = tokens.at(-1);
     if (!isFound || isSilent || last === undefined) return isFound;
     const link = tokens.slice(count).find(({ type }) => type === 'link_open');

@@ -137,6 +137,7 @@ const AS_SHOWN: readonly { id: string; gfm: string; text: string; isCommand: boo
   { id: 'the title of a definition', gfm: '4.7', text: '[a]: b "\n/mindmesh ok\n"', isCommand: false },
   { id: 'below a definition', gfm: '4.7', text: '[a]: b\n/mindmesh ok', isCommand: true },
   { id: 'an attribute', gfm: '6.10', text: 'a <b title="\n/mindmesh ok\n">c</b>', isCommand: false },
+  { id: 'an attribute after a form feed', gfm: '6.10', text: 'a <b\ftitle="\n/mindmesh ok\n">', isCommand: false },
   { id: 'a comment that never ends within a line', gfm: '6.10', text: 'a <!-- b\n/mindmesh ok', isCommand: true },
   {
     id: 'after a hidden comment over blank lines',

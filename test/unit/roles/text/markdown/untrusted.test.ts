@@ -205,6 +205,8 @@ const HIDDEN: readonly { id: string; text: string; left: string; removed: Remova
     left: 'a <b d',
     removed: { attribute: 1 },
   },
+  { id: 'a tag with a form feed', text: `a <b\ftitle="${EVIL}">c`, left: '', removed: { unparsed: 1 } },
+  { id: 'a label with a vertical tab', text: `![${EVIL}][a b]\n\n[a\vb]: u`, left: '', removed: { unparsed: 1 } },
   {
     id: 'a comment that begins in an instruction',
     text: `a <? b > <!-- ?> ${EVIL}`,
