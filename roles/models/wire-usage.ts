@@ -1,4 +1,4 @@
-import { createParser, type EventSourceParser } from 'eventsource-parser';
+import { createEventParser } from '#lib/event-parser.ts';
 import { asObject, type JsonObject, parseJson } from '#lib/json.ts';
 import type { TokenCounts } from '../ports/models/model-provider.ts';
 import { parseTokenUsage } from '../ports/models/token-usage.ts';
@@ -10,7 +10,7 @@ const MAX_BUFFERED_CHARS = 16 * 2 ** 20;
 export class WireUsage {
   readonly #isStream: boolean;
   readonly #decoder = new TextDecoder();
-  readonly #parser: EventSourceParser = createParser({
+  readonly #parser: ReturnType<typeof createEventParser> = createEventParser({
     maxBufferSize: MAX_BUFFERED_CHARS,
     onEvent: ({ data }) => {
       // Some servers omit the empty lines, so that their events arrive joined.

@@ -1,4 +1,4 @@
-import { createParser } from 'eventsource-parser';
+import { createEventParser } from '#lib/event-parser.ts';
 
 /** A stream of server-sent events starts with a field or a comment. */
 const STREAM_START = /^(data|event|id|retry|error)?:/;
@@ -13,7 +13,7 @@ export async function* readEventsOrBody(
 ): AsyncGenerator<{ readonly event: string } | { readonly body: string }> {
   const decoder = new TextDecoder();
   const events: { readonly event: string }[] = [];
-  const parser = createParser({
+  const parser = createEventParser({
     onEvent: ({ data }) => events.push({ event: data }),
     // Older llama.cpp reports a failure in the non-standard field `error`.
     onError: ({ field, value }) => field === 'error' && events.push({ event: `{"error":${value}}` }),

@@ -235,7 +235,7 @@ export const LAYER_RULES: LayerRules = {
     'crc-32': ['daemon/adapters/store/'],
     croner: ['protocols/settings/cron.ts'],
     cronstrue: ['daemon/web/dashboard/'],
-    'eventsource-parser': ['daemon/', 'roles/models/'],
+    'eventsource-parser': ['daemon/commands/cli/client/', 'lib/event-parser.ts'],
     fastify: ['daemon/web/http/'],
     'fastify-type-provider-zod': ['daemon/web/http/'],
     handlebars: ['daemon/adapters/templates/'],

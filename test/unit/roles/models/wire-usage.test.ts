@@ -44,6 +44,12 @@ test('models / wire usage / a JSON body that is labelled as a stream is read', (
   assert.deepEqual(reader.end(), EXPECTED);
 });
 
+test('models / wire usage / a JSON body in pieces is read after the comments that kept its stream open', () => {
+  const reader = new WireUsage({ isStream: true });
+  for (const byte of Buffer.from(`: wait\n\n${USAGE_JSON}`)) reader.push(Uint8Array.of(byte));
+  assert.deepEqual(reader.end(), EXPECTED);
+});
+
 test('models / wire usage / events without empty lines between them are read and counted', () => {
   const reader = new WireUsage({ isStream: true });
   reader.push(Buffer.from(`data: {"text":"a"}\ndata: ${USAGE_JSON}\ndata: [DONE]\n`));

@@ -179,13 +179,14 @@ test('model / streams / items that the final response does not repeat are kept',
 });
 
 test('model / streams / events are the same however the bytes are split, with any line ending', async () => {
-  const bytes = Buffer.from(': wait\r\n\r\nevent: a\r\ndata: {"a":\r\ndata:"🦀"}\r\n\r\ndata: last');
+  const bytes = Buffer.from(': wait\r\n\r\nevent: a\r\ndata: {"a":\r\ndata:"🦀"}\r\n\r\nerror: "full"\r\rdata: last');
   for (const size of [1, 2, 3, 7, bytes.length]) {
     const chunks = Array.from({ length: Math.ceil(bytes.length / size) }, (_, at) =>
       bytes.subarray(at * size, (at + 1) * size),
     );
     assert.deepEqual(await Array.fromAsync(readEventsOrBody(ReadableStream.from(chunks))), [
       { event: '{"a":\n"🦀"}' },
+      { event: '{"error":"full"}' },
       { event: 'last' },
     ]);
   }
