@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { generate } from 'selfsigned';
 import { parse, parseAllDocuments } from 'yaml';
 import { openOrg } from '../../daemon/adapters/credentials/org-folder.ts';
 import { scaffoldGeneral } from '../../daemon/commands/cli/commands/generals/scaffold.ts';
@@ -15,6 +14,7 @@ import {
   type Layout,
   SHIPPED_LAYOUT,
 } from '../../daemon/commands/cli/commands/org/layout.ts';
+import { createSelfSignedCertificate } from '../../daemon/web/http/self-signed.ts';
 import { Keys } from '../../scripts/bootstrap/keys.ts';
 import { kustomize } from '../../scripts/bootstrap/kubectl.ts';
 import { isWorkload, listInputs, type Manifest, readField, refOf } from '../../scripts/bootstrap/manifest.ts';
@@ -31,7 +31,7 @@ const chart = join(dir, 'chart.tgz');
 writeChart(chart, '0.7.0', 'mindmesh:0.7.0');
 
 const SECRET = 's'.repeat(32);
-const tls = await generate();
+const tls = await createSelfSignedCertificate();
 const KEYS = {
   anthropic: 'of-anthropic',
   'openai-api-key': 'of-openai',
@@ -41,7 +41,7 @@ const KEYS = {
   'ca-certificates': tls.cert,
   'registry-auth': '{"auths":{"registry.example.org":{"auth":"YTpi"}}}',
   'tls-cert': tls.cert,
-  'tls-key': tls.private,
+  'tls-key': tls.key,
 };
 const MODEL = { provider: 'anthropic', apiKey: { file: 'keys/anthropic' } };
 const GENERALS = { 'billing-general': scaffoldGeneral('billing-general') };
@@ -404,7 +404,10 @@ test('cluster / rendering / mistakes in a folder are named', async () => {
   };
   await assert.rejects(check({ 'keys/anthropic': '\n' }), /keys\/anthropic, which is missing or empty/);
   await assert.rejects(check({ 'keys/anthropic': 'ANTHROPIC_API_KEY=x' }), /generals .*would not start/);
-  await assert.rejects(check({ 'keys/tls-key': (await generate()).private }), /a certificate and its key/);
+  await assert.rejects(
+    check({ 'keys/tls-key': (await createSelfSignedCertificate()).key }),
+    /a certificate and its key/,
+  );
   await assert.rejects(
     check({ 'keys/registry-auth': '{"auths":{"ghcr.io":{}},"credsStore":"desktop"}' }),
     /contains no registry credentials/,

@@ -3,8 +3,8 @@ import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { generate } from 'selfsigned';
 import { listExpiringTokens, readCertificateExpiry } from '../../../../daemon/node/health/expiries.ts';
+import { createSelfSignedCertificate } from '../../../../daemon/web/http/self-signed.ts';
 import { DAY_MS } from '../../../../protocols/time.ts';
 
 const DAY = 86_400_000;
@@ -23,8 +23,8 @@ test('expiries / a certificate is reported, and a short-lived one only after its
   const file = join(dir.path, 'tls.crt');
   const start = 1_800_000_000_000;
   const listEnds = async (days: number, today: number) => {
-    const dates = { notBeforeDate: new Date(start), notAfterDate: new Date(start + days * DAY_MS) };
-    await writeFile(file, (await generate([{ name: 'commonName', value: 'mesh' }], { keyType: 'ec', ...dates })).cert);
+    const { cert } = await createSelfSignedCertificate(new Date(start), new Date(start + days * DAY_MS));
+    await writeFile(file, cert);
     return readCertificateExpiry(file, start + today * DAY_MS).map(({ expiresAt }) => (expiresAt - start) / DAY_MS);
   };
   assert.deepEqual([await listEnds(90, 80), await listEnds(6, 5), await listEnds(6, 7)], [[90], [], [6]]);

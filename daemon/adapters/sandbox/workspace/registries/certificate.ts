@@ -1,6 +1,7 @@
 import { KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
 import { DAY_MS } from '#protocols/time.ts';
+import { loadX509 } from '../../../network/x509.ts';
 
 /** All in PEM. */
 export interface ServerIdentity {
@@ -14,7 +15,7 @@ const ISSUER = 'CN=mindmesh sandbox';
 
 /** Creates a certificate for these hosts, signed by a CA whose key is discarded immediately (RFC 5280). */
 export async function createServerIdentity(hosts: readonly string[]): Promise<ServerIdentity> {
-  const x509 = await import('@peculiar/x509');
+  const x509 = await loadX509();
   const generate = () => crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const [authority, server] = [await generate(), await generate()];
   const common = {
