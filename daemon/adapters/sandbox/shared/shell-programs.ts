@@ -8,7 +8,7 @@ import { PROGRAM_KINDS, type ProgramKind } from './program-kinds.ts';
 import { type Host, isSystemPath, listPathDirs, STANDARD_BIN_DIRS, toMount, toToolchain } from './toolchains.ts';
 
 /** How a sandbox gets one program. */
-export interface Provision {
+interface Provision {
   /** The file to execute. */
   readonly file: string;
   /** The bin directory of its installation, if that is known. */
