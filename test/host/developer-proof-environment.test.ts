@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { on } from 'node:events';
 import { chmodSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import type { TestCheckView } from '../../protocols/api/test-check.ts';
 import { finding, startRig } from '../e2e/review-command/rig.ts';
@@ -49,7 +51,9 @@ async function proveChange(
   chmodSync(rig.home, 0o711);
   rig.commit(base);
   rig.write(change);
-  const { out, err } = await rig.review(['--prove', '-o', 'json']);
+  // The rig has a home of its own, in which rustup would find no toolchain.
+  const { RUSTUP_HOME = join(homedir(), '.rustup') } = process.env;
+  const { out, err } = await rig.review(['--prove', '-o', 'json'], { env: { ...rig.env, RUSTUP_HOME } });
   const proofs = JSON.parse(out).findings.flatMap(({ proof }: { proof?: object }) => proof ?? []);
   return { proofs, err, calls: rig.asked.filter(isProof).length };
 }
