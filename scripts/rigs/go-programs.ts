@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { cached } from '../shared/cached.ts';
+import { runProgram } from '../shared/run-program.ts';
 import { condaPrograms } from './conda.ts';
 
 /** A Go module whose `tool` lines name programs to build. */
@@ -14,8 +15,12 @@ export interface GoModule {
   readonly compilerFlags?: readonly string[];
 }
 
-/** From this minor version on, Go fetches the toolchain that a module asks for. */
-const OLDEST_GO = 21;
+/** The minor version that the modules require. */
+const REQUIRED_GO = 27;
+/** The release for machines with an older Go. */
+const TOOLCHAIN = `go1.${REQUIRED_GO}.5`;
+/** From this minor version on, Go can download another toolchain. */
+const DOWNLOADING_GO = 21;
 /** Omits debug information, which saves a third of the compile time. */
 const LESS_WORK = '-gcflags=all=-dwarf=false';
 const PROGRESS_INTERVAL_MS = 30_000;
@@ -33,11 +38,15 @@ function readModule(folder: string): string[] {
     .map((path) => readFileSync(join(folder, path), 'utf8'));
 }
 
-/** Returns the Go of this machine, or conda-forge's if there is none or it is as old as Debian's. */
+/** Returns the Go of this machine if the modules accept it, and otherwise a toolchain from the module proxy. */
 export async function findGo(): Promise<string> {
   const { stdout } = spawnSync('go', ['version'], { encoding: 'utf8' });
-  if (Number(/go1\.(\d+)/.exec(stdout ?? '')?.[1]) >= OLDEST_GO) return 'go';
-  return join(await condaPrograms('go', { go: '1.26.3' }), 'go');
+  const minor = Number(/go1\.(\d+)/.exec(stdout ?? '')?.[1]);
+  if (minor >= REQUIRED_GO) return 'go';
+  // The Go of conda-forge is too old for the modules, so it only downloads the toolchain.
+  const older = minor >= DOWNLOADING_GO ? 'go' : join(await condaPrograms('go', { go: '1.26.3' }), 'go');
+  const root = runProgram(older, ['env', 'GOROOT'], { env: { ...process.env, GOTOOLCHAIN: TOOLCHAIN } });
+  return join(root.trim(), 'bin/go');
 }
 
 /** Builds the programs into a directory. After an interruption, the next call continues from Go's own cache. */
