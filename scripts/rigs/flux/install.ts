@@ -5,7 +5,7 @@ import { cached } from '../../shared/cached.ts';
 import { runProgram } from '../../shared/run-program.ts';
 import { findGo } from '../go-programs.ts';
 
-/** Later versions require Go 1.27. */
+/** The Helm controller is that of Flux 2.7, the oldest version that the manual supports. */
 const CONTROLLERS = {
   // Not every Go proxy has the patch release of this module that the controller asks for.
   'source-controller': { version: 'v1.8.5', edits: ['-require=github.com/fluxcd/pkg/artifact@v0.8.0'] },

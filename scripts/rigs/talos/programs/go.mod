@@ -1,6 +1,6 @@
 module mindmesh.dev/talos
 
-go 1.26.6
+go 1.27.0
 
 tool mindmesh.dev/talos/cmd/validate
 
