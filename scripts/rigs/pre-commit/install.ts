@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { cached } from '../../shared/cached.ts';
 
 /** Without nodeenv and virtualenv, which only hooks in other languages need. */
-const SPECS = ['pre-commit==4.7.0', 'cfgv==3.5.0', 'identify==2.6.20', 'pyyaml==6.0.3'];
+const SPECS = ['pre-commit==4.7.0', 'cfgv==3.5.0', 'identify==2.6.20', 'pyyaml==6.0.5'];
 
 /** Returns the `PYTHONPATH` for `python3 -m pre_commit`, installed once per machine. */
 export function installPreCommit(): Promise<string> {

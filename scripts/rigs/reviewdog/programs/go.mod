@@ -1,6 +1,6 @@
 module mindmesh.dev/reviewdog
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/reviewdog/reviewdog/cmd/reviewdog
 
