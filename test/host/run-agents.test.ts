@@ -52,7 +52,9 @@ describe('published coding agents', { timeout }, () => {
       const predicate = ({ messages }: { messages: readonly { role: string }[] }) => {
         return messages.length - 1 - messages.findLastIndex(({ role }) => role === 'user') === 2 * i;
       };
-      model.on({ userMessage, predicate }, { toolCalls: [{ name, arguments: JSON.stringify(args) }] });
+      // The mock estimates the usage of a response that has none.
+      const usage = { input_tokens: 0, output_tokens: 0 };
+      model.on({ userMessage, predicate }, { toolCalls: [{ name, arguments: JSON.stringify(args) }], usage });
     }
     model.on({ userMessage }, { content, usage: { input_tokens: 100, output_tokens: 7 } });
   }
