@@ -18,8 +18,8 @@ interface AgentSet {
 const AGENTS: AgentSet = {
   kind: 'agents',
   packages: {
-    '@anthropic-ai/claude-code': '2.1.329',
-    '@earendil-works/pi-coding-agent': '1.10.0',
+    '@anthropic-ai/claude-code': '2.1.361',
+    '@earendil-works/pi-coding-agent': '1.12.0',
     // Started by the tool set `advanced`.
     '@modelcontextprotocol/server-filesystem': '2026.8.31',
   },
@@ -28,7 +28,7 @@ const AGENTS: AgentSet = {
 /** Agents that people put into custom images. */
 const OTHER_AGENTS: AgentSet = {
   kind: 'other-agents',
-  packages: { '@openai/codex': '0.177.3', 'opencode-ai': '1.19.5', '@qwen-code/qwen-code': '0.24.4' },
+  packages: { '@openai/codex': '0.182.0', 'opencode-ai': '1.19.6', '@qwen-code/qwen-code': '0.35.1' },
   setups: ['opencode-ai/postinstall.mjs'],
 };
 
