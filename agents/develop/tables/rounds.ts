@@ -17,8 +17,7 @@ import { withNumber } from './issue-plan.ts';
  * - unattended: no route led to the developer, so the mesh cannot tell
  */
 export type DevelopmentState =
-  | { readonly is: 'none' | 'building' | 'over' | 'unattended' }
-  | { readonly is: 'proposed'; readonly pull: number };
+  { readonly is: 'none' | 'building' | 'over' | 'unattended' } | { readonly is: 'proposed'; readonly pull: number };
 
 /** Returns how often the development of a text was started. */
 export function countDevelopments({ subject, textHash }: IssueText, tables: Pick<Tables, 'get'>): number {

@@ -35,7 +35,7 @@ function matchCommonLines(old: readonly string[], current: readonly string[]): r
       lengths[i * width + j] = old[i] === current[j] ? at(i + 1, j + 1) + 1 : Math.max(at(i + 1, j), at(i, j + 1));
     }
   }
-  for (let i = 0, j = 0; i < old.length && j < current.length; ) {
+  for (let i = 0, j = 0; i < old.length && j < current.length;) {
     if (old[i] === current[j]) indexes[i++] = j++;
     else if (at(i + 1, j) >= at(i, j + 1)) i += 1;
     else j += 1;

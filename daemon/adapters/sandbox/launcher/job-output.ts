@@ -51,7 +51,7 @@ export class JobOutput {
     });
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     try {
-      for (let offset = 0; !signal.aborted; ) {
+      for (let offset = 0; !signal.aborted;) {
         const [isEnded, dataAvailable] = [this.#isEnded, this.#dataAvailable.promise];
         const { buffer, bytesRead } = await handle.read(Buffer.alloc(READ_CHUNK_BYTES), 0, READ_CHUNK_BYTES, offset);
         offset += bytesRead;

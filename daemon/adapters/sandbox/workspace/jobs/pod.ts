@@ -216,7 +216,7 @@ export class Pod {
 
   async #awaitServices(services: readonly TestService[]): Promise<void> {
     const ports = services.map(({ port }) => port);
-    for (const until = performance.now() + SERVICE_START_MS; ports.length > 0; ) {
+    for (const until = performance.now() + SERVICE_START_MS; ports.length > 0;) {
       const closed = await findClosedPort(this.#askHelper, ports, SERVICE_POLL_MS);
       if (closed === 'none') return;
       const loss = this.isClosed ? { problem: 'the Pod was deleted' } : await this.findLoss();
