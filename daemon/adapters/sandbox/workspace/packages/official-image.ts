@@ -8,6 +8,7 @@ import type { Ecosystem, Project } from './ecosystem.ts';
 import { ECOSYSTEMS, SOURCE_FILES } from './ecosystems.ts';
 import { GO } from './go.ts';
 import { findGoVersion } from './go-toolchain.ts';
+import { readWrapper } from './java/gradle.ts';
 import { findMainFolder, JAVA } from './java/java.ts';
 import { listNamedJdks } from './java/jdk.ts';
 import { selectNodeMajor } from './javascript/runtime-pins.ts';
@@ -21,6 +22,12 @@ import { findRustVersion } from './rust-toolchain.ts';
 const FALLBACK_IMAGE = 'buildpack-deps:bookworm';
 /** Temurin has no builds of these JDKs. */
 const JDKS_WITHOUT_IMAGE = /^(?:[0-79]|1[02-5])$/;
+/** Gradle does not start on a JDK newer than itself: https://docs.gradle.org/current/userguide/compatibility.html */
+const GRADLE_JDKS = [
+  { before: '7.3', jdk: '11' },
+  { before: '8.5', jdk: '17' },
+  { before: '9.1', jdk: '21' },
+] as const;
 /** The first Go that can download the toolchain which a module requires. */
 const OLDEST_GO = '1.21';
 
@@ -56,9 +63,14 @@ export async function selectOfficialImage(snapshot: Snapshot | undefined, focus 
 }
 
 function selectJavaImage(project: Project): string {
-  const named = listNamedJdks(project, findMainFolder(project)).filter((each) => !JDKS_WITHOUT_IMAGE.test(each));
+  const folder = findMainFolder(project);
+  const named = listNamedJdks(project, folder).filter((each) => !JDKS_WITHOUT_IMAGE.test(each));
+  if (!project.manifests.some(({ path }) => path.endsWith('pom.xml'))) {
+    const { version } = readWrapper(project, folder);
+    const older = GRADLE_JDKS.find(({ before }) => version !== undefined && compareVersions(version, before) < 0);
+    return `gradle:jdk${selectVersion(JAVA, 'java', named, project, older?.jdk)}`;
+  }
   const jdk = selectVersion(JAVA, 'java', named, project);
-  if (!project.manifests.some(({ path }) => path.endsWith('pom.xml'))) return `gradle:jdk${jdk}`;
   // A release of Maven has images only for the JDKs of its time, but the tag 3 exists for each JDK.
   return `maven:${jdk === DEFAULT_VERSIONS.java ? DEFAULT_VERSIONS.maven : '3'}-eclipse-temurin-${jdk}`;
 }
@@ -69,13 +81,14 @@ function selectVersion(
   kind: 'python' | 'java',
   named: readonly string[],
   project: Project,
+  standard: string = DEFAULT_VERSIONS[kind],
 ): string {
-  const runtimes = [DEFAULT_VERSIONS[kind], ...named].map((tag, index): InstalledRuntime => {
+  const runtimes = [standard, ...named].map((tag, index): InstalledRuntime => {
     // The image of a series has its newest patch release.
     const version = tag.split('.').length < 3 ? `${tag}.99` : tag;
     return { kind, version, program: tag, isDefault: index === 0 };
   });
-  return ecosystem.selectRuntime?.({ ...project, runtimes })?.program ?? DEFAULT_VERSIONS[kind];
+  return ecosystem.selectRuntime?.({ ...project, runtimes })?.program ?? standard;
 }
 
 function toGoTag(version: string = DEFAULT_VERSIONS.go): string {

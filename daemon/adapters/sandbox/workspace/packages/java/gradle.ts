@@ -52,17 +52,19 @@ export async function installWithGradle(
     ok ? undefined : describeCause('gradle', root, output, output.search(/^FAILURE: /m));
   const first = await run();
   if (first.ok || !DOWNLOAD_FAILURE.test(first.output)) return { problem: describe(first) };
-  const cause = describeWrapper(project.text(posix.join(root, 'gradle/wrapper/gradle-wrapper.properties')));
+  const { version, host } = readWrapper(project, root);
+  const cause = `Gradle${version ? ` ${version}` : ''} cannot be downloaded from ${host ?? "the wrapper's host"}`;
   const adopted = await session.run(['sh', '-c', ADOPT_INSTALLED]);
   const installed = /gradle-launcher-([\w.-]+)\.jar/.exec(adopted.output)?.[1];
   if (!adopted.ok) return { problem: `${cause}. Install that version on this machine. ${describe(first)}` };
   return { problem: describe(await run()), note: `${cause}, so the installed Gradle ${installed} is used.` };
 }
 
-function describeWrapper(properties = ''): string {
+/** Returns the release of Gradle that the wrapper of a build downloads, and from where. */
+export function readWrapper(project: Project, root: string): { readonly version?: string; readonly host?: string } {
+  const properties = project.text(posix.join(root, 'gradle/wrapper/gradle-wrapper.properties')) ?? '';
   const url = URL.parse(/^distributionUrl *= *(\S+)/m.exec(properties)?.[1]?.replaceAll('\\', '') ?? '');
-  const version = /gradle-(\d[\d.]{0,10})-/.exec(url?.pathname ?? '')?.[1];
-  return `Gradle${version ? ` ${version}` : ''} cannot be downloaded from ${url?.host ?? "the wrapper's host"}`;
+  return { version: /gradle-(\d[\d.]{0,10})-/.exec(url?.pathname ?? '')?.[1], host: url?.host };
 }
 
 export function parseGradle(text: string): Dependency[] {

@@ -77,6 +77,16 @@ const OFFICIAL: readonly (readonly [image: string, files: Record<string, string>
   ],
   ['gradle:jdk25', { 'build.gradle': '', 'A.java': '' }],
   ['gradle:jdk25', { 'build.gradle': '', '.java-version': '13\n', 'A.java': '' }],
+  ...Object.entries({ '7.6.4': 17, '8.14.3': 21, '9.0.0': 21, '9.1.0': 25, '10.0': 25 }).map(
+    ([gradle, jdk]): [string, Record<string, string>] => [
+      `gradle:jdk${jdk}`,
+      {
+        'build.gradle': "sourceCompatibility = '17'",
+        'gradle/wrapper/gradle-wrapper.properties': `distributionUrl=https\\://gradle.test/gradle-${gradle}-bin.zip\n`,
+        'A.java': '',
+      },
+    ],
+  ),
   ['gradle:jdk29', { 'build.gradle': 'kotlin { jvmToolchain(29) }', 'A.java': '' }],
   ['buildpack-deps:bookworm', { Gemfile: '', 'a.rb': '' }],
 ];
