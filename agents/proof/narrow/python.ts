@@ -1,4 +1,5 @@
 import { resolvePath } from '#lib/resolve-path.ts';
+import { PYTEST_FILES } from '#protocols/repositories/pytest.ts';
 import { fileNameOf, isWithin, joinPath, type RepositoryFacts } from '../../repository/testing/facts.ts';
 import { JUNIT_OPTION } from '../../repository/testing/suite.ts';
 import { IDENTIFIER, type Narrower, toRelative } from './narrowing.ts';
@@ -15,7 +16,7 @@ const CHECK =
 /** The next word is not the value of these options. */
 const FLAG =
   /^(?:-[lqsvx]+|-r\w+|--[\w-]+=.*|--(?:verbose|quiet|strict[\w-]*|doctest-modules|cov-(?:branch|append)|showlocals))$/;
-const CONFIGURATION_FILES = ['pytest.ini', 'pyproject.toml', 'tox.ini', 'setup.cfg'];
+const CONFIGURATION_FILES = [...PYTEST_FILES, 'pyproject.toml', 'tox.ini', 'setup.cfg'];
 const ADDED_OPTIONS = /^(?:ini_options\.)?addopts *=.*(?:\r?\n[ \t"'#-].*)*/gm;
 
 interface Step {

@@ -26,6 +26,11 @@ const CASES: Readonly<Record<string, readonly [Files | string, string | undefine
     PYTEST,
     `${PYTEST} tests/unit/test_a.py --no-cov -n0 -k test_b -rfE`,
   ],
+  'pytest-cov in pytest.toml': [
+    { 'pytest.toml': '[pytest]\naddopts = ["--cov=app"]' },
+    PYTEST,
+    `${PYTEST} tests/unit/test_a.py --no-cov -k test_b -rfE`,
+  ],
   'variables with factors and substitutions': [
     {
       'tox.ini': [

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { asObject } from '#lib/json.ts';
 import { isAtOrBelow, listAncestors } from '#lib/repository-paths.ts';
 import { parseToml } from '#lib/toml.ts';
+import { PYTEST_FILES } from '#protocols/repositories/pytest.ts';
 import { readToxEnvironment } from '#protocols/repositories/tox.ts';
 import { readPythonAccess } from '../../registries/access/python.ts';
 import type { InstallSession } from '../../registries/session.ts';
@@ -37,7 +38,8 @@ const SETTINGS = /(?:^|\/)(?:pyproject\.toml|setup\.(?:py|cfg)|tox\.(?:ini|toml)
 const LOCK_FILE = /(?:^|\/)(?:uv|poetry)\.lock$/;
 /** Settings, and sources of extension modules. */
 const SOURCES = /(?:^|\/)(?:uv|poetry)\.toml$|\.(?:c|cc|cpp|cxx|h|hpp|pyx|pxd|rs|f90)$/;
-const LIST_IMPORTS = String.raw`grep -rhoE '^\s*(import|from) +\w+' --include='*.py' --exclude=noxfile.py --exclude-dir=doc --exclude-dir=docs . | sed 's/.* //' | sort -u`;
+const LIST_IMPORTS = String.raw`grep -rhoE '^\s*(lazy +)?(import|from) +\w+' --include='*.py' --exclude=noxfile.py --exclude-dir=doc --exclude-dir=docs . | sed 's/.* //' | sort -u`;
+const PYTEST_SIGNS = new Set(['conftest.py', ...PYTEST_FILES]);
 const FIND_PYTEST = 'import importlib.util, sys; sys.exit(not importlib.util.find_spec("pytest"))';
 
 export const PYTHON: Ecosystem = {
@@ -79,8 +81,7 @@ export const PYTHON: Ecosystem = {
       plan,
     );
     const problems = [...(outcome.problems ?? [])];
-    const usesPytest =
-      imports.has('pytest') || project.paths.some((path) => /(?:^|\/)(?:conftest\.py|pytest\.ini)$/.test(path));
+    const usesPytest = imports.has('pytest') || project.paths.some((path) => PYTEST_SIGNS.has(posix.basename(path)));
     // Tests may have relied on the pytest of the default Python.
     if (problems.length === 0 && (usesPytest || runtime?.isDefault === false))
       problems.push(...(await addPytest(session, outcome)));
