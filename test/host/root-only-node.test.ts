@@ -37,5 +37,5 @@ test('host / sandbox / an installation that only root may enter is replaced, and
   machine.installCompiler('tools/gcc');
   machine.link('home/bin/cc', 'tools/gcc/bin/cc');
   await chmod(join(machine.dir, 'tools/gcc'), 0o700);
-  assert.match(String((await machine.run('cc --version')).notes), /^The sandbox uses \/usr\/\S+ as cc/);
+  assert.match(String((await machine.run('cc --version')).notes), /^The sandbox cannot run .* uses \/usr\/\S+ as cc/);
 });

@@ -90,7 +90,7 @@ for (const [title, arrange] of Object.entries(REFUSED)) {
     arrange(machine);
     const { exitCode, output, notes } = await machine.run('cc --version');
     assert.equal(exitCode, 0, output);
-    assert.match(String(notes), /^The sandbox uses \/usr\/\S+ as cc, because it cannot run \S+\/home\/\S*bin\/cc /);
+    assert.match(String(notes), /^The sandbox cannot run \S+\/home\/\S*bin\/cc .*, so it uses \/usr\/\S+ as cc\./);
     assert.equal((await machine.run('false')).notes, undefined, 'a command that does not use the compiler');
     await machine.assertNoSecret();
   });

@@ -1,4 +1,5 @@
 import { plural } from '#lib/plural.ts';
+import { PROGRAM_NOTE } from '#roles/ports/code/workspace.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { escapeCell, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import type { TestReport, TestRun } from './report.ts';
@@ -43,7 +44,9 @@ export function formatTestResults(
   const reasons = [...problems].map((problem) => `- ${renderCode(problem, redact)}`).join('\n');
   // A cause that the base does not have is the change's own failure.
   const causes = runs.flatMap(({ before, after }) => (before.cause === undefined ? [] : (after.cause ?? [])));
-  const notes = runs.flatMap(({ after }) => (after.end === 'passed' ? [] : (after.notes ?? [])));
+  const notes = runs.flatMap(({ after }) =>
+    (after.notes ?? []).filter((note) => after.end !== 'passed' || note.startsWith(PROGRAM_NOTE)),
+  );
   const hidden = runs.flatMap(({ after }) => after.hidden ?? []);
   const remarks = [...new Set([...hidden, ...causes, ...notes])]
     .map((text) => `- ${renderInline(text, redact)}`)

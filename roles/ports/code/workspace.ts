@@ -166,3 +166,5 @@ export interface SandboxResult {
 
 /** Starts the note that names the image of a command. Every result in a Job has it, so it is no sign of a problem. */
 export const IMAGE_NOTE = 'The tests run in the image';
+/** Starts the note on a program of the user's shell that the sandbox replaces or omits. It also qualifies a pass. */
+export const PROGRAM_NOTE = 'The sandbox cannot run';

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { PROGRAM_NOTE } from '#roles/ports/code/workspace.ts';
 import { listMountedPaths, type SandboxPaths, SHELL_PROGRAMS_DIR } from '../../shared/bubblewrap-args.ts';
 import { resolveSandboxPaths } from '../../shared/sandbox-paths.ts';
 import { findShellPrograms, replaceProgram, type ShellProgram } from '../../shared/shell-programs.ts';
@@ -41,7 +42,7 @@ export function describeLostPrograms({ programs }: ShellView, argv: readonly str
     .filter(({ name, kind, isLost }) => isLost && (words.has(name) || kind.usedBy?.test(command)))
     .map(({ name, path, provision }) => {
       const actual = provision === undefined ? `has no ${name}` : `uses ${provision.file} as ${name}`;
-      return `The sandbox ${actual}, because it cannot run ${path} without other files of this machine. Install ${name} below /usr, or in a directory of its own.`;
+      return `${PROGRAM_NOTE} ${path} without other files of this machine, so it ${actual}. Install ${name} below /usr, or in a directory of its own.`;
     });
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { evaluateTestRun, findMissingDependency } from '../../../../../agents/repository/testing/report.ts';
 import { formatTestReport, formatTestResults } from '../../../../../agents/repository/testing/summary.ts';
+import { PROGRAM_NOTE } from '../../../../../roles/ports/code/workspace.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
 /** Closing lines as the runners print them, with their exit code and the resulting text. */
@@ -317,4 +318,15 @@ test('developer / test report / a pull request names what the sandbox is missing
   assert.match(format(refused, refused), /- The connection to 127.0.0.1:5432 was refused.*`tests`.*\n- .*Node 20/);
   assert.doesNotMatch(format(passing, refused), /was refused/);
   assert.doesNotMatch(format(passing, passing), /Node 20/);
+});
+
+test('developer / test report / a pull request names a replaced program also if its tests pass', () => {
+  const notes = [`${PROGRAM_NOTE} /home/a/bin/cc, so it uses /usr/bin/cc as cc.`];
+  const { report } = evaluateTestRun({ exitCode: 0, timedOut: false, output: '3 passed in 0.10s', notes }, maskSecrets);
+  const text = formatTestResults(
+    [{ folder: '', command: 'make test', before: report, after: report }],
+    [],
+    maskSecrets,
+  );
+  assert.match(text, /^These tests pass:.*About the test environment:.*as cc/s);
 });
