@@ -78,6 +78,19 @@ test('host / developer / syntax / broken code that no test loads is named, and n
   assert.doesNotMatch(text, CLAIM);
 });
 
+test('host / developer / syntax / Python that only its own compiler rejects is named, unless it was so before', async () => {
+  needTool('python3');
+  const written = {
+    'report.py': 'def main():\n    title = 1\n        print(title)\n',
+    'old.py': 'print "a"\nSIZE = 2\n',
+  };
+  const { text = '', outcomes, prompts } = await insistOn(written, { ...PYTHON, 'old.py': 'print "a"\n' });
+  assert.deepEqual(outcomes, ['doubted', 'untested']);
+  assert.match(prompts[0] ?? '', /report\.py: line 3, .*unexpected indent/);
+  assert.deepEqual(text.match(/^- `.*/gm), ['- `report.py`, line 3']);
+  assert.doesNotMatch(text, CLAIM);
+});
+
 test('host / developer / syntax / without a test command, the doubted lines are named', async () => {
   const { text = '' } = await insistOn({ 'size.py': BROKEN }, { 'README.md': 'Sizes.\n' });
   assert.match(text, /not confirmed.*\n\n- `size\.py`, line 1\n\n\*\*No tests were run/);

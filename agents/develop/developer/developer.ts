@@ -12,13 +12,15 @@ import { renderInline } from '../../context/markdown/outgoing.ts';
 import { loadRepositorySettings } from '../../context/settings/repository-settings.ts';
 import { createStepContext } from '../../context/task/step-context.ts';
 import { traceRuleFiles } from '../../repository/briefing/rule-paths.ts';
+import type { Doubt } from '../../repository/code/syntax-errors.ts';
 import { createFileReader } from '../../repository/file-reader.ts';
 import { publishAnswer } from './answer.ts';
 import { askModel } from './ask.ts';
 import { beginDevelopment } from './begin.ts';
 import { loadRepositoryContext } from './context.ts';
 import { findUnconfirmed } from './doubts/confirm.ts';
-import { listDoubtedFiles, selectUnheardDoubts } from './doubts/doubted-files.ts';
+import { listChangedFiles, selectUnheardDoubts } from './doubts/doubted-files.ts';
+import { findPythonErrors } from './doubts/python.ts';
 import { formatDoubtFeedback } from './doubts/texts.ts';
 import { CHANGE_FORM, type Change, type Decline, PLAN_FORM, UPDATE_FORM } from './form.ts';
 import {
@@ -316,14 +318,8 @@ async function testChanges(
       skipCheckpoint: true,
     };
   const trials = state.trials + 1;
-  // The last attempt is left to the tests.
-  const unheard = isWhole && trials < MAX_TEST_ATTEMPTS ? selectUnheardDoubts(applied.doubts, state) : [];
-  if (unheard.length > 0) {
-    const feedback = parts.redact(formatDoubtFeedback(unheard));
-    const heardDoubts = [...(state.heardDoubts ?? []), ...unheard.map(({ id }) => id)];
-    const actions = [{ type: 'tried', name: `trial-${trials}`, payload: { outcome: 'doubted', feedback } }];
-    return { to: 'write', state: { ...state, feedback, trials, heardDoubts }, actions };
-  }
+  const doubted = isWhole ? reportDoubts(applied.doubts, state, parts) : undefined;
+  if (doubted !== undefined) return doubted;
   // A partial change is only parsed: its tests would fail without the rest.
   const { toolContext } = createStepContext(context, parts);
   const suites = isPartial ? [] : (await loadRepositoryContext(workspace, toolContext)).suites;
@@ -341,13 +337,17 @@ async function testChanges(
     attempt.outcome === 'refused' ? `${formatFeedback(attempt)}\n${NOT_APPLIED}` : formatFeedback(attempt);
   const feedback = isPassed && mayAsk ? formatSkipFeedback(tests) : problems;
   const isFinal = isPassed && feedback === '';
-  const doubted = isFinal ? await listDoubtedFiles(state, applied, createFileReader(toolContext), bench) : [];
-  const unconfirmed = await findUnconfirmed(
-    doubted,
-    applied.files,
-    { ...plan, suites: listPassedSuites(first) },
-    bench,
-  );
+  const changed = isFinal ? await listChangedFiles(state, applied, createFileReader(toolContext), bench) : [];
+  const errors = await findPythonErrors(changed, applied.files, workspace, context.signal);
+  if (context.signal.aborted) throw shutdownError();
+  // The model has already heard of a file that the grammar doubts.
+  const isNews = (error: Doubt) => !applied.doubts.some(({ path }) => path === error.path);
+  const rejected = reportDoubts(errors.filter(isNews), { ...state, baseline: [...baseline] }, parts);
+  if (rejected !== undefined) return rejected;
+  const unconfirmed = [
+    ...(await findUnconfirmed(changed, applied.files, { ...plan, suites: listPassedSuites(first) }, bench)),
+    ...errors.map(({ path, line, endLine }) => ({ path, line, endLine })),
+  ];
   if (context.signal.aborted) throw shutdownError();
   const outcome = unconfirmed.length > 0 && attempt.outcome === 'passed' ? 'untested' : attempt.outcome;
   const payload = { outcome, feedback, ...(tests.length > 0 && { tests }), ...(state.refused && { isPartial: true }) };
@@ -365,6 +365,21 @@ async function testChanges(
   const wanted = [...new Set([...(state.wanted ?? []), ...unseen])];
   const next = { ...state, baseline: [...baseline], changes, wanted, feedback };
   return { ...(await retryOrGiveUp(next, describeObstacle(attempt, state, parts), context, parts)), actions };
+}
+
+/** Returns the change to the model if it has not heard of a doubt. The last attempt is left to the tests. */
+function reportDoubts(
+  doubts: readonly Doubt[],
+  state: DeveloperState,
+  { redact }: DeveloperParts,
+): StepResult<State> | undefined {
+  const trials = state.trials + 1;
+  const unheard = trials < MAX_TEST_ATTEMPTS ? selectUnheardDoubts(doubts, state) : [];
+  if (unheard.length === 0) return undefined;
+  const feedback = redact(formatDoubtFeedback(unheard));
+  const heardDoubts = [...(state.heardDoubts ?? []), ...unheard.map(({ id }) => id)];
+  const actions = [{ type: 'tried', name: `trial-${trials}`, payload: { outcome: 'doubted', feedback } }];
+  return { to: 'write', state: { ...state, feedback, trials, heardDoubts }, actions };
 }
 
 /** Counts a failed test run, whose result is `state.feedback`. */

@@ -1,16 +1,9 @@
-import type { Doubt } from '../../../repository/code/syntax-errors.ts';
 import { fileNameOf } from '../../../repository/testing/facts.ts';
 import type { TestSuite } from '../../../repository/testing/suite.ts';
 import { selectAffectedSuites } from '../../../repository/testing/suites.ts';
 import type { UnconfirmedLines } from '../state.ts';
 import { runSuite, type TestPlan, type WorkbenchParts, writeFiles } from '../workbench.ts';
-
-/** A file with doubts, and its text with the change. */
-export interface DoubtedFile {
-  readonly path: string;
-  readonly text: string;
-  readonly doubts: readonly Doubt[];
-}
+import type { ChangedFile } from './doubted-files.ts';
 
 /** No language accepts this line, whichever brackets are open before it. */
 const INVALID_LINE = ')]} deliberately invalid )]}';
@@ -26,7 +19,7 @@ const MAX_PROBES = 8;
  * @param plan has only the suites that passed
  */
 export async function findUnconfirmed(
-  doubted: readonly DoubtedFile[],
+  files: readonly ChangedFile[],
   changed: ReadonlyMap<string, string | null>,
   plan: TestPlan,
   parts: Pick<WorkbenchParts, 'workspace' | 'redact'>,
@@ -44,7 +37,7 @@ export async function findUnconfirmed(
     return false;
   };
   const unconfirmed = new Map<string, UnconfirmedLines>();
-  for (const { path, text, doubts } of doubted) {
+  for (const { path, text, doubts } of files.filter(({ doubts }) => doubts.length > 0)) {
     const lines = text.split('\n');
     const directives = lines.flatMap((line, index) => (DIRECTIVE.test(line) ? index : []));
     const branches = Map.groupBy(doubts, ({ endLine }) => directives.findLast((index) => index < endLine - 1));

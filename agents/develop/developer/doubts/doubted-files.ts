@@ -3,7 +3,15 @@ import type { ReadFile } from '../../../repository/file-reader.ts';
 import { type DeveloperState, listOwnChanges } from '../state.ts';
 import { MAX_FILE_BYTES } from '../tools/working-copy.ts';
 import type { AppliedToBase, WorkbenchParts } from '../workbench.ts';
-import type { DoubtedFile } from './confirm.ts';
+
+/** A file that the test results must account for. */
+export interface ChangedFile {
+  readonly path: string;
+  /** With the change. */
+  readonly text: string;
+  readonly doubts: readonly Doubt[];
+  readBefore(): Promise<string | undefined>;
+}
 
 /** Returns the doubts about files that the model wrote, unless it has heard of them. */
 export function selectUnheardDoubts(doubts: readonly Doubt[], state: DeveloperState): readonly Doubt[] {
@@ -15,18 +23,18 @@ export function selectUnheardDoubts(doubts: readonly Doubt[], state: DeveloperSt
 }
 
 /**
- * Returns the files with doubts that the test results must account for. The results of a further commit replace those in
- * the description, so on the developer's own pull request the files of its earlier commits count too.
+ * Returns the files of a change with their doubts. The results of a further commit replace those in the description, so
+ * on the developer's own pull request the files of its earlier commits count too.
  */
-export async function listDoubtedFiles(
+export async function listChangedFiles(
   { review }: DeveloperState,
   { files, base }: AppliedToBase,
   read: ReadFile,
   { syntax }: Pick<WorkbenchParts, 'syntax'>,
-): Promise<DoubtedFile[]> {
+): Promise<ChangedFile[]> {
   // A merge starts from the base branch, and its changes include the earlier commits.
   const pull = review?.generationId && review.merge?.seeds === undefined ? review : undefined;
-  const doubted: DoubtedFile[] = [];
+  const changed: ChangedFile[] = [];
   for (const path of new Set([...files.keys(), ...(pull?.paths ?? [])])) {
     const committed = base.get(path);
     const isWritable = committed !== undefined && !committed.isHidden && (committed.bytes ?? 0) <= MAX_FILE_BYTES;
@@ -35,7 +43,7 @@ export async function listDoubtedFiles(
     const readBefore = async () =>
       pull?.paths.includes(path) ? pull.commits && read({ path, ref: pull.commits.base }) : committed?.read();
     const { doubts } = await checkSyntax({ path, text }, readBefore, syntax);
-    if (doubts.length > 0) doubted.push({ path, text, doubts });
+    changed.push({ path, text, doubts, readBefore });
   }
-  return doubted;
+  return changed;
 }

@@ -1,7 +1,7 @@
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderCode } from '../../../context/markdown/outgoing.ts';
 import { type Doubt, describeSyntaxProblem } from '../../../repository/code/syntax-errors.ts';
-import type { DeveloperState } from '../state.ts';
+import type { DeveloperState, UnconfirmedLines } from '../state.ts';
 
 /** Further problems of a file usually follow from its first ones. */
 const MAX_PLACES = 10;
@@ -26,8 +26,11 @@ export function formatDoubtFeedback(doubts: readonly Doubt[]): string {
 export function formatUnconfirmed({ unconfirmed = [] }: DeveloperState, redact: Redact): string {
   if (unconfirmed.length === 0) return '';
   const files = [...Map.groupBy(unconfirmed, ({ path }) => path)].map(([path, own]) => {
-    const ranges = own.map(({ line, endLine }) => (line === endLine ? `${line}` : `${line}-${endLine}`));
-    const noun = own.length === 1 && own[0]?.line === own[0]?.endLine ? 'line' : 'lines';
+    const outer = own.filter((a) => !own.some((b) => b.line <= a.line && a.endLine <= b.endLine && span(b) > span(a)));
+    const ranges = [
+      ...new Set(outer.map(({ line, endLine }) => (line === endLine ? `${line}` : `${line}-${endLine}`))),
+    ];
+    const noun = ranges.length === 1 && outer.every((each) => span(each) === 0) ? 'line' : 'lines';
     return `${renderCode(path, redact)}, ${noun} ${shorten(ranges, MAX_PLACES).join(', ')}`;
   });
   return [
@@ -35,6 +38,10 @@ export function formatUnconfirmed({ unconfirmed = [] }: DeveloperState, redact: 
     '',
     ...shorten(files, MAX_FILES).map((item) => `- ${item}`),
   ].join('\n');
+}
+
+function span({ line, endLine }: UnconfirmedLines): number {
+  return endLine - line;
 }
 
 function shorten(items: readonly string[], limit: number): readonly string[] {
