@@ -111,7 +111,9 @@ describe('a review with fixes, a wish and a mistake', () => {
   it('e2e / checked review / a fix that may be right is plain code, and one that is wrong is left out', () => {
     const bodies = lab.reviews.comments.map(({ body }) => body).join();
     assert.match(bodies, /Suggested fix for line 1:\n\n```\nbyHand\(\);\n```/);
-    assert.doesNotMatch(bodies, /broken\(|Suggested fix: delete/);
+    // The grammar may be older than the language, so its error is no proof.
+    assert.match(bodies, /Suggested fix for line \d+:\n\n```\nbroken\(/);
+    assert.doesNotMatch(bodies, /```suggestion\nbroken\(|Suggested fix: delete/);
   });
 
   it('e2e / checked review / neither the rejected finding nor the wish blocks, and the check turns green', async () => {

@@ -24,7 +24,7 @@ test('e2e / review command / shows the verdict, defects by severity with their f
     out,
     /- 2 \| {3}return a == b;\n {2}\+ {3}\| {3}return a === b;\n[\s\S]*medium {2}Not async[\s\S]*low {2}Two changes/,
   );
-  assert.doesNotMatch(out, /\(\(\(/);
+  assert.match(out, /^ {2}Suggested fix for line 1:\n {4}export function \(\(\( \{$/m);
   assert.match(out, /^1 suggested test:\n {2}- Test the login · src\/login\.ts:1$/m);
   assert.match(out, /^Skipped without calling a model: .*Deployment/m);
   assert.match(out, /\nCost: \$0\.\d+ · \d+ calls to .*\n$/);
