@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { KEY_MASK } from '../../protocols/secrets/replace-secrets.ts';
 import { MemoryForge } from '../fakes/memory-forge.ts';
 import { type Said, ScriptedModel } from '../fakes/scripted-model.ts';
-import { changing, developWith, planning, whole } from './developer-script.ts';
+import { changing, developWith, GO_DEADLINE_MS, planning, whole } from './developer-script.ts';
 import { BRANCH, withRepository } from './developer-world.ts';
 import { needTool } from './need.ts';
 import { withEnv } from './package-sources.ts';
@@ -33,7 +33,7 @@ async function develop(files: Files, ...turns: readonly Said[]) {
   await withRepository(files, async (world) => {
     const committed = new MemoryForge({ files });
     Object.assign(world.forge, { file: committed.file.bind(committed) });
-    await developWith(model, world);
+    await developWith(model, world, 'go.mod' in files ? GO_DEADLINE_MS : undefined);
     outcome.pull = world.pulls[0]?.text ?? '';
     outcome.comments = world.issues.ofAgents.map(({ body }) => body).join('\n');
     if (outcome.pull !== '') outcome.changed = world.git('diff', '--name-status', 'main', BRANCH);

@@ -16,6 +16,9 @@ export const whole = (path: string, code: string) => ({ path, code, edits: [] })
 export const promptOf = (request: TurnRequest | undefined) =>
   request?.messages.findLast(({ role }) => role === 'user')?.text ?? '';
 
+/** For a repository in Go, whose first test run compiles the standard library. */
+export const GO_DEADLINE_MS = 110_000;
+
 /** Lets a model develop the approved issue, and returns the result and the records. */
 export async function developWith(model: Model, { event, boot }: DeveloperWorld, deadlineMs?: number) {
   const disk = new MemoryDisk();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { OWNER } from '../fakes/general-node.ts';
 import { MemoryDisk } from '../fakes/memory-disk.ts';
 import { type Said, ScriptedModel } from '../fakes/scripted-model.ts';
-import { changing, developWith, planning, promptOf, whole } from './developer-script.ts';
+import { changing, developWith, GO_DEADLINE_MS, planning, promptOf, whole } from './developer-script.ts';
 import { BRANCH, begun, finished, offered, withRepository, withWorld } from './developer-world.ts';
 import { needTool } from './need.ts';
 
@@ -21,8 +21,6 @@ const GO: Files = {
   'limit_test.go': 'package limit\n\nimport "testing"\n\nfunc TestLimit(t *testing.T) { _ = *Limit }\n',
 };
 const BROKEN = 'def size(:\n    return 1\n';
-/** Go first compiles its standard library. */
-const DEADLINE_MS = 240_000;
 const CLAIM = /tests (?:that ran )?pass/i;
 
 const writing = (files: Files): Said =>
@@ -34,7 +32,7 @@ async function insistOn(written: Files, repository: Files) {
   let text: string | undefined;
   let outcomes: unknown[] = [];
   await withRepository(repository, async (world) => {
-    const { records } = await developWith(model, world, DEADLINE_MS);
+    const { records } = await developWith(model, world, GO_DEADLINE_MS);
     text = world.pulls[0]?.text;
     outcomes = records.flatMap((record) =>
       record.type === 'action' && record.actionType === 'tried' ? (record.payload as { outcome: string }).outcome : [],

@@ -172,8 +172,9 @@ describe('/mindmesh fix', () => {
     );
     assert.match(
       answer,
-      /Nothing was pushed, run or tested, because the author of the pull request has no write permission.* a review with 1 suggestion\..* Check and apply 1 change.* Skipped 2 changes/,
+      /Nothing was pushed, run or tested, because the author of the pull request has no write permission.* a review with 1 suggestion\..* Check and apply 2 changes.* Skipped 1 change/,
     );
+    assert.match(answer, /`src\/stranger\.js:1`[^`]*```\nconst = ;\n```/, 'code that the grammar doubts is only shown');
     assert.match(answer, /`src\/total\.js:1`[\s\S]*```\nexport const total = 0;\n```/);
     assert.doesNotMatch(answer, /@bob/);
     const [prompt = '', ...repeats] = pull.prompts(SUGGESTER);
