@@ -27,7 +27,7 @@ export async function scriptedGenerals(names: readonly string[] = []): Promise<L
     const finding = { severity: 'low', title, detail: 'Worth a look before it is merged.' };
     const answer = { ...SILENT, summary: 'A small change.', findings: [finding] };
     // There is nothing new to say about later events, e.g. of a review.
-    const userMessage = new RegExp(`^Event of kind pr_created[^]*\nYou are ${general}`);
+    const userMessage = new RegExp(`^Event of kind pr_created[^]*\nYou are ${general}`, 'm');
     model.on({ userMessage }, { content: JSON.stringify(answer) });
   }
   // Generals that set labels are asked for labels.
