@@ -37,9 +37,9 @@ const ROUTES_FILE = 'reviews:\n  paths: ["!private/**"]\n';
 const buildAlert = (namespace: string) => ({ ...alertOf('DatabaseDown', namespace), cluster: 'test' });
 
 // Concurrently, because an incident spends most of a minute waiting for further alerts.
-suite(`host / upgrade of a mesh of ${NEWEST_RELEASE}`, { concurrency: true, timeout: 900_000 }, () => {
+suite(`host / upgrade of a mesh of ${NEWEST_RELEASE}`, { concurrency: true }, () => {
   for (const order of ORDERS) {
-    test(`in the order ${order.join(', ')}, nothing is lost or doubled`, async () => {
+    test(`in the order ${order.join(', ')}, nothing is lost or doubled`, { timeout: 900_000 }, async () => {
       await using stack = new AsyncDisposableStack();
       const scene = await startUpgradeScene(stack);
       await upgradeInOrder(scene, order).catch((cause: unknown) => {
