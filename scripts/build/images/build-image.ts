@@ -46,11 +46,14 @@ export async function buildImage(image: Image, archive: string): Promise<void> {
   runProgram('tar', ['--create', '--file', resolve(archive), ...REPRODUCIBLE, '--directory', dir.path, ...files]);
 }
 
+const CHROOT = '/usr/sbin/chroot';
+
 /** Only root may change its root directory, so any other user first becomes root in a user namespace. */
 function runInImage(image: Image, command: readonly string[]): void {
-  const asRoot = process.getuid?.() === 0 ? [] : ['--map-root-user'];
+  // Docker forbids `unshare` during a build, so root calls chroot directly.
+  const [program = CHROOT, ...prefix] = process.getuid?.() === 0 ? [CHROOT] : ['unshare', '--map-root-user', CHROOT];
   const run = (root: string, args: readonly string[]) =>
-    spawnSync('unshare', [...asRoot, `--root=${root}`, ...args], { env: variablesOf(image), encoding: 'utf8' });
+    spawnSync(program, [...prefix, root, ...args], { env: variablesOf(image), encoding: 'utf8' });
   if (run('/', ['true']).status !== 0) {
     console.error(`image: ${image.name} was not started as a check, because that requires root or user namespaces`);
     return;

@@ -36,5 +36,7 @@ export async function editorImage(name = EDITOR_IMAGE): Promise<string> {
   };
   const inputs = [prefix, listPackageVersions(), ...SHELL_PACKAGES];
   const entrypoint = ['/usr/local/bin/code-server'];
-  return cachedImage({ name, entrypoint, startCheck: [...entrypoint, '--version'] }, inputs, fill, 'code-server-image');
+  // Its Node finds libraries relative to itself. The check has no /proc, from which the loader would read that place.
+  const startCheck = ['env', `LD_ORIGIN_PATH=${EDITOR}/bin`, ...entrypoint, '--version'];
+  return cachedImage({ name, entrypoint, startCheck }, inputs, fill, 'code-server-image');
 }
