@@ -1,6 +1,6 @@
 import { asObject, parseJson } from '#lib/json.ts';
 import type { CodeChange, CodeRead } from '#protocols/work/code-read.ts';
-import type { Syncs } from '../runtime/tools/node/kube/rollouts/rollout.ts';
+import type { Syncs } from '../cluster/rollouts/rollout.ts';
 import { isNameOf, listCommits, type SeenChanges } from './seen-changes.ts';
 
 export type Seen = SeenChanges & { readonly codeRead: readonly CodeRead[] };

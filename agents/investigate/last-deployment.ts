@@ -3,9 +3,9 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { readAlertLabels } from '#roles/policy/alerts.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { RolloutSchema } from '../cluster/rollouts/rollout.ts';
 import { quote } from '../context/prompts/subject.ts';
 import { listRecentChanges } from '../repository/recent-changes.ts';
-import { RolloutSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import { findAlertRepository, type MeshView } from './alert-repository.ts';
 
 export const LOOK_BACK_DAYS = 7;

@@ -1,6 +1,6 @@
 import type { Answer, Finding } from '#protocols/work/result.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
-import type { Lead, Leads } from '../runtime/tools/node/kube/leads/lead.ts';
+import type { Lead, Leads } from '../cluster/leads/lead.ts';
 
 const MAX_COMMANDS = 3;
 

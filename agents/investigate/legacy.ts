@@ -1,4 +1,4 @@
-import type { Rollout } from '../runtime/tools/node/kube/rollouts/rollout.ts';
+import type { Rollout } from '../cluster/rollouts/rollout.ts';
 
 // compat: 0.2.0. Its checkpoints have only the sentences of `kube_rollouts` and of the brief.
 

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { CodeRead } from '#protocols/work/code-read.ts';
+import { LeadFieldsSchema } from '../cluster/leads.ts';
+import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../cluster/rollouts/rollout.ts';
 import { isFailedResult } from '../runtime/loop/act.ts';
 import { listCallResults } from '../runtime/loop/transcript.ts';
-import { LeadFieldsSchema } from '../runtime/tools/node/kube/leads.ts';
-import { RolloutFieldsSchema, RolloutSchema, SyncsSchema } from '../runtime/tools/node/kube/rollouts/rollout.ts';
 import type { CodeState } from './code/access.ts';
 import { isTagOf, readPrefix, readVersion } from './code/tags.ts';
 import type { FirstLeads } from './first-leads.ts';

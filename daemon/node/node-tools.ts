@@ -1,4 +1,4 @@
-import { formatSome } from '#agents/runtime/tools/node/kube/render.ts';
+import { formatSome } from '#agents/cluster/render.ts';
 import { type OfferedTool, offerTool } from '#agents/runtime/tools/node/mcp-specs.ts';
 import type { Clock } from '#lib/clock.ts';
 import { withTimeout } from '#lib/timeout.ts';

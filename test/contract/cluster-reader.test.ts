@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
-import { SUMMARIES } from '../../agents/runtime/tools/node/kube/summaries.ts';
+import { SUMMARIES } from '../../agents/cluster/summaries.ts';
 import { KubeClient, MAX_THROTTLED_RETRIES } from '../../daemon/adapters/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/adapters/kube/cluster-reader.ts';
 import { KubeConfig } from '../../daemon/adapters/kube/package.js';

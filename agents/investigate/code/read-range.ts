@@ -8,10 +8,10 @@ import { rankFiles } from '#roles/text/diff/rank.ts';
 import { selectPaths } from '#roles/text/patterns/search-glob.ts';
 import { filterReviewedFiles } from '../../context/task/reviewed-paths.ts';
 import type { ToolContext } from '../../context/task/tool-context.ts';
+import { maskText } from '../../context/tools/node-tool.ts';
+import { formatTextResult } from '../../context/tools/tool-result.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
 import { formatDiffPart } from '../../runtime/tools/files/read-diff.ts';
-import { maskText } from '../../runtime/tools/node/node-tool.ts';
-import { formatTextResult } from '../../runtime/tools/tool-result.ts';
 import { type Change, groupCommits, listCandidates } from './group-commits.ts';
 import { findSolePrefix, readPrefix } from './tags.ts';
 

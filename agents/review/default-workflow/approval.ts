@@ -5,8 +5,8 @@ import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
 import type { EffectKind } from '#roles/ports/effects.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 import type { PlannedEffect } from '../../runtime/outputs/output.ts';
-import type { Intent } from '../../runtime/tools/tool.ts';
 
 /** Large enough for the longest review, because approvers must see everything that they approve. */
 const MAX_PREVIEW_CHARS = 60_000;

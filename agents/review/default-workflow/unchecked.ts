@@ -17,9 +17,9 @@ import type { ToolCall } from '#roles/ports/models/model.ts';
 import { isProposing } from '../../context/prompts/proposing.ts';
 import { findUsedCommand, isNoReply } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
+import { parseArguments } from '../../context/tools/tool.ts';
 import type { CallResult } from '../../runtime/loop/act.ts';
 import { TOOLS_ENDED } from '../../runtime/loop/think.ts';
-import { parseArguments } from '../../runtime/tools/tool.ts';
 import type { AnalysisState } from './state.ts';
 
 /** The prompt asks for less if information is missing. */

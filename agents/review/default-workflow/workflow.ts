@@ -20,11 +20,11 @@ import {
   type StepContext,
   shouldReadDiff,
 } from '../../context/task/step-context.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 import { act } from '../../runtime/loop/act.ts';
 import { bindTools, grantTools, type WriteGuard } from '../../runtime/loop/toolbox.ts';
 import { EMPTY_TRANSCRIPT, listPendingCalls, resumeTranscript } from '../../runtime/loop/transcript.ts';
 import { listLogTools } from '../../runtime/tools/search-log.ts';
-import type { Intent } from '../../runtime/tools/tool.ts';
 import { withShownCode } from '../check/shown-code.ts';
 import { buildReviewResult } from '../note.ts';
 import { withRetry } from '../retry.ts';

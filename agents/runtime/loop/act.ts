@@ -6,8 +6,8 @@ import type { AuditedAction, TaskContext } from '#roles/general/workflow/workflo
 import type { Message, ToolCall } from '#roles/ports/models/model.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { ReadOutcome } from '../../context/task/tool-refusal.ts';
+import type { TextResult } from '../../context/tools/tool.ts';
 import { isAskCall } from '../tools/ask-general.ts';
-import type { TextResult } from '../tools/tool.ts';
 import { isLegacyFailureText } from './legacy.ts';
 import type { Toolbox } from './toolbox.ts';
 import { appendMessages, listPendingCalls, resumeTranscript, type Transcript } from './transcript.ts';

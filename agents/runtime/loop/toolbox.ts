@@ -4,8 +4,8 @@ import type { ToolName } from '#protocols/manifest.ts';
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
+import type { Intent, TextResult, Tool } from '../../context/tools/tool.ts';
 import { listMcpTools } from '../tools/node/mcp-calls.ts';
-import type { Intent, TextResult, Tool } from '../tools/tool.ts';
 import { TOOLS } from '../tools/tools.ts';
 
 type CallOutcome = TextResult | ToolRefusal | Wait;

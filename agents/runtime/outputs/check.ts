@@ -12,7 +12,7 @@ import {
 import { renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { formatAnswerBody, joinBlocks, RULES_FOOTER } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import type { Intent } from '../tools/tool.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 import { hasBlockingFinding, hasDefectAtLeast } from './output.ts';
 
 /** An analysis with the findings that are still open from earlier ones. */

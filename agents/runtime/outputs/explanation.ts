@@ -8,7 +8,7 @@ import type { Redact } from '#roles/text/secrets/redact.ts';
 import { renderInline } from '../../context/markdown/outgoing.ts';
 import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import type { Intent } from '../tools/tool.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 import { createSignature, type Output } from './output.ts';
 import { RESULT_EFFECT } from './repeated-findings.ts';
 

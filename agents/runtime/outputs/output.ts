@@ -6,7 +6,7 @@ import type { Analysis } from '#roles/general/workflow/analysis.ts';
 import type { Effect } from '#roles/ports/effects.ts';
 import type { Signature } from '../../context/markdown/result-comment.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import type { Intent } from '../tools/tool.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 
 /** A visible result of an answer. `name` identifies it among the effects of its task. */
 export interface Output {

@@ -7,7 +7,7 @@ import { formatComment } from '../../context/markdown/result-comment.ts';
 import { isLabelling } from '../../context/prompts/reply.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
 import { toEffectTarget } from '../../context/task/tool-context.ts';
-import type { Intent } from '../tools/tool.ts';
+import type { Intent } from '../../context/tools/tool.ts';
 import { buildCheckIntent, type CumulativeAnalysis } from './check.ts';
 import { createSignature, hasFindingAtLeast, type Output } from './output.ts';
 import { buildReleaseOutputs } from './release/outputs.ts';

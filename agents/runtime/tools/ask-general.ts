@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { omitNulls } from '#protocols/omit-nulls.ts';
 import { ALL_CLUSTERS, MAX_QUESTION_CHARS } from '#protocols/work/question.ts';
 import type { ToolCall } from '#roles/ports/models/model.ts';
-import { defineTool } from './tool.ts';
+import { defineTool } from '../../context/tools/tool.ts';
 
 /** Models send null or an empty string for an omitted argument. */
 function optionalName(description: string) {

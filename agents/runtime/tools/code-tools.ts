@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { ToolContext } from '../../context/task/tool-context.ts';
+import { NOT_SERVED } from '../../context/tools/node-tool.ts';
+import { defineTool, type Tool } from '../../context/tools/tool.ts';
 import { LineSchema, OneLineSchema, PathSchema, PlaceSchema } from './files/file-tool.ts';
 import { MAX_PARTS } from './files/read-diff.ts';
-import { NOT_SERVED } from './node/node-tool.ts';
-import { defineTool, type Tool } from './tool.ts';
 
 // The tools with which an investigation reads the repositories in `alerts.repositories`. They only validate a call: the
 // node that has the forge credential executes it.

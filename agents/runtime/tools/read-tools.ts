@@ -5,14 +5,14 @@ import type { Forge, ForgeCheck, IssueRef } from '#roles/ports/forge/forge.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { type ToolContext, toIssueRef } from '../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../context/task/tool-refusal.ts';
-import { defineTool, type TextResult, type Tool } from './tool.ts';
+import { defineTool, type TextResult, type Tool } from '../../context/tools/tool.ts';
 import {
   countFitting,
   formatJsonResult,
   formatListResult,
   formatTextResult,
   INCOMPLETE_LIST_NOTE,
-} from './tool-result.ts';
+} from '../../context/tools/tool-result.ts';
 
 const NoArgumentsSchema = z.strictObject({});
 

@@ -1,9 +1,9 @@
 import * as z from 'zod';
 import type { SearchHit, Snippet } from '#roles/ports/code/retrieval.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
+import { formatListResult } from '../../context/tools/tool-result.ts';
 import { defineFileTool, type FileContext, refuseGitFailure } from './files/file-tool.ts';
 import { searchLines } from './files/grep.ts';
-import { formatListResult } from './tool-result.ts';
 
 /** Enough to see whether a file is worth reading. */
 const MAX_HIT_CHARS = 1_200;

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import { truncateWithCount } from '#lib/truncate.ts';
 import { LOG_GAP, MAX_LOG_LINE_CHARS } from '#roles/text/ci-log.ts';
 import type { StepContext } from '../../context/task/step-context.ts';
-import { defineTool, type Tool } from './tool.ts';
-import { countFitting, formatTextResult, MAX_LINES } from './tool-result.ts';
+import { defineTool, type Tool } from '../../context/tools/tool.ts';
+import { countFitting, formatTextResult, MAX_LINES } from '../../context/tools/tool-result.ts';
 
 /** Fits into a small context window too. */
 const MAX_LOG_RESULT_CHARS = 6_000;

@@ -1,5 +1,11 @@
 import type { ToolName } from '#protocols/manifest.ts';
 import type { ToolSpec } from '#roles/ports/models/model.ts';
+import { KUBE_EVENTS } from '../../cluster/events.ts';
+import { KUBE_LEADS } from '../../cluster/leads.ts';
+import { KUBE_LOGS } from '../../cluster/logs.ts';
+import { KUBE_DESCRIBE, KUBE_LIST } from '../../cluster/objects.ts';
+import { KUBE_ROLLOUTS } from '../../cluster/rollouts.ts';
+import type { Tool } from '../../context/tools/tool.ts';
 import { LIST_COMMITS } from './activity/list-commits.ts';
 import { LIST_ISSUES, LIST_PULLS } from './activity/list-threads.ts';
 import { ASK_GENERAL } from './ask-general.ts';
@@ -9,16 +15,10 @@ import { LINE_HISTORY } from './files/line-history.ts';
 import { LIST_PATHS } from './files/list-paths.ts';
 import { READ_DIFF } from './files/read-diff.ts';
 import { READ_FILE } from './files/read-file.ts';
-import { KUBE_EVENTS } from './node/kube/events.ts';
-import { KUBE_LEADS } from './node/kube/leads.ts';
-import { KUBE_LOGS } from './node/kube/logs.ts';
-import { KUBE_DESCRIBE, KUBE_LIST } from './node/kube/objects.ts';
-import { KUBE_ROLLOUTS } from './node/kube/rollouts.ts';
 import { PROMETHEUS_QUERY, PROMETHEUS_RANGE, PROMETHEUS_RULES } from './node/prometheus.ts';
 import { RECENT_CHANGES } from './node/recent-changes.ts';
 import { READ_CHECKS, READ_COMMENTS, READ_ISSUE } from './read-tools.ts';
 import { SEARCH_CODE } from './search-code.ts';
-import type { Tool } from './tool.ts';
 import { CHECK_RUN, COMMENT, LABEL, REVIEW } from './write-tools.ts';
 
 /** The tools of MCP servers have their own names. */

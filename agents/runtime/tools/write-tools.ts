@@ -3,10 +3,10 @@ import type { CheckBody, LabelBody } from '#protocols/effects/effect-bodies.ts';
 import { RESERVED_LABELS } from '#protocols/manifest.ts';
 import { renderBlocks, renderCode, renderInline } from '../../context/markdown/outgoing.ts';
 import { type ToolContext, toEffectTarget, toIssueRef } from '../../context/task/tool-context.ts';
+import { defineTool } from '../../context/tools/tool.ts';
 import { PathSchema } from './files/file-tool.ts';
 import { NO_ISSUE_REFUSAL } from './read-tools.ts';
 import { buildToolReviewBody } from './review-body.ts';
-import { defineTool } from './tool.ts';
 
 const TextSchema = z.string().trim().min(1).max(8_000);
 

@@ -1,4 +1,4 @@
-import { findLeads } from '#agents/runtime/tools/node/kube/leads/find.ts';
+import { findLeads } from '#agents/cluster/leads/find.ts';
 import { omitUndefined } from '#lib/omit-undefined.ts';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { runWithTimeout } from '#lib/timeout.ts';

@@ -1,4 +1,4 @@
-import { NameSchema, NamespaceSchema } from '#agents/runtime/tools/node/kube/arguments.ts';
+import { NameSchema, NamespaceSchema } from '#agents/cluster/arguments.ts';
 import { ignoreError } from '#lib/ignore-error.ts';
 import { asList, asObject } from '#lib/json.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';

@@ -42,9 +42,14 @@ export const OWN = '.';
 const RULES_AND_PORTS = ['protocols/', 'roles/ports/', 'roles/policy/', 'roles/text/', 'roles/background/'];
 const MESH = [...RULES_AND_PORTS, 'roles/replica/', 'roles/aggregator/', 'roles/orchestrator/', 'roles/general/'];
 /** Each may import only those before it. */
-const AGENT_ORDER = ['context', 'repository', 'runtime', 'services', ...CAPABILITIES.map(({ name }) => name)].map(
-  (name) => `agents/${name}/`,
-);
+const AGENT_ORDER = [
+  'context',
+  'repository',
+  'cluster',
+  'runtime',
+  'services',
+  ...CAPABILITIES.map(({ name }) => name),
+].map((name) => `agents/${name}/`);
 const ADAPTER = [OWN, 'protocols/', 'roles/ports/', 'daemon/node/config/', 'daemon/adapters/network/', 'package.json'];
 const FILTER = 'roles/text/secrets/redact.ts';
 const DIFFS = 'roles/text/diff/';

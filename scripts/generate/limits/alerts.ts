@@ -1,12 +1,12 @@
+import { TAIL_LINES } from '../../../agents/cluster/logs/search.ts';
+import { MAX_PODS, MAX_SURVEY_PODS, SURVEY_LINES } from '../../../agents/cluster/logs/sources.ts';
+import { MAX_NODE_RESULT_CHARS } from '../../../agents/context/tools/node-tool.ts';
 import { CODE_READ_TIMEOUT_MS } from '../../../agents/investigate/code/reader.ts';
 import { LOOK_BACK_DAYS } from '../../../agents/investigate/last-deployment.ts';
 import { MAX_RUNBOOK_CHARS } from '../../../agents/investigate/runbook.ts';
 import { MAX_ANSWER_CHARS } from '../../../agents/review/default-workflow/asking/consult.ts';
 import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/plan-round.ts';
-import { TAIL_LINES } from '../../../agents/runtime/tools/node/kube/logs/search.ts';
-import { MAX_PODS, MAX_SURVEY_PODS, SURVEY_LINES } from '../../../agents/runtime/tools/node/kube/logs/sources.ts';
 import { MAX_SCHEMA_CHARS } from '../../../agents/runtime/tools/node/mcp-specs.ts';
-import { MAX_NODE_RESULT_CHARS } from '../../../agents/runtime/tools/node/node-tool.ts';
 import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus.ts';
 import { MAX_RANGE_COMMITS } from '../../../daemon/adapters/git/diffs/git-own-commits.ts';
 import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../../daemon/adapters/kube/cluster-reader.ts';

@@ -1,9 +1,9 @@
+import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/cluster/leads/find.ts';
+import { MAX_CHARS, MAX_LEADS } from '../../../agents/cluster/leads/fit.ts';
 import { MAX_READ_NOTIFICATIONS } from '../../../agents/investigate/endings/load.ts';
 import { RECALL_LIMITS } from '../../../agents/investigate/endings/recall.ts';
 import { INVESTIGATION_DELAYS_MS, MAX_INCIDENT_INVESTIGATIONS } from '../../../agents/investigate/incidents/decide.ts';
 import { INCIDENT_AGE_MS, INCIDENT_GAP_MS } from '../../../agents/investigate/incidents/membership.ts';
-import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/runtime/tools/node/kube/leads/find.ts';
-import { MAX_CHARS, MAX_LEADS } from '../../../agents/runtime/tools/node/kube/leads/fit.ts';
 import { INCIDENT_VIEW_LIMITS } from '../../../protocols/api/incidents.ts';
 import { ENDING_LIMITS } from '../../../protocols/records/alert-ending.ts';
 import { MAX_TRACKED_ALERTS } from '../../../roles/policy/alerts.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { locateEvent, type NodeAccess, type ToolContext } from '../../../agents/context/task/tool-context.ts';
-import type { TextResult } from '../../../agents/runtime/tools/tool.ts';
+import type { TextResult } from '../../../agents/context/tools/tool.ts';
 import { type BuiltInToolName, TOOLS } from '../../../agents/runtime/tools/tools.ts';
 import { NO_REVIEW_DEFAULTS } from '../../../protocols/repositories/review-defaults.ts';
 import type { Journal } from '../../../roles/ports/store/journal.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readText } from '../../../agents/runtime/tools/node/fields.ts';
 import type { BuiltInToolName } from '../../../agents/runtime/tools/tools.ts';
 import { formatApiPath } from '../../../daemon/adapters/kube/api-path.ts';
 import type { KubeRequest } from '../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../daemon/adapters/kube/cluster-errors.ts';
 import { type ClusterReaderOptions, KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { readText } from '../../../lib/fields.ts';
 import type { JsonObject } from '../../../lib/json.ts';
 import { formatKind } from '../../../roles/ports/node-tools.ts';
 import { callTool } from './call-tool.ts';

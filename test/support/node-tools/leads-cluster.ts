@@ -1,9 +1,9 @@
-import { readText } from '../../../agents/runtime/tools/node/fields.ts';
-import { type Focus, findLeads } from '../../../agents/runtime/tools/node/kube/leads/find.ts';
-import { formatLeads } from '../../../agents/runtime/tools/node/kube/leads/lead.ts';
+import { type Focus, findLeads } from '../../../agents/cluster/leads/find.ts';
+import { formatLeads } from '../../../agents/cluster/leads/lead.ts';
 import type { KubeRequest } from '../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../daemon/adapters/kube/cluster-errors.ts';
 import { KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { readText } from '../../../lib/fields.ts';
 import type { JsonObject } from '../../../lib/json.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { readText } from '../../../agents/runtime/tools/node/fields.ts';
+import { readText } from '../../../lib/fields.ts';
 import type { JsonObject } from '../../../lib/json.ts';
 
 const PODS_PER_DEPLOYMENT = 5;

@@ -2,9 +2,9 @@ import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { loadFileRules } from '../../../context/gate/file-rules.ts';
 import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { unlessRefused } from '../../../context/task/unless-refused.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { formatChange } from '../../../repository/diff/page-text.ts';
 import { viewCommit } from '../../../runtime/tools/files/view-files.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import { isNamedIn, type ReviewFeedback } from '../pull/feedback.ts';
 import type { DeveloperStep } from './developer-step.ts';
 

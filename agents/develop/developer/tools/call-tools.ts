@@ -1,10 +1,10 @@
 import { isWait, type Wait } from '#roles/general/workflow/waits.ts';
 import type { AuditedAction } from '#roles/general/workflow/workflow.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { act } from '../../../runtime/loop/act.ts';
 import { ANSWER_DEADLINE_SHARE } from '../../../runtime/loop/budget.ts';
 import { bindTools } from '../../../runtime/loop/toolbox.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import { DOUBT_NOTE, listDoubts } from '../doubts/texts.ts';
 import type { DeveloperState } from '../state.ts';
 import type { WorkbenchParts } from '../workbench.ts';

@@ -1,6 +1,6 @@
 import * as z from 'zod';
-import { defineTool, type ToolOutcome } from '../../../runtime/tools/tool.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
+import { defineTool, type ToolOutcome } from '../../../context/tools/tool.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { EditPathSchema, ReplacementSchema } from '../form.ts';
 import type { WorkContext } from './work-context.ts';
 

@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { shutdownError } from '#roles/policy/failure.ts';
 import type { SandboxResult } from '#roles/ports/code/workspace.ts';
 import { stripTerminalCodes } from '#roles/text/terminal-codes.ts';
+import { defineTool } from '../../../context/tools/tool.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { SandboxUnavailableError } from '../../../repository/testing/unavailable.ts';
-import { defineTool } from '../../../runtime/tools/tool.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import { explainHiddenFiles } from '../hidden-files.ts';
 import type { WorkContext } from './work-context.ts';
 

@@ -1,6 +1,6 @@
 import type { Manifest } from '#protocols/manifest.ts';
 import type { ToolSpec } from '#roles/ports/models/model.ts';
-import type { Tool } from '../../../runtime/tools/tool.ts';
+import type { Tool } from '../../../context/tools/tool.ts';
 import { TOOLS } from '../../../runtime/tools/tools.ts';
 import { EDIT_FILE, REMOVE_FILE, WRITE_FILE } from './file-tools.ts';
 import { RUN_COMMAND } from './run-command.ts';

@@ -5,8 +5,8 @@ import type { Answer } from '#protocols/work/result.ts';
 import { formatAddressee } from '#roles/policy/asking/directory.ts';
 import { findLastFailure, type Task } from '#roles/replica/tables/event-history.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { countUsedTokens } from '../../../runtime/loop/transcript.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
 import type { Child } from './round.ts';
 
 /** The outcome of a question. `task` is undefined until an orchestrator has routed it. */

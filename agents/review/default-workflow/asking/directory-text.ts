@@ -2,7 +2,7 @@ import { mayUseNodeTools } from '#roles/policy/allowed-tools.ts';
 import { type Addressee, getOwnName, listAddressees } from '#roles/policy/asking/directory.ts';
 import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
-import { formatTextResult } from '../../../runtime/tools/tool-result.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 
 const MAX_DIRECTORY_CHARS = 4_000;
 

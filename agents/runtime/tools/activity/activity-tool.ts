@@ -5,11 +5,11 @@ import type { ChangedFile, Forge, Listing, RepositoryActivity } from '#roles/por
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { filterReadableFiles } from '../../../context/task/reviewed-paths.ts';
 import { getEventTime, type ToolContext } from '../../../context/task/tool-context.ts';
+import type { Tool } from '../../../context/tools/tool.ts';
+import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../../../context/tools/tool-result.ts';
 import type { FileOutcome } from '../files/file-tool.ts';
 import { formatDiffPart, MAX_PARTS, PART_BYTES } from '../files/read-diff.ts';
 import { defineReadTool } from '../read-tools.ts';
-import type { Tool } from '../tool.ts';
-import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../tool-result.ts';
 
 const MAX_PAGE_ROWS = 100;
 const MAX_QUERY_CHARS = 200;

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import type { DatedCommit, Tag } from '#roles/ports/forge/activity.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { type FileOutcome, OneLineSchema, PathSchema, refuseExcluded } from '../files/file-tool.ts';
-import { formatTextResult } from '../tool-result.ts';
 import {
   type ActivityContext,
   DiffPartSchema,

@@ -3,9 +3,9 @@ import { MeshError } from '#protocols/errors.ts';
 import type { Thread, ThreadFilter } from '#roles/ports/forge/activity.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { createReadableFilter } from '../../../context/task/reviewed-paths.ts';
+import { formatJsonResult } from '../../../context/tools/tool-result.ts';
 import type { FileOutcome } from '../files/file-tool.ts';
 import { readComments } from '../read-tools.ts';
-import { formatJsonResult } from '../tool-result.ts';
 import {
   type ActivityContext,
   DiffPartSchema,

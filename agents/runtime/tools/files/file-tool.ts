@@ -7,7 +7,7 @@ import { loadFileRules } from '../../../context/gate/file-rules.ts';
 import type { FileView } from '../../../context/task/file-view.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
-import { defineTool, type TextResult, type Tool } from '../tool.ts';
+import { defineTool, type TextResult, type Tool } from '../../../context/tools/tool.ts';
 import { viewFiles } from './view-files.ts';
 
 /** A line break would begin another pattern, and no argument of a process can hold NUL. */

@@ -3,8 +3,8 @@ import type { LineMatch } from '#roles/ports/code/git-reader.ts';
 import { splitLines } from '#roles/text/diff/hunks.ts';
 import { selectPaths } from '#roles/text/patterns/search-glob.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import { countFitting, formatTextResult } from '../../../context/tools/tool-result.ts';
 import { dropSecretMatches, maskMatches } from '../../../repository/code/mask-matches.ts';
-import { countFitting, formatTextResult } from '../tool-result.ts';
 import {
   defineFileTool,
   type FileContext,

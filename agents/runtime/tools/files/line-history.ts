@@ -3,7 +3,7 @@ import { truncateWithCount } from '#lib/truncate.ts';
 import { withoutTrailer } from '#protocols/effects/marker.ts';
 import type { LineChange, LineCommit } from '#roles/ports/code/git-reader.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
-import { formatTextResult } from '../tool-result.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import {
   defineFileTool,
   type FileContext,

@@ -1,7 +1,7 @@
 import * as z from 'zod';
 import { plural } from '#lib/plural.ts';
 import { selectPaths } from '#roles/text/patterns/search-glob.ts';
-import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../tool-result.ts';
+import { countFitting, formatTextResult, INCOMPLETE_LIST_NOTE } from '../../../context/tools/tool-result.ts';
 import { defineFileTool, NO_FILE_REFUSAL, PlaceSchema } from './file-tool.ts';
 
 const MAX_ENTRIES = 200;

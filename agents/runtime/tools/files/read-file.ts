@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
-import { formatLinesResult, formatTextResult } from '../tool-result.ts';
+import { formatLinesResult, formatTextResult } from '../../../context/tools/tool-result.ts';
 import { readBaseFile } from './base-file.ts';
 import {
   defineFileTool,

@@ -1,3 +1,4 @@
+import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { truncateWithCount } from '#lib/truncate.ts';
 import { hasCode } from '#protocols/errors.ts';
@@ -11,11 +12,10 @@ import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import { redactJsonText } from '#roles/text/secrets/redact.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
 import type { ToolRefusal } from '../../../context/task/tool-refusal.ts';
-import { parseArguments, type TextResult } from '../tool.ts';
-import { formatTextResult } from '../tool-result.ts';
-import { readText } from './fields.ts';
+import { MAX_NODE_RESULT_CHARS, maskFailure, maskText } from '../../../context/tools/node-tool.ts';
+import { parseArguments, type TextResult } from '../../../context/tools/tool.ts';
+import { formatTextResult } from '../../../context/tools/tool-result.ts';
 import { toModelName } from './mcp-specs.ts';
-import { MAX_NODE_RESULT_CHARS, maskFailure, maskText } from './node-tool.ts';
 
 type McpOutcome = TextResult | ToolRefusal | Wait;
 

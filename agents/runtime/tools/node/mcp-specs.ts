@@ -5,8 +5,8 @@ import type { ToolSpec } from '#roles/ports/models/model.ts';
 import { MCP_TOOL_PREFIX, type McpConnection, type McpToolInfo } from '#roles/ports/node-tools.ts';
 import { cleanJson } from '#roles/text/markdown/untrusted.ts';
 import { type Redact, redactTexts } from '#roles/text/secrets/redact.ts';
+import { maskText } from '../../../context/tools/node-tool.ts';
 import { mapSubschemas, type PlainSchema, type RepairedSchema, repairSchema } from './mcp-schema.ts';
-import { maskText } from './node-tool.ts';
 
 /** Each turn repeats the description of every tool. */
 const MAX_DESCRIPTION_CHARS = 1_000;

@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import { readObject, readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { asList, isObject } from '#lib/json.ts';
-import { readObject, readObjects, readText } from './fields.ts';
-import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from './node-tool.ts';
+import { defineNodeTool, formatTime, joinParts, NOT_SERVED } from '../../../context/tools/node-tool.ts';
 
 const QuerySchema = z.string().min(1).max(2_000).describe('PromQL');
 

@@ -2,8 +2,8 @@ import * as z from 'zod';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { HOUR_MS } from '#protocols/time.ts';
 import type { ToolContext } from '../../../context/task/tool-context.ts';
+import { defineNodeTool, formatTime, joinParts } from '../../../context/tools/node-tool.ts';
 import { listRecentChanges, type RecentChange } from '../../../repository/recent-changes.ts';
-import { defineNodeTool, formatTime, joinParts } from './node-tool.ts';
 
 /** How many of the latest deployments get their pull request looked up on the forge. */
 const MAX_LOOKUPS = 5;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { TextResult } from '../../../../agents/context/tools/tool.ts';
 import { listChangedLines } from '../../../../agents/investigate/code/read-range.ts';
 import { findSolePrefix } from '../../../../agents/investigate/code/tags.ts';
 import { type ChangeEvidence, judgeClaim } from '../../../../agents/investigate/judge-claim.ts';
 import type { LastDeployment } from '../../../../agents/investigate/last-deployment.ts';
 import { updateSeenChanges } from '../../../../agents/investigate/seen-changes.ts';
 import { EMPTY_TRANSCRIPT } from '../../../../agents/runtime/loop/transcript.ts';
-import type { TextResult } from '../../../../agents/runtime/tools/tool.ts';
 import type { JsonObject } from '../../../../lib/json.ts';
 import { formatChangeVerdict } from '../../../../protocols/display/change-text.ts';
 import type { CodeChange, CodeRead } from '../../../../protocols/work/code-read.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SearchTarget } from '../../../../../agents/context/task/code-search.ts';
 import { locateEvent, type ToolContext } from '../../../../../agents/context/task/tool-context.ts';
-import { formatTextResult } from '../../../../../agents/runtime/tools/tool-result.ts';
+import { formatTextResult } from '../../../../../agents/context/tools/tool-result.ts';
 import { type BuiltInToolName, TOOLS, toToolSpecs } from '../../../../../agents/runtime/tools/tools.ts';
 import { isActivityTool, isCodeTool, isNodeTool } from '../../../../../protocols/manifest.ts';
 import { NO_REVIEW_DEFAULTS } from '../../../../../protocols/repositories/review-defaults.ts';

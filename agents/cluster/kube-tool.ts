@@ -1,0 +1,29 @@
+import { hasCode, MeshError } from '#protocols/errors.ts';
+import type { ClusterReader } from '#roles/ports/node-tools.ts';
+import { defineNodeTool, NOT_SERVED, type NodeToolOptions } from '../context/tools/node-tool.ts';
+import type { Tool } from '../context/tools/tool.ts';
+
+/** Defines a tool that reads Kubernetes. Its results and failures name the cluster, which may not be the alert's. */
+export function defineKubeTool<A>({ run, ...spec }: NodeToolOptions<A, { readonly cluster: ClusterReader }>): Tool {
+  return defineNodeTool({
+    ...spec,
+    run: async (args, context) => {
+      const { cluster, by } = context;
+      if (cluster === undefined) return NOT_SERVED;
+      const report = await run(args, { ...context, cluster }).catch((error: unknown) => {
+        const name = nameCluster(cluster, by.cluster);
+        if (name === undefined || !hasCode(error, 'tool-failed')) throw error;
+        const { service = '', key = '', problem } = error.facts;
+        throw new MeshError('tool-failed', { service, key, problem: `${problem} (cluster: ${name})` });
+      });
+      const name = nameCluster(cluster, by.cluster);
+      if (name === undefined || 'refusal' in report) return report;
+      return { ...report, notes: [...(report.notes ?? []), `Cluster: ${name}.`] };
+    },
+  });
+}
+
+function nameCluster({ location }: ClusterReader, ownCluster: string): string | undefined {
+  if (location === 'pod') return ownCluster;
+  return location && `kubeconfig context ${location.context} at ${location.host}, read by a node of ${ownCluster}`;
+}

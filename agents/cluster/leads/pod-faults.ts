@@ -1,0 +1,120 @@
+import { readNumber, readObject, readObjects, readText } from '#lib/fields.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
+import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { joinParts } from '../../context/tools/node-tool.ts';
+import { readTime } from '../events.ts';
+import { formatReason } from '../summaries/summary.ts';
+import { hasRestartedLately, isPodReady, listContainerStatuses } from '../summaries/workloads.ts';
+import { toSubject } from './draft.ts';
+import type { Inventory } from './inventory.ts';
+
+export interface Fault {
+  /** `run`: the program fails, perhaps because of another. In the other stages, Kubernetes names the obstacle. */
+  readonly stage: 'create' | 'ignored' | 'schedule' | 'start' | 'memory' | 'run';
+  readonly text: string;
+  /** Kubernetes knows only the symptom, so the log may say more. */
+  readonly isSymptom?: boolean;
+  /** It may be over, or not have begun: a single restart, an old failed Job, a Pod that starts. */
+  readonly isMild?: boolean;
+}
+
+const SCHEDULING_MS = 10_000;
+const STARTING_MS = 2 * MINUTE_MS;
+/** After this long without a crash, the kubelet forgets a crash loop. */
+const CRASH_LOOP_MS = 10 * MINUTE_MS;
+const STUCK_DELETION_MS = 5 * MINUTE_MS;
+const ROUTINE_WAITS = ['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'];
+
+/** Returns the first stage of its life in which a Pod fails. */
+export function findPodFault(pod: JsonObject, isOfJob: boolean, inventory: Inventory): Fault | undefined {
+  const { now } = inventory;
+  const phase = readText(pod, 'status.phase');
+  if (readText(pod, 'metadata.deletionTimestamp') !== '')
+    return getAge(pod, 'metadata.deletionTimestamp', now) > STUCK_DELETION_MS
+      ? { stage: 'start', text: 'a Pod does not terminate' }
+      : undefined;
+  if (phase === 'Succeeded') return undefined;
+  const statuses = listContainerStatuses(pod);
+  const warnings = inventory.listWarnings([toSubject('Pod', pod)]);
+  const [crash] = statuses.flatMap((status) => findCrash(pod, status, warnings, now) ?? []).sort(compareMildness);
+  if (phase === 'Failed') return describeEnd(pod, crash, isOfJob ? 0 : getEndAge(pod, now));
+  if (isPodReady(pod)) return crash;
+  const [age, warning] = [getAge(pod, 'metadata.creationTimestamp', now), readText(warnings[0], 'message')];
+  if (readText(pod, 'spec.nodeName') === '' && statuses.length === 0) {
+    const message = readText(findCondition(pod, 'PodScheduled', 'False'), 'message') || warning;
+    if (message)
+      return {
+        stage: 'schedule',
+        text: `a Pod is not scheduled: ${message.replace(/ (?:no new claims to deallocate, )?preemption: .*/s, '')}`,
+      };
+    return age < SCHEDULING_MS ? undefined : { stage: 'ignored', text: 'no scheduler has processed a Pod' };
+  }
+  const waiting = statuses.find((status) => !ROUTINE_WAITS.includes(readText(status, 'state.waiting.reason')));
+  const reason = formatReason(readObject(waiting, 'state.waiting'));
+  if (waiting) return { stage: 'start', text: `${nameContainer(pod, waiting)} waits with ${reason}` };
+  if (crash) return { ...crash, isMild: false };
+  const isRunning = statuses.some((status) => 'running' in readObject(status, 'state'));
+  return { stage: isRunning ? 'run' : 'start', text: warning, isSymptom: isRunning, isMild: age < STARTING_MS };
+}
+
+/** An evicted Pod is replaced, and stays in the list for weeks. */
+function describeEnd(pod: JsonObject, crash: Fault | undefined, age: number): Fault | undefined {
+  if (age > HOUR_MS) return undefined;
+  const reason = formatReason(readObject(pod, 'status'));
+  const fault: Fault = reason === '' && crash ? crash : { stage: 'start', text: `a Pod ended: ${reason || 'Failed'}` };
+  return { ...fault, isMild: age > CRASH_LOOP_MS };
+}
+
+function getEndAge(pod: JsonObject, now: number): number {
+  return Math.min(...readObjects(pod, 'status.conditions').map((each) => getAge(each, 'lastTransitionTime', now)));
+}
+
+function findCrash(
+  pod: JsonObject,
+  status: JsonObject,
+  warnings: readonly JsonObject[],
+  now: number,
+): Fault | undefined {
+  const hasFailed = readNumber(status, 'state.terminated.exitCode') !== 0;
+  const isDown = hasFailed || readText(status, 'state.waiting.reason') === 'CrashLoopBackOff';
+  if (!isDown && !hasRestartedLately(status, now)) return undefined;
+  const end = readObject(status, hasFailed ? 'state.terminated' : 'lastState.terminated');
+  const restarts = readNumber(status, 'restartCount');
+  const isOom = end.reason === 'OOMKilled';
+  // The kubelet says why it stopped a container, or could not start it. A readiness probe stops none.
+  const warning = warnings.find(
+    (each) => readTime(each) >= readText(end, 'startedAt') && !readText(each, 'message').startsWith('Readiness'),
+  );
+  const why = isOom ? '' : readText(end, 'message') || readText(warning, 'message');
+  const history = joinParts(
+    [
+      'exitCode' in end && `ended with ${readText(end, 'reason')} (exit ${readText(end, 'exitCode')})`,
+      restarts > 0 && `restarted ${plural(restarts, 'time')}`,
+    ],
+    ' and ',
+  );
+  return {
+    stage: isOom ? 'memory' : 'run',
+    text: joinParts([`${nameContainer(pod, status)} ${history}`, why], ': '),
+    isSymptom: !isOom && why === '',
+    isMild: !isDown && (restarts < 2 || getAge(end, 'finishedAt', now) > CRASH_LOOP_MS),
+  };
+}
+
+function nameContainer(pod: JsonObject, status: JsonObject): string {
+  return `${readObjects(pod, 'status.initContainerStatuses').includes(status) ? 'init ' : ''}container ${status.name}`;
+}
+
+export function compareMildness(a: Fault, b: Fault): number {
+  return Number(a.isMild === true) - Number(b.isMild === true);
+}
+
+export function findCondition(object: JsonObject | undefined, type: string, status: string): JsonObject | undefined {
+  return readObjects(object, 'status.conditions').find((each) => each.type === type && each.status === status);
+}
+
+/** An unknown time is long ago. */
+export function getAge(object: JsonObject | undefined, path: string, now: number): number {
+  return now - (Date.parse(readText(object, path)) || 0);
+}
