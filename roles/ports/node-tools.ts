@@ -1,4 +1,5 @@
 import type { JsonObject } from '#lib/json.ts';
+import { hasCode } from '#protocols/errors.ts';
 import type { Listing } from './forge/forge.ts';
 import type { LogReader } from './pod-logs.ts';
 
@@ -49,6 +50,7 @@ export const COMMON_KINDS = {
   jobs: defineKind('batch/v1', 'jobs', 'job'),
   cronjobs: defineKind('batch/v1', 'cronjobs', 'cronjob'),
   horizontalpodautoscalers: defineKind('autoscaling/v2', 'horizontalpodautoscalers', 'horizontalpodautoscaler', 'hpa'),
+  poddisruptionbudgets: defineKind('policy/v1', 'poddisruptionbudgets', 'poddisruptionbudget', 'pdb'),
   endpointslices: defineKind('discovery.k8s.io/v1', 'endpointslices', 'endpointslice'),
   ingresses: defineKind('networking.k8s.io/v1', 'ingresses', 'ingress'),
   ingressclasses: { ...defineKind('networking.k8s.io/v1', 'ingressclasses', 'ingressclass'), isNamespaced: false },
@@ -97,6 +99,23 @@ export interface ListQuery {
   readonly namespace?: string;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
+  /**
+   * Reduces each object as soon as its page arrives, or drops it. Without it, only `managedFields` are removed.
+   * Concurrent queries share a list only if they have the same function, so nobody may change what it returns.
+   */
+  readonly keep?: (object: JsonObject) => JsonObject | undefined;
+}
+
+/** A list that ends early keeps its pages, whether a limit, the signal or an error ended it. */
+export interface ClusterList extends Listing<JsonObject> {
+  /** Why it is cut. */
+  readonly problem?: string;
+}
+
+/** Whether the role may not read something, which no repetition changes. */
+export function isForbidden(error: unknown): boolean {
+  if (hasCode(error, 'cluster-refused')) return error.facts.status === 403;
+  return error instanceof Error && isForbidden(error.cause);
 }
 
 export interface ObjectQuery {
@@ -114,7 +133,10 @@ export interface ClusterReader extends LogReader {
   readonly showValues: readonly ValueRule[];
   /** Returns the kinds of the cluster, from a cache unless that is older than `maxAgeMs`. */
   discover(maxAgeMs: number, signal: AbortSignal): Promise<Discovery>;
-  list(query: ListQuery, signal: AbortSignal): Promise<Listing<JsonObject>>;
+  /** Whether the leads may try a custom kind. A node does not ask for groups that it was not given. */
+  isGranted(kind: ClusterKind): boolean;
+  /** Throws only if it has no page. */
+  list(query: ListQuery, signal: AbortSignal): Promise<ClusterList>;
   get(query: ObjectQuery, signal: AbortSignal): Promise<JsonObject>;
   /** Returns a signal that also aborts after `ms`, for requests that may take less time than usual. */
   withDeadline(signal: AbortSignal, ms: number): AbortSignal;

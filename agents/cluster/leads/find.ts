@@ -1,6 +1,6 @@
 import { readText } from '#lib/fields.ts';
 import { plural } from '#lib/plural.ts';
-import type { ClusterReader } from '#roles/ports/node-tools.ts';
+import type { ClusterKind, ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { readLastErrors } from '../logs/last-errors.ts';
 import { formatSome } from '../render.ts';
@@ -26,6 +26,8 @@ export interface Focus {
   readonly namespaces?: readonly string[];
   /** Of workloads, Pods, Services, claims or nodes. Their leads come first. */
   readonly names?: readonly string[];
+  /** The kind of the names, if a person gave it. It is read even if the checks do not know it. */
+  readonly kind?: ClusterKind;
 }
 
 export interface LeadReading {
@@ -36,6 +38,8 @@ export interface LeadReading {
   readonly readsLogs: boolean;
   /** Default: as many as suit a prompt. */
   readonly maxLeads?: number;
+  /** Default: as many as suit one of many investigations. */
+  readonly maxLogs?: number;
 }
 
 export interface FoundLeads extends Leads {
@@ -90,6 +94,8 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
     leads,
     omitted: drafts.length - leads.length,
     unread: unread.map((line) => fitLine(line, redact, MAX_UNREAD_CHARS)),
+    coverage: { kinds: [], objects: 0, logs: 0 },
+    skipped: [],
     isBlind: !inventory.hasRead('pods'),
     rollouts: first?.rollout?.fields,
     rolledOut: first?.rollout && first.name,

@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { plural } from '#lib/plural.ts';
+import { joinParts } from '../../context/tools/node-tool.ts';
 
 /** Something abnormal in a cluster. Its texts are masked and bounded, but untrusted. */
 const LeadSchema = z.object({
@@ -21,12 +22,24 @@ export const LeadsSchema = z.object({
   /** The most likely cause first. */
   leads: z.array(LeadSchema),
   omitted: z.number(),
-  /** What could not be read, and why. */
+  /** Absent from the leads that a node of 0.6.0 stored. */
+  coverage: z.object({ kinds: z.array(z.string()), objects: z.number(), logs: z.number() }).optional(),
+  /** What could not be read, and why. It makes the result partial. */
   unread: z.array(z.string()),
+  /** What was left out on purpose, or that the role may not list, and that no lead needs. */
+  skipped: z.array(z.string()).default([]),
   /** No Pods could be read, so the absence of leads means nothing. */
   isBlind: z.boolean(),
 });
 export type Leads = z.infer<typeof LeadsSchema>;
+
+/** `Examined 212 objects of 31 kinds, and 12 logs. Not examined: nodes (forbidden).` */
+export function formatCoverage({ coverage, skipped }: Pick<Leads, 'coverage' | 'skipped'>): string {
+  const read =
+    coverage &&
+    `Examined ${plural(coverage.objects, 'object')} of ${plural(coverage.kinds.length, 'kind')}, and ${plural(coverage.logs, 'log')}.`;
+  return joinParts([read, skipped.length > 0 && `Not examined: ${skipped.join('; ')}.`], ' ');
+}
 
 /** Returns the lines that a model reads. */
 export function formatLeads({ scope, leads, omitted, unread, isBlind }: Leads): string[] {

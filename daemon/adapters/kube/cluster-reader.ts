@@ -2,9 +2,9 @@ import * as z from 'zod';
 import { asList, asObject, type JsonObject } from '#lib/json.ts';
 import { SingleFlight } from '#lib/single-flight.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
-import type { Listing } from '#roles/ports/forge/forge.ts';
 import {
   type ClusterKind,
+  type ClusterList,
   type ClusterLocation,
   type ClusterReader,
   COMMON_KINDS,
@@ -25,6 +25,8 @@ export interface ClusterReaderOptions {
   readonly namespaces: readonly string[];
   /** Groups that the role should allow. Only RBAC enforces them. */
   readonly apiGroups?: readonly string[];
+  /** The role is a person's, and unknown. */
+  readonly readsAllGroups?: boolean;
   readonly showValues?: readonly ValueRule[];
 }
 
@@ -34,6 +36,8 @@ export interface ClusterReaderParts {
 }
 
 const ALL_NAMESPACES = '';
+/** The only custom group that the role of a node has by default. */
+const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
 const ObjectSchema = z.record(z.string(), z.unknown());
 const PageSchema = z.object({
@@ -56,12 +60,15 @@ export class KubeClusterReader implements ClusterReader {
   readonly showValues: readonly ValueRule[];
   readonly #namespaces: readonly string[];
   readonly #apiGroups: readonly string[];
+  readonly #readsAllGroups: boolean;
   readonly #connect: ClusterReaderParts['connect'];
   readonly #discoveries = new SingleFlight<Discovery>();
   #client: Awaited<ReturnType<ClusterReaderParts['connect']>> | undefined;
   #cached: { readonly discovery: Discovery; readonly time: number } | undefined;
 
-  constructor({ namespaces, apiGroups = [], showValues = [] }: ClusterReaderOptions, { connect }: ClusterReaderParts) {
+  constructor(options: ClusterReaderOptions, { connect }: ClusterReaderParts) {
+    const { namespaces, apiGroups = [], readsAllGroups = false, showValues = [] } = options;
+    this.#readsAllGroups = readsAllGroups;
     this.showValues = showValues;
     this.#namespaces = namespaces;
     this.#apiGroups = apiGroups;
@@ -81,8 +88,12 @@ export class KubeClusterReader implements ClusterReader {
     });
   }
 
-  list({ resource, namespace, labelSelector, fieldSelector }: ListQuery, outer: AbortSignal) {
-    return this.#use(outer, async (client, signal): Promise<Listing<JsonObject>> => {
+  isGranted({ group }: ClusterKind): boolean {
+    return this.#readsAllGroups || group === GATEWAY_GROUP || this.#apiGroups.includes(group);
+  }
+
+  list({ resource, namespace, labelSelector, fieldSelector, keep = dropManagers }: ListQuery, outer: AbortSignal) {
+    return this.#use(outer, async (client, signal): Promise<ClusterList> => {
       const kind = toKind(resource);
       const selectors = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
       const items: JsonObject[] = [];
@@ -93,10 +104,7 @@ export class KubeClusterReader implements ClusterReader {
           if (items.length >= MAX_OBJECTS || chars >= MAX_LIST_CHARS) return { items, cut: true };
           const query = { ...selectors, limit: String(PAGE_SIZE), ...(next && { continue: next }) };
           const page = PageSchema.parse(await this.#read(client, { resource: kind, namespace: scope, query, signal }));
-          const pruned = page.items.map(({ metadata: { managedFields: _, ...metadata }, ...rest }) => ({
-            ...rest,
-            metadata,
-          }));
+          const pruned = page.items.map((item) => keep(item)).filter((item) => item !== undefined);
           items.push(...pruned);
           chars += JSON.stringify(pruned).length;
           next = page.metadata.continue;
@@ -150,7 +158,9 @@ export class KubeClusterReader implements ClusterReader {
     const fix = this.#apiGroups.includes(group)
       ? 'Its group is in tools.kubernetes.apiGroups, so an operator must update or bind the role mindmesh-cluster-reader'
       : `An operator can allow it by adding ${group} to tools.kubernetes.apiGroups`;
-    return new Error(`reading ${formatKind(resource)} is forbidden${isNamespaced ? ` ${scope}` : ''}. ${fix}`);
+    return new Error(`reading ${formatKind(resource)} is forbidden${isNamespaced ? ` ${scope}` : ''}. ${fix}`, {
+      cause: error,
+    });
   }
 
   #resolveNamespaces(namespace: string | undefined): readonly string[] {
@@ -181,6 +191,11 @@ export class KubeClusterReader implements ClusterReader {
       throw new MeshError('tool-failed', facts, { cause, fix: hasCode(cause, 'cluster-unknown') ? cause.fix : fix });
     }
   }
+}
+
+function dropManagers(object: JsonObject): JsonObject {
+  const { managedFields: _, ...metadata } = asObject(object.metadata);
+  return { ...object, metadata };
 }
 
 function toKind(resource: ListQuery['resource']): ClusterKind {

@@ -5,23 +5,19 @@ import { runWithTimeout } from '#lib/timeout.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import { createRedactor } from '#roles/text/secrets/redact.ts';
-import { KubeClient } from '../../adapters/kube/client.ts';
 import { KubeClusterReader } from '../../adapters/kube/cluster-reader.ts';
-import { stopPluginsOn } from '../../adapters/kube/credential-plugins.ts';
-import { findCluster } from '../../adapters/kube/find-cluster.ts';
 import { SYSTEM_TIMERS } from '../../adapters/network/timers.ts';
 import type { Config } from '../../node/config/config.ts';
 import { collectSecrets } from '../../node/secrets.ts';
 import { keepAlive } from '../review/standalone.ts';
+import { type ConnectRequest, connect } from './connect.ts';
 import { findTarget } from './target.ts';
 
-export interface DiagnoseRequest {
+export interface DiagnoseRequest extends ConnectRequest {
   readonly workload?: string;
   /** Default: that of the context. */
   readonly namespace?: string;
   readonly isAllNamespaces: boolean;
-  readonly kubeconfig?: string;
-  readonly context?: string;
 }
 
 export interface DiagnoseOptions {
@@ -49,11 +45,7 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   stack.use(keepAlive());
   stack.defer(() => ended.abort());
   const signal = AbortSignal.any([options.signal, ended.signal]);
-  const kubeconfig = findCluster(request.kubeconfig, request.context);
-  stopPluginsOn(signal, kubeconfig);
-  const context = kubeconfig.getCurrentContext();
-  const client = new KubeClient({ namespace: '' }, { config: kubeconfig });
-  const own = kubeconfig.getContextObject(context)?.namespace || 'default';
+  const { client, context, namespace: own } = connect(request, signal);
   const namespace = request.isAllNamespaces ? undefined : (request.namespace ?? own);
   onProgress(`Reading the cluster of the context ${context}`);
   const late = (problem: string) => new MeshError('cluster-unavailable', { request: 'GET pods', problem });
@@ -63,7 +55,7 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
     SYSTEM_TIMERS,
   ).catch((error: unknown) => Promise.reject(withOwnFix(error, request)));
 
-  const cluster = new KubeClusterReader(settings, { connect: async () => client });
+  const cluster = new KubeClusterReader({ ...settings, readsAllGroups: true }, { connect: async () => client });
   const redact = createRedactor(config ? collectSecrets(config) : []);
   const focus = {
     namespaces: target.namespace === undefined ? undefined : [target.namespace],
@@ -76,6 +68,7 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
     now: Date.now(),
     readsLogs: true,
     maxLeads: MAX_LEADS,
+    maxLogs: Infinity,
   });
   signal.throwIfAborted();
   if (found.isBlind) throw withOwnFix(late(found.unread.join('; ')), request);
