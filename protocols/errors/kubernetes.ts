@@ -19,4 +19,10 @@ export const KUBERNETES_ERRORS = {
     text: 'Kubernetes rejected {request} with status {status}: {problem}',
     fix: '{fix}',
   },
+  'cluster-response-too-large': {
+    retryable: false,
+    http: 502,
+    text: 'the response of Kubernetes to {request} exceeded the limit of {maxBytes} bytes',
+    fix: 'Select fewer objects, by namespace, name or label.',
+  },
 } as const satisfies Record<string, ErrorEntry>;

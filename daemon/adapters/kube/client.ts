@@ -1,10 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
+import { readBounded } from '#lib/read-bounded.ts';
+import { MeshError } from '#protocols/errors.ts';
 import type { ClusterKind, ClusterLocation } from '#roles/ports/node-tools.ts';
 import { deadlineSignal } from '../network/timers.ts';
 import type { PodProcess } from '../sandbox/shared/pods.ts';
 import { formatApiPath } from './api-path.ts';
-import { clusterUnavailableError, toClusterError } from './cluster-errors.ts';
+import { clusterUnavailableError, findThrottle, toClusterError } from './cluster-errors.ts';
 import {
   type Connections,
   createConfiguration,
@@ -46,6 +48,12 @@ export interface KubeRequest {
   /** A subresource. */
   readonly part?: 'status' | 'log' | 'exec';
   readonly query?: Readonly<Record<string, string>>;
+  /** The Accept header, which can ask for a table or for metadata alone. */
+  readonly accept?: string;
+  /** Past this size of the response, `read` stops and throws MeshError `cluster-response-too-large`. */
+  readonly maxBytes?: number;
+  /** False leaves the retry after a 429 to the caller, who recognises it with `findThrottle`. */
+  readonly isRetried?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -166,11 +174,14 @@ export class KubeClient {
   async #request(method: Method, request: KubeRequest, body?: RequestBody): Promise<unknown> {
     const signal = deadlineSignal(TIMEOUT_MS, request.signal);
     const response = await this.#send(method, { ...request, signal }, body);
+    const { maxBytes = Number.POSITIVE_INFINITY } = request;
     try {
-      return JSON.parse(await response.body.text());
+      const bytes = await readBounded(response.body.stream(), maxBytes);
+      if (bytes !== undefined) return JSON.parse(bytes.toString());
     } catch (error) {
       throw clusterUnavailableError(describeRequest(method, request), error);
     }
+    throw new MeshError('cluster-response-too-large', { request: describeRequest(method, request), maxBytes });
   }
 
   async #send(method: Method, request: KubeRequest, body?: RequestBody, retries = 0): Promise<HttpResponse> {
@@ -180,17 +191,23 @@ export class KubeClient {
       throw clusterUnavailableError(describeRequest(method, request), error);
     });
     if (response.httpStatusCode < 300) return response;
-    const error = toClusterError(describeRequest(method, request), response.httpStatusCode, await response.body.text());
-    const waitMs = response.httpStatusCode === 429 ? Number(response.headers['retry-after']) * 1_000 : Number.NaN;
-    const canWait = method === 'GET' && retries < MAX_THROTTLED_RETRIES && waitMs >= 0 && waitMs <= MAX_RETRY_AFTER_MS;
-    if (!canWait) throw error;
+    const error = toClusterError(
+      describeRequest(method, request),
+      response.httpStatusCode,
+      await response.body.text(),
+      response.headers['retry-after'],
+    );
+    const waitMs = findThrottle(error)?.waitMs;
+    const isRetried = method === 'GET' && request.isRetried !== false && retries < MAX_THROTTLED_RETRIES;
+    if (!isRetried || waitMs === undefined || waitMs > MAX_RETRY_AFTER_MS) throw error;
     await setTimeout(waitMs, undefined, { signal: request.signal }).catch(() => Promise.reject(error));
     return await this.#send(method, request, body, retries + 1);
   }
 
-  async #fetch(method: Method, { query = {}, signal, ...target }: KubeRequest, body?: RequestBody) {
+  async #fetch(method: Method, { query = {}, accept, signal, ...target }: KubeRequest, body?: RequestBody) {
     const context = new RequestContext(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(target)}`, method);
     for (const [name, value] of Object.entries(query)) context.setQueryParam(name, value);
+    if (accept) context.setHeaderParam('Accept', accept);
     if (signal) context.setSignal(signal);
     if (body) {
       context.setHeaderParam('Content-Type', body.type);

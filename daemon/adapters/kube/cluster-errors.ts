@@ -54,9 +54,13 @@ export function findRemedy(message: string, fallback: string): string {
  * Turns an error response of the API server into a MeshError.
  * @param body a Status object: https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/status/
  */
-export function toClusterError(request: string, status: number, body: string): MeshError {
+export function toClusterError(request: string, status: number, body: string, retryAfter = ''): MeshError {
   const problem = parseStatusMessage(body) || 'no reason given';
-  if (status === 429 || status >= 500) return new MeshError('cluster-unavailable', { request, problem });
+  if (status === 429) {
+    const facts = { request, problem, status, ...(/^\d+$/.test(retryAfter) && { waitMs: Number(retryAfter) * 1_000 }) };
+    return new MeshError('cluster-unavailable', facts);
+  }
+  if (status >= 500) return new MeshError('cluster-unavailable', { request, problem });
   const fix = findRemedy(problem, 'Try the same request with kubectl. If that works, report a bug.');
   return new MeshError('cluster-refused', { request, status, problem, fix });
 }
@@ -67,6 +71,13 @@ export function clusterUnavailableError(request: string, cause: unknown): MeshEr
   // Only the cluster's own CA is trusted for the API server.
   const problem = errorMessage(reason).replace(CERTIFICATE_FIX, 'check certificate-authority in the kubeconfig');
   return new MeshError('cluster-unavailable', { request, problem }, { cause });
+}
+
+/** Returns undefined unless the error is a 429. `waitMs` is its Retry-After, if it has one. */
+export function findThrottle(error: unknown): { readonly waitMs: number | undefined } | undefined {
+  if (!hasCode(error, 'cluster-unavailable') || error.facts.status !== 429) return undefined;
+  const { waitMs } = error.facts;
+  return { waitMs: typeof waitMs === 'number' ? waitMs : undefined };
 }
 
 /** 404: not found. 409: the object already exists or has changed. 410: the resource version is too old. */
