@@ -17,6 +17,11 @@ export interface DiagnosisView {
     readonly command: string;
   }[];
   readonly omitted: number;
+  /** The leads, or their absence, hold only for these. */
+  readonly examined: { readonly kinds: readonly string[]; readonly objects: number; readonly logs: number };
+  /** What was not examined, and no lead needs. It never makes the result partial. */
+  readonly skipped: readonly string[];
+  /** What could not be read, and why. It makes the result partial. */
   readonly unread: readonly string[];
   /** Set if a model has answered. */
   readonly diagnosis?: Pick<Answer, 'summary' | 'findings' | 'recommendations' | 'confidence'>;

@@ -76,8 +76,9 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   const leads = found.leads.map(({ isStrong, object, title, evidence, command }) => {
     return { isStrong, object, title, evidence, command: aimCommand(command, request) };
   });
-  const { scope, omitted } = found;
-  const view = { state: unread.length > 0 ? 'partial' : 'complete', context, scope, leads, omitted, unread } as const;
+  const { scope, omitted, coverage: examined = { kinds: [], objects: 0, logs: 0 }, skipped } = found;
+  const state = unread.length > 0 ? 'partial' : 'complete';
+  const view: DiagnosisView = { state, context, scope, leads, omitted, examined, skipped, unread };
   await options.onLeads(view);
   if (config === undefined) return view;
   const { investigate } = await import('./investigate.ts');

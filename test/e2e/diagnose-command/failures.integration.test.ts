@@ -17,7 +17,10 @@ test('diagnose / a healthy cluster exits with 0, and --context selects another, 
   t.after(broken.close);
   rig.write('kubeconfig', formatKubeconfig({ prod: rig.api.url, staging: broken.url }));
   const view = { state: 'complete', context: 'prod', scope: 'the namespace shop', leads: [], omitted: 0, unread: [] };
-  assert.deepEqual(await rig.json(), { code: 0, ...view });
+  const { examined, skipped, ...rest } = await rig.json();
+  assert.deepEqual([rest, Object.keys(examined), skipped], [{ code: 0, ...view }, ['kinds', 'objects', 'logs'], []]);
+  const line = `Examined ${examined.objects} objects of ${examined.kinds.length} kinds, and ${examined.logs} logs.`;
+  assert.deepEqual((await rig.diagnose()).out.split('\n', 2), ['Found no lead in the namespace shop.', line]);
   const { code, leads } = await rig.json('-A', '--context', 'staging');
   assert.deepEqual([code, leads[0]?.object], [1, 'Deployment shop/orders']);
   assert.match(leads[0]?.command ?? '', /^kubectl --context staging /);

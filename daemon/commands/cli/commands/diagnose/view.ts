@@ -1,3 +1,4 @@
+import { formatCoverage } from '#agents/cluster/leads/lead.ts';
 import { plural } from '#lib/plural.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
@@ -20,7 +21,7 @@ export const leadsRendering: Rendering<DiagnosisView> = {
     });
     const unread =
       view.unread.length > 0 ? [[`${paint.yellow('Not read:')}\n`, ...view.unread.map(item)].join('')] : [];
-    return `${[formatVerdict(view, display), ...leads, ...unread].join('\n')}\n`;
+    return `${[formatVerdict(view, display) + formatExamined(view, display), ...leads, ...unread].join('\n')}\n`;
   },
 };
 
@@ -48,4 +49,9 @@ function formatVerdict({ leads, omitted, unread, scope }: DiagnosisView, { paint
   const where = `${unread.length > 0 ? 'the readable part of ' : ''}${sanitize(scope)}`;
   const more = omitted > 0 ? `, and omitted ${omitted} more` : '';
   return `${paint.bold(`Found ${leads.length > 0 ? count : 'no lead'} in ${where}${more}.`)}\n`;
+}
+
+function formatExamined({ examined, skipped }: DiagnosisView, display: Display): string {
+  const line = formatCoverage({ coverage: { ...examined, kinds: [...examined.kinds] }, skipped: [...skipped] });
+  return renderParagraph(display.paint.dim(sanitize(line)), display);
 }
