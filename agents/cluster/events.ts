@@ -27,6 +27,7 @@ export const KUBE_EVENTS = defineKubeTool({
     ]);
     const events = lists.flatMap(({ items }) => items).filter((event) => readAbout(event).startsWith(name));
     const { past = [], current = [] } = Object.groupBy(events, createClassifier(pods, now()));
+    const problems = [...new Set(lists.filter(({ cut }) => cut).map(({ problem }) => problem))];
     const pastLines = formatEvents(past);
     const isFolded = name === '' && pastLines.length > MAX_PAST_LINES;
     const { Warning: warnings = [], other = [] } = Object.groupBy(current, ({ type }) =>
@@ -41,8 +42,8 @@ export const KUBE_EVENTS = defineKubeTool({
       notes: [
         `The current time is ${formatTime(now())}.`,
         isFolded && 'Events of Pods that are healthy or gone are folded. Pass a name to see them.',
-        lists.some(({ cut }) => cut) &&
-          `Not all events were read. ${namespace ? 'kube_describe reads those of one object' : 'Specify a namespace'}.`,
+        problems.length > 0 &&
+          `Not all events were read (${problems.join('; ')}). ${namespace ? 'kube_describe reads those of one object' : 'Specify a namespace'}.`,
       ].filter((note) => note !== false),
     };
   },

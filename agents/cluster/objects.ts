@@ -34,7 +34,7 @@ export const KUBE_LIST = defineKubeTool({
     const { kind, note } = resolved;
     if (node !== undefined && formatKind(kind) !== 'pods') return { refusal: 'A node requires the kind pods.' };
     const fieldSelector = node && `spec.nodeName=${node}`;
-    const [{ items, cut }, { summarize, notes }, usage] = await Promise.all([
+    const [{ items, cut, problem }, { summarize, notes }, usage] = await Promise.all([
       cluster.list({ resource: kind, namespace, labelSelector: selector, fieldSelector }, signal),
       loadSummarizer(kind, namespace, cluster, signal),
       loadUsageOfKind(kind, namespace, cluster, signal),
@@ -57,7 +57,7 @@ export const KUBE_LIST = defineKubeTool({
         ...notes,
         usage.unread,
         cut &&
-          `Only ${items.length} objects were read, and others may be unhealthy. Specify ${namespace ? '' : 'a namespace or '}a selector.`,
+          `Only ${items.length} objects were read (${problem}), and others may be unhealthy. Specify ${namespace ? '' : 'a namespace or '}a selector.`,
       ].filter((each) => typeof each === 'string'),
     };
   },
@@ -179,7 +179,8 @@ async function loadEvents(object: JsonObject, cluster: ClusterReader, signal: Ab
   const namespace = readText(object, 'metadata.namespace') || undefined;
   const fieldSelector = `involvedObject.kind=${object.kind},involvedObject.name=${readText(object, 'metadata.name')}`;
   try {
-    return formatEvents((await cluster.list({ resource: 'events', namespace, fieldSelector }, signal)).items);
+    const { items, cut, problem } = await cluster.list({ resource: 'events', namespace, fieldSelector }, signal);
+    return [...(cut ? [`list is incomplete: ${problem}`] : []), ...formatEvents(items)];
   } catch (error) {
     if (!hasCode(error, 'tool-failed')) throw error;
     return [`cannot be read: ${error.message}`];

@@ -3,7 +3,13 @@ import { type OfferedTool, offerTool } from '#agents/runtime/tools/node/mcp-spec
 import type { Clock } from '#lib/clock.ts';
 import { withTimeout } from '#lib/timeout.ts';
 import { CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
-import { type ClusterReader, formatKind, type NodeTools, type PrometheusReader } from '#roles/ports/node-tools.ts';
+import {
+  type ClusterReader,
+  formatKind,
+  type ListQuery,
+  type NodeTools,
+  type PrometheusReader,
+} from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { KubeClient } from '../adapters/kube/client.ts';
 import { KubeClusterReader } from '../adapters/kube/cluster-reader.ts';
@@ -53,9 +59,8 @@ async function connect(): Promise<KubeClient> {
 const NEVER = new AbortController().signal;
 
 export async function checkCluster(cluster: ClusterReader, apiGroups: readonly string[]): Promise<string> {
-  const fieldSelector = 'metadata.name=mindmesh-doctor';
   const resources = ['pods', 'deployments', 'events'] as const;
-  for (const resource of resources) await cluster.list({ resource, fieldSelector }, NEVER);
+  for (const resource of resources) await checkList(cluster, resource);
   const { kinds, sensitive } = apiGroups.length > 0 ? await cluster.discover(0, NEVER) : { kinds: [], sensitive: [] };
   const granted = new Set(sensitive.filter(({ group }) => apiGroups.includes(group)).map(formatKind));
   if (granted.size > 0)
@@ -65,11 +70,21 @@ export async function checkCluster(cluster: ClusterReader, apiGroups: readonly s
       { isWarning: true },
     );
   const samples = apiGroups.flatMap((group) => kinds.find((kind) => kind.group === group) ?? []);
-  for (const resource of samples) await cluster.list({ resource, fieldSelector }, NEVER);
+  for (const resource of samples) await checkList(cluster, resource);
   const missing = apiGroups.filter((group) => !samples.some((kind) => kind.group === group));
   if (missing.length === 0) return `may list ${[...resources, ...samples.map(formatKind)].join(', ')}`;
   const fix = 'Correct tools.kubernetes.apiGroups. `kubectl api-versions` lists the groups.';
   throw new CheckFailure(`the cluster does not serve ${missing.join(', ')}`, fix, { isWarning: true });
+}
+
+/** A list keeps the first namespace if a later one is forbidden, so the absence of an error proves too little. */
+async function checkList(cluster: ClusterReader, resource: ListQuery['resource']): Promise<void> {
+  const { cut, problem } = await cluster.list({ resource, fieldSelector: 'metadata.name=mindmesh-doctor' }, NEVER);
+  if (!cut) return;
+  throw new CheckFailure(
+    `cannot list all ${typeof resource === 'string' ? resource : formatKind(resource)}: ${problem}`,
+    'Bind the role `mindmesh-cluster-reader` in each namespace of tools.kubernetes.namespaces.',
+  );
 }
 
 async function checkPrometheus(prometheus: PrometheusReader): Promise<string> {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { asList, asObject, type JsonObject } from '#lib/json.ts';
 import { SingleFlight } from '#lib/single-flight.ts';
+import { abortable } from '#lib/timeout.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import {
   type ClusterKind,
@@ -98,17 +99,27 @@ export class KubeClusterReader implements ClusterReader {
       const selectors = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
       const items: JsonObject[] = [];
       let chars = 0;
-      for (const scope of kind.isNamespaced ? this.#resolveNamespaces(namespace) : [ALL_NAMESPACES]) {
-        let next: string | undefined;
-        do {
-          if (items.length >= MAX_OBJECTS || chars >= MAX_LIST_CHARS) return { items, cut: true };
-          const query = { ...selectors, limit: String(PAGE_SIZE), ...(next && { continue: next }) };
-          const page = PageSchema.parse(await this.#read(client, { resource: kind, namespace: scope, query, signal }));
-          const pruned = page.items.map((item) => keep(item)).filter((item) => item !== undefined);
-          items.push(...pruned);
-          chars += JSON.stringify(pruned).length;
-          next = page.metadata.continue;
-        } while (next);
+      let hasPage = false;
+      try {
+        for (const scope of kind.isNamespaced ? this.#resolveNamespaces(namespace) : [ALL_NAMESPACES]) {
+          let next: string | undefined;
+          do {
+            if (items.length >= MAX_OBJECTS) throw new Error('there are too many objects');
+            if (chars >= MAX_LIST_CHARS) throw new Error('the objects are too large');
+            const query = { ...selectors, limit: String(PAGE_SIZE), ...(next && { continue: next }) };
+            const page = PageSchema.parse(
+              await this.#read(client, { resource: kind, namespace: scope, query, signal }),
+            );
+            const pruned = page.items.map((item) => keep(item)).filter((item) => item !== undefined);
+            items.push(...pruned);
+            chars += JSON.stringify(pruned).length;
+            hasPage = true;
+            next = page.metadata.continue;
+          } while (next);
+        }
+      } catch (error) {
+        if (!hasPage) throw error;
+        return { items, cut: true, problem: describeProblem(error) };
       }
       return { items, cut: false };
     });
@@ -134,9 +145,13 @@ export class KubeClusterReader implements ClusterReader {
     return AbortSignal.any([signal, AbortSignal.timeout(ms)]);
   }
 
-  async #read(client: Pick<KubeClient, 'read'>, request: KubeRequest & { resource: ClusterKind }): Promise<JsonObject> {
+  async #read(
+    client: Pick<KubeClient, 'read'>,
+    request: KubeRequest & { resource: ClusterKind; signal: AbortSignal },
+  ): Promise<JsonObject> {
+    request.signal.throwIfAborted();
     const response = ObjectSchema.parse(
-      await client.read(request).catch((error: unknown) => {
+      await abortable(client.read(request), request.signal).catch((error: unknown) => {
         throw this.#explainRefusal(error, request);
       }),
     );
@@ -181,16 +196,22 @@ export class KubeClusterReader implements ClusterReader {
     work: (client: Pick<KubeClient, 'read' | 'stream'>, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     try {
-      this.#client ??= await this.#connect();
-      return await work(this.#client, this.withDeadline(outer, TIMEOUT_MS));
+      const signal = this.withDeadline(outer, TIMEOUT_MS);
+      this.#client ??= await abortable(this.#connect(), signal);
+      return await work(this.#client, signal);
     } catch (cause) {
       const isRefused = hasCode(cause, 'cluster-refused');
-      const problem = isRefused ? String(cause.facts.problem) : errorMessage(cause);
+      const problem = describeProblem(cause);
       const fix = isRefused && cause.facts.status === 403 ? RBAC_FIX : undefined;
       const facts = { service: 'Kubernetes', key: 'tools.kubernetes', problem };
       throw new MeshError('tool-failed', facts, { cause, fix: hasCode(cause, 'cluster-unknown') ? cause.fix : fix });
     }
   }
+}
+
+function describeProblem(error: unknown): string {
+  if (error instanceof DOMException && error.name === 'TimeoutError') return 'the API server did not respond in time';
+  return hasCode(error, 'cluster-refused') ? String(error.facts.problem) : errorMessage(error);
 }
 
 function dropManagers(object: JsonObject): JsonObject {

@@ -1,6 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { omitUndefined } from '#lib/omit-undefined.ts';
+import { abortable } from '#lib/timeout.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { type LogConsumer, type LogEnd, type LogQuery, MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
 import type { KubeRequest } from './client.ts';
@@ -23,7 +24,8 @@ export async function streamLog(
   const decoder = new StringDecoder();
   let bytes = 0;
   try {
-    for await (const chunk of client.stream({ resource: 'pods', namespace, name: pod, part: 'log', query, signal })) {
+    const chunks = client.stream({ resource: 'pods', namespace, name: pod, part: 'log', query, signal });
+    for await (const chunk of iterateUntilAborted(chunks, signal)) {
       for (let at = 0; at < chunk.length; at += PIECE_BYTES) {
         if (bytes >= MAX_LOG_BYTES) return 'too-large';
         lastTurn = lastTurn.then(() => setImmediate());
@@ -39,5 +41,21 @@ export async function streamLog(
     if (bytes > 0 && signal.reason?.name === 'TimeoutError') return 'timeout';
     if (bytes > 0 && !signal.aborted && hasCode(error, 'cluster-unavailable')) return 'disconnected';
     throw error;
+  }
+}
+
+/** Ends at the signal, also while the source waits for something that ignores it, such as a credential plugin. */
+async function* iterateUntilAborted<T>(source: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
+  const iterator = source[Symbol.asyncIterator]();
+  try {
+    for (;;) {
+      signal.throwIfAborted();
+      const next = await abortable(iterator.next(), signal);
+      if (next.done) return;
+      yield next.value;
+    }
+  } finally {
+    // A generator returns only after its pending `next`, which may never settle.
+    await abortable(Promise.resolve(iterator.return?.()), signal).catch(() => {});
   }
 }
