@@ -1,11 +1,14 @@
 import { readNumber, readObject, readObjects, readPairs, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
+import { formatSome } from '../render.ts';
 import { formatSelector, selectObjects } from '../selectors.ts';
 import {
+  formatConditionWithReason,
   formatFields,
   formatPods,
   listProblems,
+  listUnjudged,
   type Related,
   type Summarizers,
   type Summary,
@@ -13,17 +16,7 @@ import {
 } from './summary.ts';
 
 export const CAPACITY_SUMMARIES: Summarizers = {
-  nodes: {
-    summarize: (node) =>
-      toSummary(
-        [
-          readText(node, 'status.nodeInfo.kubeletVersion'),
-          formatFields(node, 'status.allocatable', 'cpu', 'memory'),
-          ...readObjects(node, 'spec.taints').map((taint) => `taint ${taint.key}:${taint.effect}`),
-        ],
-        listProblems(node),
-      ),
-  },
+  nodes: { summarize: summarizeNode },
   persistentvolumeclaims: {
     summarize: (claim) => ({
       text: joinParts([
@@ -79,6 +72,19 @@ export const CAPACITY_SUMMARIES: Summarizers = {
   'poddisruptionbudgets.policy': { related: ['pods'], summarize: summarizeBudget },
 };
 
+function summarizeNode(node: JsonObject): Summary {
+  const { text, isUnhealthy } = toSummary(
+    [
+      readText(node, 'status.nodeInfo.kubeletVersion'),
+      formatFields(node, 'status.allocatable', 'cpu', 'memory'),
+      ...readObjects(node, 'spec.taints').map((taint) => `taint ${taint.key}:${taint.effect}`),
+    ],
+    listProblems(node),
+  );
+  // These come last, so that a truncated line keeps the problems.
+  return { text: joinParts([text, formatLabels('other conditions', formatSome(listUnjudged(node)))]), isUnhealthy };
+}
+
 function formatVolumeMode(object: JsonObject): string {
   return readText(object, 'spec.volumeMode') === 'Block' ? 'volumeMode Block' : '';
 }
@@ -120,14 +126,17 @@ function summarizeAutoscaler(scaler: JsonObject): Summary {
       ({ name, value }) =>
         `${name} ${current.find((each) => each.name === name)?.value || 'unknown'} (target ${value})`,
     );
+  // Scaling the target to zero disables the autoscaler on purpose, and its other conditions are then outdated.
+  const disabled = formatConditionWithReason(scaler, 'ScalingDisabled');
   return toSummary(
     [
       `scales ${readText(scaler, 'spec.scaleTargetRef.kind')} ${readText(scaler, 'spec.scaleTargetRef.name')}`,
       formatFields(scaler, 'status', 'currentReplicas', 'desiredReplicas'),
       formatFields(scaler, 'spec', 'minReplicas', 'maxReplicas'),
       ...metrics,
+      disabled,
     ],
-    listProblems(scaler),
+    disabled ? [] : [...listProblems(scaler), formatConditionWithReason(scaler, 'TooManyReplicas')],
   );
 }
 

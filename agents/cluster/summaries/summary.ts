@@ -4,6 +4,7 @@ import { plural } from '#lib/plural.ts';
 import type { ClusterResource } from '#roles/ports/node-tools.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
 import { formatSome } from '../render.ts';
+import { isTrue, judgeCondition, readTime } from './conditions.ts';
 
 /** An object in one line. */
 export interface Summary {
@@ -32,18 +33,26 @@ export function toSummary(facts: readonly Part[], problems: readonly Part[] = []
   return { text: joinParts([...facts, ...problems]), isUnhealthy: problems.some(Boolean) };
 }
 
-/** Conditions that are bad if they are true. All others are bad unless they are. */
-const BAD_IF_TRUE =
-  /Pressure$|Unavailable$|Fail|Limited$|Problem$|Deadlock$|^Frequent|^Readonly|^Suspended$|^Stalled$|Degraded$|Error$|Warning$|^Conflicted$/;
-
-export function isBadIfTrue(type: unknown): boolean {
-  return BAD_IF_TRUE.test(String(type));
-}
-
+/** Lists the conditions that report a failure by an agreed meaning. */
 export function listProblems(object: JsonObject, path = 'status.conditions'): string[] {
   return readObjects(object, path)
-    .filter(({ type, status }) => isBadIfTrue(type) === (status === 'True'))
+    .filter((condition) => judgeCondition(condition) === 'failing')
     .map(formatCondition);
+}
+
+/** Lists the conditions without an agreed meaning: first the true ones, then those that changed most recently. */
+export function listUnjudged(node: JsonObject): string[] {
+  const readChange = (condition: JsonObject) => readTime(condition, 'lastTransitionTime') ?? 0;
+  return readObjects(node, 'status.conditions')
+    .filter((condition) => !['failing', 'good'].includes(judgeCondition(condition) ?? ''))
+    .sort((a, b) => Number(isTrue(b)) - Number(isTrue(a)) || readChange(b) - readChange(a))
+    .map((each) => formatCondition(isTrue(each) ? each : { type: each.type, status: each.status }));
+}
+
+/** Shows a condition that explains a state, such as a suspension, but that is no problem. */
+export function formatConditionWithReason(object: JsonObject, reason: string): string {
+  const found = readObjects(object, 'status.conditions').find((each) => each.reason === reason);
+  return found ? formatCondition(found) : '';
 }
 
 export function formatCondition(condition: JsonObject): string {

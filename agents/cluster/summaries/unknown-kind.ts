@@ -1,15 +1,13 @@
 import { readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
-import { formatCondition, formatFields, isBadIfTrue, type Summary } from './summary.ts';
+import { isFailureWord, judgeCondition } from './conditions.ts';
+import { formatCondition, formatFields, type Summary } from './summary.ts';
 
 /** Where controllers without conditions, such as Argo CD, report the state. */
 const STATES = ['phase', 'state', 'health.status', 'sync.status', 'operationState.phase'];
 const MESSAGES = ['message', 'health.message', 'operationState.message'];
 const STATE_WORD = /^[A-Za-z]{1,30}$/;
-const BAD_STATE = /^(?:fail|error|degraded|missing|outofsync|invalid|unhealthy)/i;
-/** Of other conditions, such as `Reconciling`, it is unknown which status is good. */
-const BAD_IF_FALSE = /Ready$|Available$|Healthy$|^(?:Synced|Accepted|Established|Succeeded)$/;
 
 /** Whether a field of the status reports the state, and is not a copy of the specification. */
 export function isStateField(path: string, value: unknown): boolean {
@@ -20,8 +18,7 @@ export function isStateField(path: string, value: unknown): boolean {
 export function summarizeUnknownKind(object: JsonObject): Summary {
   const states = STATES.filter((path) => isStateField(path, readText(object, `status.${path}`)));
   const conditions = readObjects(object, 'status.conditions');
-  const isBad = ({ type, status = 'True' }: JsonObject) =>
-    status === 'True' ? isBadIfTrue(type) : BAD_IF_FALSE.test(String(type));
+  const isBad = (condition: JsonObject) => ['failing', 'suspect'].includes(judgeCondition(condition) ?? '');
   const text = joinParts([
     formatFields(object, 'status', ...states),
     ...conditions.filter(isBad).map(formatCondition),
@@ -30,6 +27,6 @@ export function summarizeUnknownKind(object: JsonObject): Summary {
     ...readObjects(object, 'metadata.ownerReferences').map(({ kind, name }) => `owned by ${kind} ${name}`),
     readText(object, 'metadata.deletionTimestamp') !== '' && 'Terminating',
   ]);
-  const hasBadState = states.some((path) => BAD_STATE.test(readText(object, `status.${path}`)));
+  const hasBadState = states.some((path) => isFailureWord(readText(object, `status.${path}`)));
   return { text, isUnhealthy: hasBadState || conditions.some(isBad) };
 }

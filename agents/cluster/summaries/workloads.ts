@@ -9,6 +9,7 @@ import { formatSome } from '../render.ts';
 import { selectObjects } from '../selectors.ts';
 import {
   formatCondition,
+  formatConditionWithReason,
   formatFields,
   formatReason,
   listProblems,
@@ -31,6 +32,7 @@ export const WORKLOAD_SUMMARIES: Summarizers = {
       text: joinParts([
         formatFields(job, 'status', 'active', 'succeeded', 'failed'),
         formatHostAliases(readObject(job, 'spec.template')),
+        formatConditionWithReason(job, 'JobSuspended'),
         ...listProblems(job),
       ]),
       isUnhealthy: readNumber(job, 'status.failed') > 0 && readNumber(job, 'status.succeeded') === 0,
@@ -165,6 +167,7 @@ function summarizeWorkload(workload: JsonObject, related: Related, now: number, 
       statuses ? describeRestarts(statuses) : 'restarts unknown',
       surplus > 0 && `${surplus} surplus`,
       unavailable > 0 && `${unavailable} unavailable`,
+      formatConditionWithReason(workload, 'DeploymentPaused'),
       formatImages(readObject(workload, 'spec.template')),
       formatHostAliases(readObject(workload, 'spec.template')),
     ],
@@ -185,6 +188,8 @@ function describeUnserved(workload: JsonObject, { pods, services = [] }: Related
   const template = readObject(workload, 'spec.template');
   const unserved = services.filter(
     (service) =>
+      // Kubernetes ignores the selector of this type.
+      readText(service, 'spec.type') !== 'ExternalName' &&
       Object.keys(readObject(service, 'spec.selector')).length > 0 &&
       selectPods(service, [template]).length > 0 &&
       pods !== undefined &&

@@ -190,3 +190,50 @@ for (const [kind, [fields, expected]] of Object.entries(OTHERS)) {
     assert.deepEqual(await list({ [kind]: [buildObject('a', fields)] }), [`a: ${expected}`]);
   });
 }
+
+/** Builds an object from conditions like `Ready=False Expired`. Later ones changed more recently. */
+function buildWithConditions(name: string, ...texts: string[]): JsonObject {
+  const conditions = texts
+    .map((text) => text.split(/[= ]/))
+    .map(([type, status, reason], at) => ({
+      type,
+      status,
+      reason,
+      lastTransitionTime: `2026-01-0${at + 1}T00:00:00Z`,
+    }));
+  return buildObject(name, { spec: { scaleTargetRef: { kind: 'Deployment', name } }, status: { conditions } });
+}
+
+test('node tools / summaries / unknown conditions of a node are shown, but are no problem', async () => {
+  const nodes = [
+    buildWithConditions('a', 'Ready=True', 'EtcdIsVoter=True Voter', 'SysctlChanged=False No', 'Swap=False No'),
+    buildWithConditions('b', 'Ready=True', 'KernelReady=True', 'KernelDeadlock=False', 'KubeletProblem=False'),
+    buildWithConditions('c', 'Ready=True', 'KernelDeadlock=True DockerHung', 'StorageReady=False'),
+  ];
+  assert.deepEqual(await list({ nodes }), [
+    'c: KernelDeadlock=True (DockerHung), StorageReady=False',
+    'a: other conditions {EtcdIsVoter=True (Voter), Swap=False, SysctlChanged=False}',
+    'b: ',
+  ]);
+});
+
+test('node tools / summaries / an autoscaler has a problem at its maximum, but not at its minimum or zero', async () => {
+  const scalers = [
+    buildWithConditions('idle', 'ScalingLimited=True TooFewReplicas'),
+    buildWithConditions('off', 'ScalingActive=False ScalingDisabled', 'ScalingLimited=True TooManyReplicas'),
+    buildWithConditions('peak', 'ScalingLimited=True TooManyReplicas'),
+  ];
+  assert.deepEqual(await list({ 'horizontalpodautoscalers.autoscaling': scalers }), [
+    'peak: scales Deployment peak, ScalingLimited=True (TooManyReplicas)',
+    'idle: scales Deployment idle',
+    'off: scales Deployment off, ScalingActive=False (ScalingDisabled)',
+  ]);
+});
+
+test('node tools / summaries / the selector of an ExternalName Service is ignored', async () => {
+  const labels = { app: 'old' };
+  const services = [buildObject('old', { spec: { type: 'ExternalName', externalName: 'a.test', selector: labels } })];
+  const spec = { replicas: 0, selector: { matchLabels: labels }, template: { metadata: { labels } } };
+  assert.deepEqual(await list({ services }), ['old: ExternalName a.test']);
+  assert.deepEqual(await list({ 'deployments.apps': [buildObject('old', { spec })], services }), ['old: 0/0 ready']);
+});
