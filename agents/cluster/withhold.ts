@@ -5,6 +5,7 @@ import { type ClusterKind, formatKind, type ValueRule } from '#roles/ports/node-
 import { matchesName } from '#roles/text/patterns/glob.ts';
 import { joinParts } from '../context/tools/node-tool.ts';
 import { readProvenance } from './commits.ts';
+import { namesObject } from './reference-fields.ts';
 import { isStateField } from './summaries/unknown-kind.ts';
 
 /**
@@ -97,7 +98,7 @@ export function withholdUnknownKind(object: JsonObject, policy: ValuePolicy): Js
     ({ type, status, reason, message, lastTransitionTime }) => ({ type, status, reason, message, lastTransitionTime }),
   );
   const withholdPart = (part: string, value: unknown): unknown => {
-    const rules = { policy, isStatus: part === 'status' };
+    const rules = { policy, part };
     return isObject(value) && part !== 'binaryData'
       ? mapValues(value, (name, each) => withholdTree(each, [name], rules))
       : withholdTree(value, [part], rules);
@@ -116,24 +117,30 @@ function isHarmlessStatus(path: string, value: unknown): boolean {
 
 interface TreeRules {
   readonly policy: ValuePolicy;
-  readonly isStatus: boolean;
+  /** The field of the object that holds the tree. */
+  readonly part: string;
 }
 
 /** A tree in which nothing is shown is withheld as a whole. */
 function withholdTree(value: unknown, path: readonly string[], rules: TreeRules): unknown {
-  const { policy, isStatus } = rules;
+  const { policy } = rules;
   const [key = '', parents] = [path.at(-1), path.slice(0, -1)];
   if (key === 'binaryData' || QUOTED_MANIFEST.test(key)) return WITHHELD;
   const words = [value].flat();
   if (isCommandLine(key, words))
     return policy(key, parents) ? withholdArguments(key, words, (option) => policy(option, path)) : WITHHELD;
-  if (typeof value !== 'object' || value === null)
-    return policy(key, parents) || (isStatus && isHarmlessStatus(path.join('.'), value)) ? value : WITHHELD;
+  if (typeof value !== 'object' || value === null) return isShown(path, value, rules) ? value : WITHHELD;
   const tree = isObject(value)
     ? mapValues(value, (name, each) => withholdTree(each, [...path, ...listKeys(value, name)], rules))
     : words.map((item) => withholdTree(item, path, rules));
   const children = Object.values(tree);
   return children.length > 0 && children.every((child) => child === WITHHELD) ? WITHHELD : tree;
+}
+
+function isShown(path: readonly string[], value: unknown, { policy, part }: TreeRules): boolean {
+  if (policy(path.at(-1) ?? '', path.slice(0, -1))) return true;
+  if (part === 'status' && isHarmlessStatus(path.join('.'), value)) return true;
+  return (part === 'spec' || part === 'status') && namesObject(path, value);
 }
 
 function isCommandLine(key: string, words: readonly unknown[]): words is string[] {

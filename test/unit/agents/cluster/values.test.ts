@@ -121,7 +121,7 @@ test('node tools / values / a custom resource shows its state, and its specifica
   const [withheld, allowed] = [await read([]), await read([{ kind: '*.argoproj.io' }])];
   assert.match(withheld, /health\.status Degraded.*Ready=False \(Failed: no chart\), owned by Set all\n.*sync failed/);
   assert.match(withheld, /source: \[withheld\].*reconciledAt: 2026.*team: blue/s);
-  assert.doesNotMatch(withheld, /v7|forge|replicas: 31/);
+  assert.doesNotMatch(withheld, /v7|of-forge|replicas: 31/);
   assert.match(allowed, /revision: v7.*name: forge, key: of-forge/s);
   const list = await createCluster(objects).call('kube_list', { kind: 'applications' });
   assert.match(list, /shop\/a .*\nshop\/fine .* Issuing=False/);
