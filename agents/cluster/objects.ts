@@ -8,7 +8,7 @@ import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
 import { type ClusterKind, type ClusterReader, formatKind } from '#roles/ports/node-tools.ts';
 import { formatTime, joinParts, MAX_NODE_RESULT_CHARS } from '../context/tools/node-tool.ts';
 import { formatAddress, listAddresses } from './addresses.ts';
-import { NameSchema, NamespaceSchema } from './arguments.ts';
+import { NameSchema, NamespaceSchema, ObjectNameSchema } from './arguments.ts';
 import { formatEvents } from './events.ts';
 import { KindSchema, resolveKind } from './kinds.ts';
 import { defineKubeTool } from './kube-tool.ts';
@@ -62,9 +62,6 @@ export const KUBE_LIST = defineKubeTool({
     };
   },
 });
-
-/** Names of roles may have colons and capitals. */
-const ObjectNameSchema = z.string().regex(/^[A-Za-z0-9][\w.:@-]{0,252}$/);
 
 const MAX_DESCRIBED_EVENTS = 6;
 const MAX_DESCRIBED_ADDRESSES = 10;

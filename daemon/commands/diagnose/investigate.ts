@@ -1,16 +1,13 @@
 import { createDefaultParts } from '#agents/handlers.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
 import { MeshError } from '#protocols/errors.ts';
-import type { MeshEvent } from '#protocols/events/event.ts';
-import { buildEventId } from '#protocols/ids.ts';
 import { isCodeTool } from '#protocols/manifest.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { AssumedContext } from '#protocols/work/context-window.ts';
-import { normalizeAlertmanager } from '#roles/aggregator/alerts/normalize.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
-import type { Runtime } from '#roles/ports/runtime.ts';
 import { type Redact, redactJson } from '#roles/text/secrets/redact.ts';
 import { buildProviderUrl } from '../../adapters/model/addresses.ts';
+import { createPrometheusReader } from '../../adapters/prometheus/prometheus.ts';
 import { createRuntime } from '../../adapters/runtime/runtime.ts';
 import { loadGenerals } from '../../adapters/templates/generals.ts';
 import type { Config } from '../../node/config/config.ts';
@@ -20,12 +17,20 @@ import { runGenerals } from '../review/generals.ts';
 import { MemoryLog } from '../review/memory-log.ts';
 import { formatAssumedNote, MODEL_FIX, sumUsage, toGeneralReview } from '../review/report.ts';
 import { PEER, SILENT_LOG, SILENT_METER } from '../review/standalone.ts';
+import { createAlert } from './alert.ts';
 import type { Target } from './target.ts';
 
 const GENERAL = 'triage-general';
 
-interface InvestigationParts {
+/** What a model is asked with. */
+export interface Inquiry {
   readonly config: Config;
+  /** What is wrong, in the person's words. */
+  readonly symptom?: string;
+  readonly prometheus?: Config['tools']['prometheus'];
+}
+
+interface InvestigationParts {
   readonly cluster: ClusterReader;
   readonly redact: Redact;
   readonly signal: AbortSignal;
@@ -39,7 +44,8 @@ interface InvestigationParts {
 export async function investigate(
   { context, scope }: DiagnosisView,
   target: Target,
-  { config, cluster, redact, signal, onProgress }: InvestigationParts,
+  { config, symptom, prometheus: metrics }: Inquiry,
+  { cluster, redact, signal, onProgress }: InvestigationParts,
 ): Promise<Partial<DiagnosisView>> {
   const providers = listConfiguredProviders(config.model);
   const recipients = listRecipients(config, providers);
@@ -58,17 +64,20 @@ export async function investigate(
   const model = composeAttendedModel(config.model, { ...stores, onStep, onAssumed });
   const { org, region } = config.node;
   const card = { peer: PEER, name: 'diagnose', org, cluster: context, region, roles: [], generals: [], version: '' };
+  const url = metrics?.url;
+  const prometheus = metrics && url !== undefined ? createPrometheusReader({ ...metrics, url }) : undefined;
   const parts = {
-    ...createDefaultParts({ ...card, tools: ['kubernetes'] }),
+    ...createDefaultParts({ ...card, tools: prometheus ? ['kubernetes', 'prometheus'] : ['kubernetes'] }),
     ...stores,
     ...loaded,
     manifests: new Map([[GENERAL, manifest]]),
     model,
-    nodeTools: { cluster },
+    nodeTools: { cluster, prometheus },
     reviewDefaults: () => [],
   };
-  onProgress(`Sending cluster data to ${recipients.join(', or ')}`);
-  const event = createAlert(scope, target, org, runtime);
+  const data = url === undefined ? 'cluster data' : `cluster data and metrics of Prometheus at ${new URL(url).host}`;
+  onProgress(`Sending ${data} to ${recipients.join(', or ')}`);
+  const event = createAlert({ ...target, scope, symptom: symptom && redact(symptom) }, org, runtime);
   const ignore = () => undefined;
   const [outcome] = await runGenerals(
     { event, manifests: [manifest], signal, onRequested: ignore, onDone: ignore },
@@ -92,13 +101,4 @@ function listRecipients({ model }: Config, providers: readonly ConfiguredProvide
       .filter(({ models }) => models.includes(choice))
       .map((provider) => `${choice.model} at ${buildProviderUrl(provider, '').host}`),
   );
-}
-
-function createAlert(scope: string, { namespace, workload }: Target, org: string, runtime: Runtime): MeshEvent {
-  const labels = { alertname: 'Diagnose', namespace, ...(workload && { [workload.label]: workload.name }) };
-  const summary = `No monitor fired: a person asks what is wrong with ${workload ? `${workload.name} in ` : ''}${scope}. If nothing is, say so.`;
-  const alerts = [{ status: 'firing', labels, annotations: { summary } }];
-  const payload = { status: 'firing', commonLabels: labels, alerts };
-  const id = buildEventId('diagnose', runtime.ulid());
-  return normalizeAlertmanager('', id, payload, { org, receivedAt: runtime.wall() }).event;
 }

@@ -1,81 +1,109 @@
-import { NameSchema, NamespaceSchema } from '#agents/cluster/arguments.ts';
-import { ignoreError } from '#lib/ignore-error.ts';
+import { NamespaceSchema } from '#agents/cluster/arguments.ts';
+import { resolveKind } from '#agents/cluster/kinds.ts';
 import { asList, asObject } from '#lib/json.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
-import { type ClusterResource, COMMON_KINDS } from '#roles/ports/node-tools.ts';
+import {
+  type ClusterKind,
+  type ClusterReader,
+  COMMON_KINDS,
+  formatKind,
+  isForbidden,
+} from '#roles/ports/node-tools.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
-import { ignoreKubeStatus } from '../../adapters/kube/cluster-errors.ts';
+import { findClusterError } from './fixes.ts';
+import type { Operands } from './operands.ts';
+import { selectNames } from './select.ts';
 
-/** The kinds that an operand can name, with their short name in kubectl and their label in an alert. */
-const KINDS = [
-  { resource: 'deployments', short: 'deploy', label: 'deployment' },
-  { resource: 'statefulsets', short: 'sts', label: 'statefulset' },
-  { resource: 'daemonsets', short: 'ds', label: 'daemonset' },
-  { resource: 'cronjobs', short: 'cj', label: 'cronjob' },
-  { resource: 'jobs', short: 'job', label: 'job_name' },
-  { resource: 'pods', short: 'po', label: 'pod' },
-  { resource: 'services', short: 'svc', label: 'service' },
-  { resource: 'persistentvolumeclaims', short: 'pvc', label: 'persistentvolumeclaim' },
-  { resource: 'nodes', short: 'no', label: 'node' },
-] as const satisfies readonly { resource: ClusterResource; short: string; label: string }[];
+/** What a name without a kind may stand for, the most frequent first. */
+const DEFAULT_KINDS = (
+  [
+    'deployments',
+    'statefulsets',
+    'daemonsets',
+    'cronjobs',
+    'jobs',
+    'pods',
+    'services',
+    'persistentvolumeclaims',
+    'nodes',
+  ] as const
+).map((resource) => COMMON_KINDS[resource]);
 
-export interface TargetRequest {
-  /** `web` or `deployment/web` */
-  readonly workload?: string;
+export interface TargetRequest extends Operands {
   /** Absent: all namespaces. */
   readonly namespace?: string;
   /** `tools.kubernetes.namespaces` */
   readonly allowed: readonly string[];
 }
 
+export interface TargetParts {
+  readonly client: KubeClient;
+  readonly cluster: ClusterReader;
+  readonly signal: AbortSignal;
+  readonly onNote: (line: string) => void;
+}
+
 export interface Target {
+  /** Absent: all namespaces. */
   readonly namespace?: string;
-  readonly workload?: { readonly label: string; readonly name: string };
+  /** Set if the person gave it. */
+  readonly kind?: ClusterKind;
+  readonly names: readonly string[];
   /** What could not be confirmed. */
   readonly unread: readonly string[];
 }
 
-/** Kubernetes lists nothing in a namespace that does not exist, so a misspelt name would look healthy. */
-export async function findTarget(request: TargetRequest, client: KubeClient, signal: AbortSignal): Promise<Target> {
-  const { workload, namespace, allowed } = request;
-  if (namespace !== undefined) checkNamespace(namespace, allowed);
-  const operand = workload === undefined ? undefined : parseWorkload(workload);
-  const read = (resource: ClusterResource, name?: string) => {
-    const query = name === undefined ? { limit: '1' } : undefined;
-    return client.read({ resource: COMMON_KINDS[resource], namespace: namespace ?? allowed[0], name, query, signal });
-  };
-  const exists = (resource: ClusterResource, name: string) =>
-    ignoreError(ignoreKubeStatus(404, read(resource, name)).then(Boolean), isForbidden);
-  // The first request is sent alone, so that a credential plugin runs once.
-  const hasPods = asList(asObject(await read('pods')).items).length > 0;
-  if (namespace === undefined) return { unread: [] };
-  const isKnown = hasPods || (await exists('namespaces', namespace));
-  if (isKnown === false) {
-    const fix = 'List the namespaces with `kubectl get namespaces`, and pass one with -n.';
-    throw new MeshError('not-found', { what: 'namespace', id: namespace }, { fix });
-  }
-  if (operand === undefined)
-    return { namespace, unread: isKnown ? [] : [`the namespace ${namespace}, which has no Pods and may not exist`] };
-  const { kinds, name } = operand;
-  const found = await Promise.all(kinds.map(({ resource }) => exists(resource, name)));
-  const label = kinds[found.indexOf(true)]?.label;
+/**
+ * Confirms that the objects exist, because a misspelt name would look healthy. An object proves its namespace, so that
+ * is checked only if there is none.
+ * @throws MeshError `usage`, `not-found`, or the error of a request
+ */
+export async function findTarget(request: TargetRequest, parts: TargetParts): Promise<Target> {
+  const { names, selector, allowed } = request;
+  const kind = request.kind === undefined ? undefined : await findKind(request.kind, parts);
+  const scoped = { ...request, namespace: chooseNamespace(request, kind) };
+  const { namespace } = scoped;
+  if (namespace !== undefined) checkName(namespace, allowed);
+  if (selector !== undefined) return await findSelected(scoped, selector, kind, parts);
+  if (names.length === 0) return { namespace, names, unread: await checkNamespace(scoped, parts) };
+  const [found] = await mapFirstAlone(names, (name) => findObject(scoped, name, kind, parts));
   // The Pods of a node are in every namespace.
-  if (label !== undefined)
-    return { namespace: label === 'node' ? undefined : namespace, workload: { label, name }, unread: [] };
-  if (kinds.every(({ resource }) => resource === 'nodes') && found[0] === false)
-    throw new MeshError('not-found', { what: 'node', id: name }, { fix: 'List the nodes with `kubectl get nodes`.' });
-  const forbidden = kinds.filter((_, at) => found[at] === undefined).map(({ resource }) => resource);
-  const hint = forbidden.length > 0 ? ` You may not read ${forbidden.join(', ')}.` : '';
-  const fix = `Check the name with \`kubectl get all -n ${namespace}\`, or pass another namespace with -n.${hint}`;
-  const what = forbidden.length > 0 ? 'readable workload' : 'workload';
-  throw new MeshError('not-found', { what, id: `${workload} in the namespace ${namespace}` }, { fix });
+  return { namespace: kind === undefined && !found?.isNamespaced ? undefined : namespace, kind, names, unread: [] };
 }
 
-function isForbidden(error: unknown): boolean {
-  return hasCode(error, 'cluster-refused') && error.facts.status === 403;
+/** Kubernetes lists nothing in a namespace that does not exist. Returns what could not be confirmed. */
+export async function checkNamespace(
+  { namespace, allowed }: Pick<TargetRequest, 'namespace' | 'allowed'>,
+  parts: TargetParts,
+): Promise<string[]> {
+  const { client, signal } = parts;
+  const query = { limit: '1' };
+  const pods = await client.read({ resource: COMMON_KINDS.pods, namespace: namespace ?? allowed[0], query, signal });
+  if (namespace === undefined || asList(asObject(pods).items).length > 0) return [];
+  const state = await lookUp(COMMON_KINDS.namespaces, undefined, namespace, parts);
+  if (state === 'forbidden') return [`the namespace ${namespace}, which has no Pods and may not exist`];
+  if (state === 'found') return [];
+  const fix = 'List the namespaces with `kubectl get namespaces`, and pass one with -n.';
+  throw new MeshError('not-found', { what: 'namespace', id: namespace }, { fix });
 }
 
-function checkNamespace(namespace: string, allowed: readonly string[]): void {
+async function findKind(given: string, { cluster, signal, onNote }: TargetParts): Promise<ClusterKind> {
+  const resolved = await resolveKind(given, cluster, signal);
+  if ('refusal' in resolved) {
+    const fix = `${resolved.refusal} List the kinds with \`kubectl api-resources\`.`;
+    throw new MeshError('usage', { problem: `cannot use the kind ${given}` }, { fix });
+  }
+  if (resolved.note !== undefined) onNote(resolved.note);
+  return resolved.kind;
+}
+
+/** As in kubectl, the namespace does not apply to a kind that has none. */
+function chooseNamespace({ namespace, names }: TargetRequest, kind: ClusterKind | undefined): string | undefined {
+  if (kind === COMMON_KINDS.namespaces && names.length === 1) return names[0];
+  return kind?.isNamespaced === false ? undefined : namespace;
+}
+
+function checkName(namespace: string, allowed: readonly string[]): void {
   if (!NamespaceSchema.safeParse(namespace).success)
     throw new MeshError('usage', { problem: `"${namespace}" is not a valid name of a namespace` });
   if (allowed.length === 0 || allowed.includes(namespace)) return;
@@ -83,13 +111,82 @@ function checkNamespace(namespace: string, allowed: readonly string[]): void {
   throw new MeshError('usage', { problem }, { fix: `Add it there, or set -n to one of: ${allowed.join(', ')}.` });
 }
 
-function parseWorkload(text: string): { readonly kinds: readonly (typeof KINDS)[number][]; readonly name: string } {
-  const [, kind, name = ''] = /^(?:(\w+)[\w.]*\/)?(.*)$/.exec(text) ?? [];
-  const kinds = KINDS.filter(
-    ({ resource, short }) =>
-      kind === undefined || [resource, short, ...COMMON_KINDS[resource].aliases].includes(kind.toLowerCase()),
+async function findSelected(
+  request: TargetRequest,
+  selector: string,
+  kind: ClusterKind | undefined,
+  parts: TargetParts,
+): Promise<Target> {
+  const { namespace } = request;
+  const { names, unread } = await selectNames({ selector, kind, namespace }, parts.cluster, parts.signal).catch(
+    (error: unknown) => {
+      const { status, problem } = findClusterError(error)?.facts ?? {};
+      if (status !== 400) throw error;
+      const fix = 'Write it as for kubectl, such as -l app=web or -l "tier in (web,api)".';
+      throw new MeshError('usage', { problem: `the selector is invalid: ${problem}` }, { cause: error, fix });
+    },
   );
-  if (kinds.length > 0 && NameSchema.safeParse(name).success) return { kinds, name };
-  const fix = `Pass NAME or KIND/NAME, where KIND is one of: ${KINDS.map(({ resource }) => resource).join(', ')}.`;
-  throw new MeshError('usage', { problem: `"${text}" does not name a workload` }, { fix });
+  // A list that ended early does not prove that nothing matches.
+  if (names.length > 0 || unread.length > 0) return { namespace, kind, names, unread };
+  await checkNamespace(request, parts);
+  const list = `kubectl get ${kind ? formatKind(kind) : 'pods'}${formatScope(kind, namespace)} --show-labels`;
+  const id = `that matches ${selector}${namespace === undefined ? '' : ` in the namespace ${namespace}`}`;
+  const what = kind?.aliases[0] ?? 'Pod or workload';
+  throw new MeshError('not-found', { what, id }, { fix: `Check the labels with \`${list}\`.` });
+}
+
+/** Returns the kind of the object. */
+async function findObject(
+  request: TargetRequest,
+  name: string,
+  given: ClusterKind | undefined,
+  parts: TargetParts,
+): Promise<ClusterKind> {
+  const { namespace } = request;
+  const [likely, ...others] = given ? [given] : DEFAULT_KINDS;
+  const look = async (kind: ClusterKind) => ({ kind, state: await lookUp(kind, namespace, name, parts) });
+  const results = likely ? [await look(likely)] : [];
+  if (results[0]?.state !== 'found') results.push(...(await Promise.all(others.map(look))));
+  const found = results.find(({ state }) => state === 'found');
+  if (found !== undefined) return found.kind;
+  const isNamespaced = given?.isNamespaced ?? true;
+  if (isNamespaced) await checkNamespace(request, parts);
+  const forbidden = results.flatMap(({ kind, state }) => (state === 'forbidden' ? formatKind(kind) : []));
+  const what = `${forbidden.length > 0 ? 'readable ' : ''}${given?.aliases[0] ?? 'workload'}`;
+  const fix = [
+    `Check the name with \`kubectl get ${given ? formatKind(given) : 'all'}${formatScope(given, namespace)}\``,
+    isNamespaced ? ', or pass another namespace with -n.' : '.',
+    given ? '' : ' For another kind, pass KIND/NAME.',
+    forbidden.length > 0 ? ` You may not read ${forbidden.join(', ')}.` : '',
+  ].join('');
+  const id = isNamespaced ? `${name} in the namespace ${namespace}` : name;
+  throw new MeshError('not-found', { what, id }, { fix });
+}
+
+async function lookUp(
+  resource: ClusterKind,
+  namespace: string | undefined,
+  name: string,
+  { cluster, signal }: TargetParts,
+): Promise<'found' | 'missing' | 'forbidden'> {
+  try {
+    await cluster.get({ resource, namespace, name }, signal);
+    return 'found';
+  } catch (error) {
+    if (isForbidden(error)) return 'forbidden';
+    const cause = findClusterError(error);
+    if (hasCode(cause, 'cluster-refused') && cause.facts.status === 404) return 'missing';
+    throw error;
+  }
+}
+
+function formatScope(kind: ClusterKind | undefined, namespace: string | undefined): string {
+  if (kind?.isNamespaced === false) return '';
+  return namespace === undefined ? ' -A' : ` -n ${namespace}`;
+}
+
+/** The first request is sent alone, so that a credential plugin runs once. */
+async function mapFirstAlone<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<R[]> {
+  const first = await Promise.all(items.slice(0, 1).map(map));
+  return [...first, ...(await Promise.all(items.slice(1).map(map)))];
 }

@@ -154,7 +154,12 @@ export const LAYER_RULES: LayerRules = {
     ]),
     command('commands/node/mcp.ts', ['daemon/adapters/mcp/']),
     command('commands/review/', ['daemon/commands/review/review.ts', 'daemon/commands/review/proof/check-tests.ts']),
-    command('commands/diagnose/', ['daemon/commands/diagnose/diagnose.ts', 'agents/cluster/leads/lead.ts']),
+    command('commands/diagnose/', [
+      'daemon/commands/diagnose/diagnose.ts',
+      'daemon/commands/diagnose/agent-text.ts',
+      'daemon/adapters/mcp/diagnose-tool.ts',
+      'agents/cluster/leads/lead.ts',
+    ]),
     command('commands/backtest/', ['daemon/commands/backtest/backtest.ts']),
     command('commands/init/', [
       'roles/ports/',

@@ -4,12 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Refusal } from '../../support/model-servers/model-server.ts';
 import { formatKubeconfig, startShopApiServer } from '../../support/node-tools/shop-api-server.ts';
-import { startRig } from './rig.ts';
-
-function assertFails({ code, out, err }: { code: number; out: string; err: string }, exit: number, text: RegExp): void {
-  assert.match(err, text);
-  assert.deepEqual([code, out], [exit, '']);
-}
+import { assertFails, startRig } from './rig.ts';
 
 test('diagnose / a healthy cluster exits with 0, and --context selects another, also for the next step', async (t) => {
   const rig = await startRig(t, { failing: 0 });
@@ -32,8 +27,8 @@ test('diagnose / what does not exist is an error with a fix, and never healthy',
   assertFails(await rig.diagnose('--context', 'prd'), 2, /no context prd\nfix: Set --context to one of: prod\./);
   assertFails(await rig.diagnose('-n', 'shopp'), 3, /no namespace shopp\nfix: .*kubectl get namespaces/);
   assertFails(await rig.diagnose('wbe'), 3, /no workload wbe in the namespace shop\nfix: /);
-  assertFails(await rig.diagnose('sts/web'), 3, /no workload sts\/web/);
-  assertFails(await rig.diagnose('secret/web'), 2, /fix: Pass NAME or KIND\/NAME/);
+  assertFails(await rig.diagnose('sts/web'), 3, /no statefulset web in the namespace shop/);
+  assertFails(await rig.diagnose('secret/web'), 2, /Secrets are never read\nfix: /);
   assertFails(await rig.diagnose('web', '-A'), 2, /-A cannot be combined/);
   assert.equal((await rig.diagnose('deployment.apps/web')).code, 0);
   rig.write('kubeconfig', 'users:\n- user: {token: hunter2hunter2\n');

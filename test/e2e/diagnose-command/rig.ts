@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import type { DiagnosisView } from '../../../protocols/api/diagnosis.ts';
 import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
+import { startMcpCommand } from '../../support/mcp-command.ts';
 import { type Asked, type Mind, startModelServer } from '../../support/model-servers/model-server.ts';
 import { openAi } from '../../support/model-servers/openai.ts';
 import { formatKubeconfig, startShopApiServer } from '../../support/node-tools/shop-api-server.ts';
@@ -18,6 +20,15 @@ export const ANSWER = {
   confidence: 0.9,
   change: { cause: 'none', reason: 'Nothing was rolled out.' },
 };
+
+export function assertFails(
+  { code, out, err }: { code: number; out: string; err: string },
+  exit: number,
+  text: RegExp,
+): void {
+  assert.match(err, text);
+  assert.deepEqual([code, out], [exit, '']);
+}
 
 type Options = Parameters<typeof startShopApiServer>[0] & { readonly mind?: Mind };
 
@@ -50,5 +61,10 @@ export async function startRig(t: TestContext, { mind = () => ({ value: ANSWER }
     if (out === '') throw new Error(err);
     return { code, ...(JSON.parse(out) as DiagnosisView) };
   };
-  return { home, api, model, asked, write, start, diagnose, json };
+  const startMcp = async (...flags: string[]) => {
+    const client = await startMcpCommand(daemon, { cwd: home, env: { ...env, PATH: env.PATH ?? '' } }, flags);
+    t.after(() => client.close());
+    return client;
+  };
+  return { startMcp, home, api, model, asked, write, start, diagnose, json };
 }

@@ -13,6 +13,10 @@ interface ShopOptions {
   readonly failing?: number;
   /** The log of a crashed container. */
   readonly log?: string;
+  /** Further objects, by the plural of their kind. */
+  readonly objects?: Readonly<Record<string, readonly JsonObject[]>>;
+  /** Kinds of the group `example.org`. The first two letters of each are its short name. */
+  readonly customKinds?: readonly string[];
   /** Returns the status with which a request is rejected, if it is. */
   readonly reject?: (path: string, authorization?: string) => number | 'hang' | undefined;
 }
@@ -20,7 +24,12 @@ interface ShopOptions {
 /** Serves the namespaces `shop` and `empty` over HTTP, with paging and with selectors of equality. */
 export async function startShopApiServer(options: ShopOptions = {}) {
   const { pods = 10, failing = 5, log = 'error: cannot connect to postgres:5432: no such host', reject } = options;
-  const objects = buildObjects(pods, failing);
+  const objects = { ...buildObjects(pods, failing), ...options.objects };
+  const resources = (options.customKinds ?? []).map((kind) => {
+    const name = kind.toLowerCase();
+    return { name: `${name}s`, kind, shortNames: [name.slice(0, 2)], namespaced: true, verbs: ['get', 'list'] };
+  });
+  const groups = resources.length > 0 ? [{ name: 'example.org', versions: [{ version: 'v1' }] }] : [];
   const requests: string[] = [];
   const server = createServer(({ method, url = '', headers }, response) => {
     requests.push(`${method} ${url}`);
@@ -29,7 +38,8 @@ export async function startShopApiServer(options: ShopOptions = {}) {
     const status = reject?.(pathname, headers.authorization);
     if (status === 'hang') return;
     if (status !== undefined) return send(status, { message: status === 403 ? 'access is forbidden' : 'Unauthorized' });
-    if (pathname === '/apis') return send(200, { groups: [] });
+    if (pathname === '/apis') return send(200, { groups });
+    if (pathname === '/apis/example.org/v1') return send(200, { resources });
     if (pathname === '/api/v1') return send(200, { resources: [] });
     const [, namespace, kind = '', name, part] =
       /\/v\d\w*(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?(\/log)?$/.exec(pathname) ?? [];
@@ -66,7 +76,7 @@ export function formatKubeconfig(servers: Readonly<Record<string, string>>, user
 }
 
 function parseSelector(selector: string | null, prefix = ''): string[][] {
-  return [...(selector ?? '').matchAll(/([\w.]+)=([^,]*)/g)].map(([, path, value = '']) => [prefix + path, value]);
+  return [...(selector ?? '').matchAll(/([\w.-]+)=([^,]*)/g)].map(([, path, value = '']) => [prefix + path, value]);
 }
 
 function ago(minutes: number): string {

@@ -56,7 +56,7 @@ export const ApiGroupsSchema = listOf(
 
 const pattern = z.string().min(1).max(300).optional();
 
-const ValueRuleSchema = z
+export const ValueRuleSchema = z
   .strictObject({
     namespace: pattern.describe('Namespace of the object. In each field, `*` matches any text.').register(RESTRICTIONS),
     kind: pattern.describe('Kind of the object, like `ConfigMap` or `*.cert-manager.io`.').register(RESTRICTIONS),

@@ -1,7 +1,7 @@
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { diagnose } from '../../../diagnose/diagnose.ts';
-import { type Args, getString, isOn, usageError } from '../../args.ts';
+import { type Args, getList, getString, isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
@@ -10,6 +10,9 @@ import { useNetwork } from '../../network.ts';
 import { createStepProgress } from '../../progress.ts';
 import { reportError } from '../../report-error.ts';
 import type { Terminal } from '../../terminal.ts';
+import { loadInquiry } from './inquiry.ts';
+import { readConnectOptions } from './options.ts';
+import { parseValueRule } from './value-rules.ts';
 import { diagnosisRendering, leadsRendering } from './view.ts';
 
 export const run: CommandHandler = async (args, terminal) => {
@@ -30,20 +33,18 @@ export const run: CommandHandler = async (args, terminal) => {
 };
 
 async function printDiagnosis(args: Args, terminal: Terminal, signal: AbortSignal): Promise<DiagnosisView> {
-  const [workload, namespace, kubeconfig, context] = ['workload', 'namespace', 'kubeconfig', 'context'].map((name) =>
-    getString(args, name),
-  );
-  const isAllNamespaces = isOn(args, 'all-namespaces');
-  if (isAllNamespaces && (workload ?? namespace) !== undefined)
-    throw usageError('-A cannot be combined with a workload or with -n');
-  // A key in the environment is no consent: it may be there for reviews, or for another program.
-  const asksModel = isOn(args, 'explain') || (getString(args, 'model') ?? getString(args, 'model-url')) !== undefined;
-  if (!asksModel) useNetwork(terminal);
-  const config = asksModel
-    ? await (await import('../review/run-review.ts')).loadReviewConfig(args, terminal)
-    : undefined;
-  // `config` has no tools if a secret of the node is unreadable.
-  const settings = (await loadCliSettings(args, terminal)).settings.tools.kubernetes;
+  const request = {
+    ...readConnectOptions(args),
+    operands: [...getList(args, 'object'), ...getList(args, 'names')],
+    selector: getString(args, 'selector'),
+    namespace: getString(args, 'namespace'),
+    isAllNamespaces: isOn(args, 'all-namespaces'),
+  };
+  const rules = getList(args, 'show-values').map(parseValueRule);
+  const { tools } = (await loadCliSettings(args, terminal)).settings;
+  const settings = { ...tools.kubernetes, showValues: [...tools.kubernetes.showValues, ...rules] };
+  const inquiry = await loadInquiry(args, terminal, tools);
+  if (inquiry === undefined) useNetwork(terminal);
   const isForPeople = ['table', 'wide'].includes(parseFormat(args));
   let progress = createStepProgress(terminal);
   const onLeads = async (view: DiagnosisView) => {
@@ -52,10 +53,13 @@ async function printDiagnosis(args: Args, terminal: Terminal, signal: AbortSigna
     await print(view, leadsRendering, args, terminal);
     progress = createStepProgress(terminal);
   };
-  const view = await diagnose(
-    { workload, namespace, isAllNamespaces, kubeconfig, context },
-    { settings, config, signal, onLeads, onProgress: (line) => progress.step(line) },
-  ).finally(() => progress.end());
+  const view = await diagnose(request, {
+    settings,
+    inquiry,
+    signal,
+    onLeads,
+    onProgress: (line) => progress.step(line),
+  }).finally(() => progress.end());
   await print(view, diagnosisRendering, args, terminal);
   return view;
 }

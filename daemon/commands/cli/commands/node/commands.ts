@@ -1,6 +1,7 @@
 import { ACCESS_ROLES } from '#protocols/api/access.ts';
 import { getString } from '../../args.ts';
 import type { CommandTable } from '../../command.ts';
+import { CONNECT_OPTIONS } from '../diagnose/options.ts';
 import { BY, CONFIG_FILE, DAEMON_OPTIONS, QUERY_OPTIONS, WATCHABLE_QUERY_OPTIONS } from '../options.ts';
 import { resolveActor } from '../requests.ts';
 import { createViewLoader } from '../view-command.ts';
@@ -144,8 +145,12 @@ export const NODE_COMMANDS: CommandTable = [
     name: 'mcp',
     summary: 'Run an MCP server for reviews, queries and scheduled tasks',
     about:
-      'Serves the Model Context Protocol on standard input and output, for the agent that starts it. The `review` tool requires no daemon. Orchestrators also serve the other tools over HTTP at /mcp.',
-    options: DAEMON_OPTIONS,
+      'Serves the Model Context Protocol on standard input and output, for the agent that starts it. The `review` tool requires no daemon, and neither does the `diagnose` tool, which only --diagnose enables. Orchestrators also serve the other tools over HTTP at /mcp.',
+    options: [
+      { name: 'diagnose', type: 'switch', help: 'let the agent read the leads of the cluster in your kubeconfig' },
+      ...CONNECT_OPTIONS.map((option) => ({ ...option, help: `${option.help}; requires --diagnose` })),
+      ...DAEMON_OPTIONS,
+    ],
     load: () => import('./mcp.ts'),
   },
 ];

@@ -1,15 +1,24 @@
 import { resolve } from 'node:path';
 import packageJson from '#package.json' with { type: 'json' };
-import { hasCode } from '#protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { Reviewer } from '../../../../adapters/mcp/review-tool.ts';
 import type { McpBackend } from '../../../../adapters/mcp/tools.ts';
+import { getString, isOn } from '../../args.ts';
 import type { OperatorClient } from '../../client/client.ts';
 import { createClient } from '../../client/socket.ts';
 import type { CommandHandler } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
+import { CONNECT_OPTIONS } from '../diagnose/options.ts';
 
 /** Serves the Model Context Protocol on stdio until the parent process closes the pipe. */
 export const run: CommandHandler = async (args, terminal) => {
+  const offersLeads = isOn(args, 'diagnose');
+  const stray = CONNECT_OPTIONS.find(({ name }) => !offersLeads && getString(args, name) !== undefined);
+  if (stray !== undefined) {
+    const fix = `Add --diagnose to let the agent read cluster data, or omit --${stray.name}.`;
+    throw new MeshError('usage', { problem: `--${stray.name} requires --diagnose` }, { fix });
+  }
+  const diagnose = offersLeads ? (await import('../diagnose/diagnoser.ts')).createDiagnoser(args, terminal) : undefined;
   const connecting = createClient(args, terminal);
   // A review needs no node, so missing access to the service fails only the other tools.
   await connecting.catch((error: unknown) => {
@@ -21,7 +30,7 @@ export const run: CommandHandler = async (args, terminal) => {
   };
   // Loaded on demand: no other command needs it.
   const { serveMcpOnStdio } = await import('../../../../adapters/mcp/stdio.ts');
-  const server = serveMcpOnStdio(createMcpBackend(connecting), review, packageJson.version);
+  const server = serveMcpOnStdio(createMcpBackend(connecting), { review, diagnose }, packageJson.version);
   const signal = terminal.interrupted();
   await new Promise<void>((end) => {
     process.stdin.once('end', end);
