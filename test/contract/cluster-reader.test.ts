@@ -7,10 +7,13 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { SUMMARIES } from '../../agents/cluster/summaries.ts';
-import { KubeClient, MAX_THROTTLED_RETRIES } from '../../daemon/adapters/kube/client.ts';
+import { KubeClient } from '../../daemon/adapters/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/adapters/kube/cluster-reader.ts';
+import { MAX_RETRIES } from '../../daemon/adapters/kube/limited-client.ts';
 import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { checkCluster } from '../../daemon/node/node-tools.ts';
+import type { Clock } from '../../lib/clock.ts';
+import type { JsonObject } from '../../lib/json.ts';
 import { COMMON_KINDS, formatKind } from '../../roles/ports/node-tools.ts';
 import { callTool } from '../support/node-tools/call-tool.ts';
 
@@ -20,12 +23,13 @@ const SIGNAL = new AbortController().signal;
 async function serve(
   t: TestContext,
   namespaces: readonly string[],
-  answer: (url: URL) => [number, unknown, Record<string, string>?],
+  answer: (url: URL, accept: string) => [number, unknown, Record<string, string>?],
+  apiGroups: readonly string[] = [],
 ) {
   const asked: string[] = [];
-  const server = createServer(({ method, url = '' }, response) => {
+  const server = createServer(({ method, url = '', headers: { accept = '' } }, response) => {
     asked.push(`${method} ${url}`);
-    const [status, body, headers] = answer(new URL(url, 'http://127.0.0.1'));
+    const [status, body, headers] = answer(new URL(url, 'http://127.0.0.1'), accept);
     response.writeHead(status, headers).end(typeof body === 'string' ? body : JSON.stringify(body));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -44,7 +48,20 @@ async function serve(
     }),
   );
   const connect = async () => new KubeClient({ namespace: '' }, { config });
-  return { reader: new KubeClusterReader({ namespaces }, { connect }), asked };
+  return { reader: new KubeClusterReader({ namespaces, apiGroups }, { connect, clock: createHastyClock() }), asked };
+}
+
+/** Skips the waits of the limit on requests. */
+function createHastyClock(): Clock {
+  let now = 0;
+  const after = (ms: number, run: () => void) => {
+    const immediate = setImmediate(() => {
+      now += ms;
+      run();
+    });
+    return () => clearImmediate(immediate);
+  };
+  return { monotonic: () => now, after };
 }
 
 test('cluster reader / a list follows its pages up to a limit, and says that there is more', async (t) => {
@@ -52,7 +69,7 @@ test('cluster reader / a list follows its pages up to a limit, and says that the
   const { reader, asked } = await serve(t, [], () => [200, { metadata: { continue: 'next' }, items }]);
   const list = await reader.list({ resource: 'deployments', labelSelector: 'app=a' }, SIGNAL);
   assert.deepEqual([list.items.length, list.cut, list.items[0]], [2_000, true, { metadata: { name: 'a' } }]);
-  assert.equal(asked[1], 'GET /apis/apps/v1/deployments?labelSelector=app%3Da&limit=100&continue=next');
+  assert.equal(asked[1], 'GET /apis/apps/v1/deployments?labelSelector=app%3Da&limit=500&continue=next');
 });
 
 test('cluster reader / asks for no namespace but the listed ones', async (t) => {
@@ -96,7 +113,7 @@ test('cluster reader / a 429 is repeated after its Retry-After, within limits', 
   const counts = ['pods', 'nodes', 'services', 'events'].map(
     (kind) => asked.filter((url) => url.includes(kind)).length,
   );
-  assert.deepEqual(counts, [2, 1 + MAX_THROTTLED_RETRIES, 1, 1]);
+  assert.deepEqual(counts, [2, 1 + MAX_RETRIES, 1, 1 + MAX_RETRIES]);
 });
 
 test('cluster reader / a log without a body is empty', async (t) => {
@@ -151,6 +168,103 @@ test('cluster reader / discovery prefers the first version, survives a broken gr
   assert.equal(asked.length, 10);
 });
 
+const buildAggregated = (name: string, ...versions: object[]) => ({ metadata: { name }, versions });
+const buildServed = (resource: string, kind: string, ...subresources: string[]) => ({
+  resource,
+  responseKind: { kind },
+  scope: 'Namespaced',
+  verbs: ['get', 'list'],
+  subresources: subresources.map((subresource) => ({ subresource })),
+});
+
+test('cluster reader / aggregated discovery takes two requests, and skips stale and invalid versions', async (t) => {
+  const cars = { ...buildServed('cars', 'Car', 'status', 'console'), shortNames: ['cr'] };
+  const vans = { ...buildServed('vans', 'Van'), scope: 'Cluster' };
+  const onlySubresource = { resource: 'planes', scope: 'Cluster', verbs: null, subresources: [{ subresource: 'vnc' }] };
+  const items = [
+    buildAggregated(
+      'a.test',
+      { version: 'v2', freshness: 'Current', resources: [cars, buildServed('entries', 'Secret'), onlySubresource] },
+      { version: 'v1', resources: [buildServed('cars', 'Car'), vans] },
+    ),
+    buildAggregated('stale.test', {
+      version: 'v1',
+      freshness: 'Stale',
+      resources: [buildServed('ships', 'Ship', 'exec')],
+    }),
+    buildAggregated('invalid.test', { version: 'v1', resources: [{}] }),
+    buildAggregated('../api', { version: 'v1', resources: [cars] }),
+  ];
+  const { reader, asked } = await serve(t, [], ({ pathname }, accept) => {
+    if (pathname === '/api/v1') return [200, { resources: [buildResource('pods', 'Pod')] }];
+    return accept.startsWith('application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList,')
+      ? [200, { items }]
+      : [500, ''];
+  });
+  const { kinds, sensitive, unavailableGroups } = await reader.discover(0, SIGNAL);
+  assert.deepEqual(
+    kinds.map((kind) => `${formatKind(kind)} ${kind.version} ${kind.aliases} ${kind.isNamespaced}`),
+    ['pods v1 pod true', 'cars.a.test v2 car,cr true', 'vans.a.test v1 van false'],
+  );
+  assert.deepEqual(sensitive.map(formatKind), [
+    'cars/console.a.test',
+    'entries.a.test',
+    'planes/vnc.a.test',
+    'ships/exec.stale.test',
+  ]);
+  assert.deepEqual([unavailableGroups, asked.length], [['stale.test', 'invalid.test'], 2]);
+});
+
+test('cluster reader / a server without discovery has no kinds, but one that fails is an error', async (t) => {
+  for (const status of [200, 404]) {
+    const { reader } = await serve(t, [], () => [status, {}]);
+    assert.deepEqual(await reader.discover(0, SIGNAL), { kinds: [], sensitive: [], unavailableGroups: [] });
+  }
+  const { reader } = await serve(t, [], () => [503, 'down']);
+  await assert.rejects(reader.discover(0, SIGNAL), /down/);
+});
+
+/** Serves objects with data of these sizes. */
+function serveSizes(t: TestContext, sizes: readonly number[], { ignoresLimit = false } = {}) {
+  return serve(t, [], ({ searchParams: query }) => {
+    const from = Number(query.get('continue'));
+    const to = ignoresLimit ? sizes.length : from + Number(query.get('limit'));
+    const items = sizes
+      .slice(from, to)
+      .map((size, at) => ({ metadata: { name: String(from + at) }, data: 'x'.repeat(size) }));
+    return [200, { metadata: to < sizes.length ? { continue: String(to) } : {}, items }];
+  });
+}
+
+const NAMES_ONLY = { resource: 'configmaps', keep: ({ metadata }: JsonObject) => ({ metadata }) } as const;
+
+test('cluster reader / a page that is too large is requested again in parts, and no object is lost', async (t) => {
+  const sizes = [...Array(150).fill(10), ...Array(10).fill(1e6), ...Array(150).fill(10)];
+  const { items, cut } = await (await serveSizes(t, sizes)).reader.list(NAMES_ONLY, SIGNAL);
+  assert.deepEqual([cut, items], [false, sizes.map((_, at) => ({ metadata: { name: String(at) } }))]);
+});
+
+test('cluster reader / a server that ignores the page size is read up to the limit of a response', async (t) => {
+  const list = async (objects: number) =>
+    (await serveSizes(t, Array(objects).fill(1e6), { ignoresLimit: true })).reader.list(NAMES_ONLY, SIGNAL);
+  assert.equal((await list(3)).items.length, 3);
+  await assert.rejects(list(9), /too large/);
+});
+
+test('cluster reader / the doctor names the custom groups that the node was not given', async (t) => {
+  const names = ['apps', 'networking.k8s.io', 'gateway.networking.k8s.io', 'given.test', 'other.test'];
+  const items = names.map((name) => buildAggregated(name, { version: 'v1', resources: [buildServed('cars', 'Car')] }));
+  const check = async (apiGroups: string[], status = 200) => {
+    const answer = ({ pathname }: URL): [number, unknown] =>
+      pathname === '/apis' ? [status, { items }] : [200, { metadata: {}, items: [] }];
+    return await checkCluster((await serve(t, [], answer, apiGroups)).reader, apiGroups);
+  };
+  assert.match(await check([]), /^may list .*tools\.kubernetes\.apiGroups: given\.test, other\.test$/);
+  assert.match(await check(['given.test']), /^may list .*tools\.kubernetes\.apiGroups: other\.test$/);
+  assert.doesNotMatch(await check(['given.test', 'other.test']), /apiGroups/);
+  assert.match(await check([], 503), /^may list .*groups are unknown/);
+});
+
 test('cluster reader / discovery reads a limited number of groups', async (t) => {
   const groups = Array.from({ length: 600 }, (_, at) => buildGroup(`g${at}.test`, 'v1'));
   const { reader, asked } = await serve(t, [], ({ pathname }) => [
@@ -158,7 +272,7 @@ test('cluster reader / discovery reads a limited number of groups', async (t) =>
     pathname === '/apis' ? { groups } : { resources: [] },
   ]);
   const { unavailableGroups } = await reader.discover(0, SIGNAL);
-  assert.deepEqual([asked.length, unavailableGroups.length], [501, 101]);
+  assert.deepEqual([asked.length, unavailableGroups.length], [502, 100]);
 });
 
 test('cluster reader / no discovery document, name or response leads to a Secret or a subresource', async (t) => {
@@ -200,10 +314,15 @@ test('cluster reader / a kind that claims to have no namespace does not reveal o
 
 test('cluster reader / the doctor tries each configured group', async (t) => {
   const groups = [buildGroup('open.test', 'v1'), buildGroup('closed.test', 'v1')];
-  const { reader } = await serve(t, [], ({ pathname }) => [
-    pathname === '/apis/closed.test/v1/cars' ? 403 : 200,
-    { groups, resources: [buildResource('cars', 'Car')], metadata: {}, items: [] },
-  ]);
+  const { reader } = await serve(
+    t,
+    [],
+    ({ pathname }) => [
+      pathname === '/apis/closed.test/v1/cars' ? 403 : 200,
+      { groups, resources: [buildResource('cars', 'Car')], metadata: {}, items: [] },
+    ],
+    ['open.test', 'closed.test'],
+  );
   assert.equal(await checkCluster(reader, ['open.test']), 'may list pods, deployments, events, cars.open.test');
   await assert.rejects(checkCluster(reader, ['closed.test']), /cars\.closed\.test is forbidden/);
   await assert.rejects(checkCluster(reader, ['typo.test']), /does not serve typo\.test/);

@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import type { Clock } from '#lib/clock.ts';
 import { asList, asObject, type JsonObject } from '#lib/json.ts';
-import { SingleFlight } from '#lib/single-flight.ts';
+import { omitUndefined } from '#lib/omit-undefined.ts';
 import { abortable } from '#lib/timeout.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
 import {
@@ -16,10 +17,15 @@ import {
   type ValueRule,
 } from '#roles/ports/node-tools.ts';
 import type { LogReader } from '#roles/ports/pod-logs.ts';
+import { deadlineSignal, SYSTEM_TIMERS } from '../network/timers.ts';
 import type { KubeClient, KubeRequest } from './client.ts';
-import { discoverKinds, isReadable } from './discovery.ts';
+import { isReadable, readVersions, toDiscovery } from './discovery.ts';
+import type { GroupVersion } from './discovery-documents.ts';
+import { LimitedClient } from './limited-client.ts';
+import { type PageRequest, readPages } from './list-pages.ts';
 import { streamLog } from './log-stream.ts';
 import { searchLines } from './search-lines.ts';
+import { SharedReads } from './shared-reads.ts';
 
 export interface ClusterReaderOptions {
   /** An empty list allows all namespaces. */
@@ -34,57 +40,64 @@ export interface ClusterReaderOptions {
 export interface ClusterReaderParts {
   /** Called at the first request. */
   readonly connect: () => Promise<Pick<KubeClient, 'read' | 'stream'> & Partial<Pick<KubeClient, 'location'>>>;
+  /** Paces the requests. Default: that of the process. */
+  readonly clock?: Clock;
 }
+
+const SYSTEM_CLOCK: Clock = { ...SYSTEM_TIMERS, monotonic: () => performance.now() };
 
 const ALL_NAMESPACES = '';
 /** The only custom group that the role of a node has by default. */
 const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
 const ObjectSchema = z.record(z.string(), z.unknown());
-const PageSchema = z.object({
-  metadata: z.object({ continue: z.string().optional() }),
-  items: z.array(z.looseObject({ metadata: ObjectSchema })),
-});
 
-/** Limits of one list request. An object can be a megabyte, and the node may have little memory. */
-const PAGE_SIZE = 100;
-export const MAX_OBJECTS = 2_000;
-const MAX_LIST_CHARS = 16_000_000;
 export const TIMEOUT_MS = 20_000;
 
 const NEVER_READ = 'Secrets and subresources are never read';
 const RBAC_FIX =
   "Bind the role `mindmesh-cluster-reader` to this node's service account (see deploy/cluster-tools/rbac.yaml).";
 
-/** Reads a cluster for the generals' tools. Sends only GET requests. */
+/** Reads a cluster for the generals' tools. Sends only GET requests. A process has one, which keeps the limits. */
 export class KubeClusterReader implements ClusterReader {
   readonly showValues: readonly ValueRule[];
   readonly #namespaces: readonly string[];
   readonly #apiGroups: readonly string[];
   readonly #readsAllGroups: boolean;
   readonly #connect: ClusterReaderParts['connect'];
-  readonly #discoveries = new SingleFlight<Discovery>();
-  #client: Awaited<ReturnType<ClusterReaderParts['connect']>> | undefined;
+  readonly #clock: Clock;
+  readonly #discoveries = new SharedReads<GroupVersion>();
+  /** By the function `keep`. */
+  readonly #lists = new WeakMap<object, SharedReads<readonly JsonObject[]>>();
+  #source: Awaited<ReturnType<ClusterReaderParts['connect']>> | undefined;
+  #client: LimitedClient | undefined;
   #cached: { readonly discovery: Discovery; readonly time: number } | undefined;
 
-  constructor(options: ClusterReaderOptions, { connect }: ClusterReaderParts) {
+  constructor(options: ClusterReaderOptions, { connect, clock = SYSTEM_CLOCK }: ClusterReaderParts) {
     const { namespaces, apiGroups = [], readsAllGroups = false, showValues = [] } = options;
     this.#readsAllGroups = readsAllGroups;
     this.showValues = showValues;
     this.#namespaces = namespaces;
     this.#apiGroups = apiGroups;
     this.#connect = connect;
+    this.#clock = clock;
   }
 
   get location(): ClusterLocation | undefined {
-    return this.#client?.location;
+    return this.#source?.location;
   }
 
   discover(maxAgeMs: number, outer: AbortSignal): Promise<Discovery> {
     return this.#use(outer, async (client, signal) => {
-      if (this.#cached && performance.now() - this.#cached.time < maxAgeMs) return this.#cached.discovery;
-      const discovery = await this.#discoveries.run('', (shared) => discoverKinds(client, shared), signal);
-      this.#cached = { discovery, time: performance.now() };
+      if (this.#cached && this.#clock.monotonic() - this.#cached.time < maxAgeMs) return this.#cached.discovery;
+      const { parts, failure } = await this.#discoveries.run(
+        '',
+        (add, shared) => readVersions(client, add, shared),
+        signal,
+      );
+      const discovery = toDiscovery(parts);
+      // The next caller may have the time to read the rest.
+      if (failure === undefined) this.#cached = { discovery, time: this.#clock.monotonic() };
       return discovery;
     });
   }
@@ -96,32 +109,22 @@ export class KubeClusterReader implements ClusterReader {
   list({ resource, namespace, labelSelector, fieldSelector, keep = dropManagers }: ListQuery, outer: AbortSignal) {
     return this.#use(outer, async (client, signal): Promise<ClusterList> => {
       const kind = toKind(resource);
+      const namespaces = kind.isNamespaced ? this.#resolveNamespaces(namespace) : [ALL_NAMESPACES];
       const selectors = { ...(labelSelector && { labelSelector }), ...(fieldSelector && { fieldSelector }) };
-      const items: JsonObject[] = [];
-      let chars = 0;
-      let hasPage = false;
-      try {
-        for (const scope of kind.isNamespaced ? this.#resolveNamespaces(namespace) : [ALL_NAMESPACES]) {
-          let next: string | undefined;
-          do {
-            if (items.length >= MAX_OBJECTS) throw new Error('there are too many objects');
-            if (chars >= MAX_LIST_CHARS) throw new Error('the objects are too large');
-            const query = { ...selectors, limit: String(PAGE_SIZE), ...(next && { continue: next }) };
-            const page = PageSchema.parse(
-              await this.#read(client, { resource: kind, namespace: scope, query, signal }),
-            );
-            const pruned = page.items.map((item) => keep(item)).filter((item) => item !== undefined);
-            items.push(...pruned);
-            chars += JSON.stringify(pruned).length;
-            hasPage = true;
-            next = page.metadata.continue;
-          } while (next);
-        }
-      } catch (error) {
-        if (!hasPage) throw error;
-        return { items, cut: true, problem: describeProblem(error) };
-      }
-      return { items, cut: false };
+      const readPage = ({ namespace, limit, isLarge, next }: PageRequest, signal: AbortSignal) => {
+        const query = { ...selectors, limit: String(limit), ...omitUndefined({ continue: next }) };
+        const request = { resource: kind, namespace, query, isLarge, signal };
+        return this.#check(request, client.read(request));
+      };
+      const { parts, failure } = await this.#lists
+        .getOrInsertComputed(keep, () => new SharedReads())
+        .run(
+          JSON.stringify([formatKind(kind), kind.version, namespaces, selectors]),
+          (add, shared) => readPages({ namespaces, keep, read: (page) => readPage(page, shared) }, add),
+          signal,
+        );
+      const items = parts.flat();
+      return failure ? { items, cut: true, problem: this.#describeProblem(failure.error) } : { items, cut: false };
     });
   }
 
@@ -129,7 +132,8 @@ export class KubeClusterReader implements ClusterReader {
     return this.#use(outer, async (client, signal) => {
       const kind = toKind(resource);
       if (kind.isNamespaced) this.#assertReadable(namespace);
-      return await this.#read(client, { resource: kind, namespace, name, signal });
+      const request = { resource: kind, namespace, name, signal };
+      return await this.#check(request, client.readWhole(request));
     });
   }
 
@@ -142,16 +146,12 @@ export class KubeClusterReader implements ClusterReader {
   readonly searchLines = searchLines;
 
   withDeadline(signal: AbortSignal, ms: number): AbortSignal {
-    return AbortSignal.any([signal, AbortSignal.timeout(ms)]);
+    return deadlineSignal(ms, signal);
   }
 
-  async #read(
-    client: Pick<KubeClient, 'read'>,
-    request: KubeRequest & { resource: ClusterKind; signal: AbortSignal },
-  ): Promise<JsonObject> {
-    request.signal.throwIfAborted();
+  async #check(request: KubeRequest & { resource: ClusterKind }, pending: Promise<unknown>): Promise<JsonObject> {
     const response = ObjectSchema.parse(
-      await abortable(client.read(request), request.signal).catch((error: unknown) => {
+      await pending.catch((error: unknown) => {
         throw this.#explainRefusal(error, request);
       }),
     );
@@ -191,27 +191,26 @@ export class KubeClusterReader implements ClusterReader {
     );
   }
 
-  async #use<T>(
-    outer: AbortSignal,
-    work: (client: Pick<KubeClient, 'read' | 'stream'>, signal: AbortSignal) => Promise<T>,
-  ): Promise<T> {
+  async #use<T>(outer: AbortSignal, work: (client: LimitedClient, signal: AbortSignal) => Promise<T>): Promise<T> {
     try {
       const signal = this.withDeadline(outer, TIMEOUT_MS);
-      this.#client ??= await abortable(this.#connect(), signal);
+      this.#source ??= await abortable(this.#connect(), signal);
+      this.#client ??= new LimitedClient(this.#source, this.#clock);
       return await work(this.#client, signal);
     } catch (cause) {
       const isRefused = hasCode(cause, 'cluster-refused');
-      const problem = describeProblem(cause);
+      const problem = this.#describeProblem(cause);
       const fix = isRefused && cause.facts.status === 403 ? RBAC_FIX : undefined;
       const facts = { service: 'Kubernetes', key: 'tools.kubernetes', problem };
       throw new MeshError('tool-failed', facts, { cause, fix: hasCode(cause, 'cluster-unknown') ? cause.fix : fix });
     }
   }
-}
 
-function describeProblem(error: unknown): string {
-  if (error instanceof DOMException && error.name === 'TimeoutError') return 'the API server did not respond in time';
-  return hasCode(error, 'cluster-refused') ? String(error.facts.problem) : errorMessage(error);
+  #describeProblem(error: unknown): string {
+    if (error instanceof DOMException && error.name === 'TimeoutError')
+      return `the API server did not respond in time${this.#client?.isThrottled ? ', and throttles requests (429)' : ''}`;
+    return hasCode(error, 'cluster-refused') ? String(error.facts.problem) : errorMessage(error);
+  }
 }
 
 function dropManagers(object: JsonObject): JsonObject {

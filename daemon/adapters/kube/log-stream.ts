@@ -1,10 +1,9 @@
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
 import { omitUndefined } from '#lib/omit-undefined.ts';
-import { abortable } from '#lib/timeout.ts';
 import { hasCode } from '#protocols/errors.ts';
 import { type LogConsumer, type LogEnd, type LogQuery, MAX_LOG_BYTES } from '#roles/ports/pod-logs.ts';
-import type { KubeRequest } from './client.ts';
+import type { LimitedClient } from './limited-client.ts';
 
 /** A consumer gets at most this much in one turn of the event loop. */
 const PIECE_BYTES = 64 * 1024;
@@ -14,7 +13,7 @@ let lastTurn: Promise<void> = Promise.resolve();
 
 /** Passes a log to `consume` as it arrives, and keeps none of it. */
 export async function streamLog(
-  client: { stream(request: KubeRequest): AsyncIterable<Uint8Array> },
+  client: Pick<LimitedClient, 'stream'>,
   { namespace, pod, container, previous, sinceTime, tailLines }: LogQuery,
   consume: LogConsumer,
   signal: AbortSignal,
@@ -24,8 +23,7 @@ export async function streamLog(
   const decoder = new StringDecoder();
   let bytes = 0;
   try {
-    const chunks = client.stream({ resource: 'pods', namespace, name: pod, part: 'log', query, signal });
-    for await (const chunk of iterateUntilAborted(chunks, signal)) {
+    for await (const chunk of client.stream({ resource: 'pods', namespace, name: pod, part: 'log', query, signal })) {
       for (let at = 0; at < chunk.length; at += PIECE_BYTES) {
         if (bytes >= MAX_LOG_BYTES) return 'too-large';
         lastTurn = lastTurn.then(() => setImmediate());
@@ -41,21 +39,5 @@ export async function streamLog(
     if (bytes > 0 && signal.reason?.name === 'TimeoutError') return 'timeout';
     if (bytes > 0 && !signal.aborted && hasCode(error, 'cluster-unavailable')) return 'disconnected';
     throw error;
-  }
-}
-
-/** Ends at the signal, also while the source waits for something that ignores it, such as a credential plugin. */
-async function* iterateUntilAborted<T>(source: AsyncIterable<T>, signal: AbortSignal): AsyncGenerator<T> {
-  const iterator = source[Symbol.asyncIterator]();
-  try {
-    for (;;) {
-      signal.throwIfAborted();
-      const next = await abortable(iterator.next(), signal);
-      if (next.done) return;
-      yield next.value;
-    }
-  } finally {
-    // A generator returns only after its pending `next`, which may never settle.
-    await abortable(Promise.resolve(iterator.return?.()), signal).catch(() => {});
   }
 }

@@ -9,7 +9,20 @@ import { MAX_CHILDREN } from '../../../agents/review/default-workflow/asking/pla
 import { MAX_SCHEMA_CHARS } from '../../../agents/runtime/tools/node/mcp-specs.ts';
 import { MAX_RANGE_MINUTES } from '../../../agents/runtime/tools/node/prometheus.ts';
 import { MAX_RANGE_COMMITS } from '../../../daemon/adapters/git/diffs/git-own-commits.ts';
-import { TIMEOUT_MS as KUBE_TIMEOUT_MS, MAX_OBJECTS } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import { TIMEOUT_MS as KUBE_TIMEOUT_MS } from '../../../daemon/adapters/kube/cluster-reader.ts';
+import {
+  LARGE_RESPONSE_BYTES,
+  MAX_PAUSE_MS,
+  MAX_RETRIES,
+  SMALL_RESPONSE_BYTES,
+} from '../../../daemon/adapters/kube/limited-client.ts';
+import { MAX_KEPT_BYTES, MAX_OBJECTS, MAX_READ_BYTES } from '../../../daemon/adapters/kube/list-pages.ts';
+import {
+  BURST_REQUESTS,
+  MAX_LARGE_REQUESTS,
+  MAX_OPEN_REQUESTS,
+  REQUESTS_PER_SECOND,
+} from '../../../daemon/adapters/kube/request-queue.ts';
 import { MAX_RESPONSE_BYTES as MAX_MCP_BYTES } from '../../../daemon/adapters/mcp/client/session.ts';
 import { MAX_RESPONSE_BYTES as MAX_PROMETHEUS_BYTES } from '../../../daemon/adapters/prometheus/prometheus.ts';
 import { MAX_CODE_REPOSITORIES } from '../../../daemon/node/config/sections/alerts.ts';
@@ -75,8 +88,37 @@ export const ALERT_LIMITS: Limits = {
   ],
   'Cluster tools': [
     ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'The result is truncated.'],
-    ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The rest are not read.'],
-    ['Time for a Kubernetes request', duration(KUBE_TIMEOUT_MS), 'The call fails.'],
+    ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The list ends with that page, and is marked as incomplete.'],
+    [
+      'Data that a Kubernetes list reads, and that it keeps',
+      `${size(MAX_READ_BYTES)}, ${size(MAX_KEPT_BYTES)}`,
+      'The list ends with that page, and is marked as incomplete.',
+    ],
+    [
+      'Response of Kubernetes',
+      size(LARGE_RESPONSE_BYTES),
+      'A smaller page is requested. If the server ignores the page size, the list ends.',
+    ],
+    [
+      'Time for a Kubernetes list or request',
+      duration(KUBE_TIMEOUT_MS),
+      'A list keeps the pages that it has. Any other call fails.',
+    ],
+    [
+      'Open Kubernetes requests of a process',
+      `${count(MAX_OPEN_REQUESTS)}, of which ${count(MAX_LARGE_REQUESTS)} may exceed ${size(SMALL_RESPONSE_BYTES)}`,
+      'Further requests are queued. Concurrent identical lists share their requests.',
+    ],
+    [
+      'Kubernetes requests of a process, per second',
+      `${count(REQUESTS_PER_SECOND)}, after a burst of ${count(BURST_REQUESTS)}`,
+      'Further requests are queued.',
+    ],
+    [
+      'Retries after a 429 of Kubernetes, and the pause of all requests before each',
+      `${count(MAX_RETRIES)}, ${duration(MAX_PAUSE_MS)}`,
+      'The request fails.',
+    ],
     ['Pods in one `kube_logs` call', count(MAX_PODS), 'The rest are skipped. Unhealthy Pods come first.'],
     [
       'Pods in a `kube_logs` call for a namespace',
