@@ -48,7 +48,7 @@ export async function resolveKind(given: string, cluster: ClusterReader, signal:
 }
 
 /** Groups of subprojects, like `gateway.networking.k8s.io`, are not built in. */
-function isBuiltInGroup(group: string): boolean {
+export function isBuiltInGroup(group: string): boolean {
   return /^(?:[a-z]*|(?:[a-z]+|rbac\.authorization)\.k8s\.io)$/.test(group);
 }
 

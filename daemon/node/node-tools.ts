@@ -1,9 +1,12 @@
+import { isBuiltInGroup } from '#agents/cluster/kinds.ts';
 import { formatSome } from '#agents/cluster/render.ts';
 import { type OfferedTool, offerTool } from '#agents/runtime/tools/node/mcp-specs.ts';
 import type { Clock } from '#lib/clock.ts';
 import { withTimeout } from '#lib/timeout.ts';
 import { CheckFailure, type DoctorCheck } from '#operator/doctor.ts';
+import { errorMessage } from '#protocols/errors.ts';
 import {
+  type ClusterKind,
   type ClusterReader,
   formatKind,
   type ListQuery,
@@ -57,11 +60,21 @@ async function connect(): Promise<KubeClient> {
 }
 
 const NEVER = new AbortController().signal;
+const MAX_NAMED_GROUPS = 40;
+/** Ends before the timeout of all checks, so that a slow discovery does not fail a node that works. */
+const DISCOVERY_MS = 10_000;
 
 export async function checkCluster(cluster: ClusterReader, apiGroups: readonly string[]): Promise<string> {
   const resources = ['pods', 'deployments', 'events'] as const;
   for (const resource of resources) await checkList(cluster, resource);
-  const { kinds, sensitive } = apiGroups.length > 0 ? await cluster.discover(0, NEVER) : { kinds: [], sensitive: [] };
+  if (apiGroups.length === 0) {
+    const others = await cluster.discover(0, cluster.withDeadline(NEVER, DISCOVERY_MS)).then(
+      ({ kinds }) => describeOtherGroups(kinds, cluster),
+      (error: unknown) => `; the custom API groups are unknown (${errorMessage(error)})`,
+    );
+    return `may list ${resources.join(', ')}${others}`;
+  }
+  const { kinds, sensitive } = await cluster.discover(0, NEVER);
   const granted = new Set(sensitive.filter(({ group }) => apiGroups.includes(group)).map(formatKind));
   if (granted.size > 0)
     throw new CheckFailure(
@@ -72,9 +85,18 @@ export async function checkCluster(cluster: ClusterReader, apiGroups: readonly s
   const samples = apiGroups.flatMap((group) => kinds.find((kind) => kind.group === group) ?? []);
   for (const resource of samples) await checkList(cluster, resource);
   const missing = apiGroups.filter((group) => !samples.some((kind) => kind.group === group));
-  if (missing.length === 0) return `may list ${[...resources, ...samples.map(formatKind)].join(', ')}`;
+  if (missing.length === 0)
+    return `may list ${[...resources, ...samples.map(formatKind)].join(', ')}${describeOtherGroups(kinds, cluster)}`;
   const fix = 'Correct tools.kubernetes.apiGroups. `kubectl api-versions` lists the groups.';
   throw new CheckFailure(`the cluster does not serve ${missing.join(', ')}`, fix, { isWarning: true });
+}
+
+/** Nearly every cluster has such groups, so they are no warning. */
+function describeOtherGroups(kinds: readonly ClusterKind[], cluster: ClusterReader): string {
+  const others = kinds.filter((kind) => !isBuiltInGroup(kind.group) && !cluster.isGranted(kind));
+  if (others.length === 0) return '';
+  const groups = formatSome([...new Set(others.map(({ group }) => group))].sort(), MAX_NAMED_GROUPS);
+  return `; the leads skip the API groups that are not in tools.kubernetes.apiGroups: ${groups}`;
 }
 
 /** A list keeps the first namespace if a later one is forbidden, so the absence of an error proves too little. */
