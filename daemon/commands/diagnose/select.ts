@@ -31,10 +31,9 @@ export async function selectNames(
     const unread = cut ? [`some ${formatKind(resource)} that match the selector (${problem})`] : [];
     return { names: items.map(({ name }) => String(name)), unread };
   };
-  const first = await list(kind ?? COMMON_KINDS.pods);
   // The leads report the kinds that the role may not list.
   const others = kind ? [] : WORKLOADS.map((each) => ignoreError(list(COMMON_KINDS[each]), isForbidden));
-  const lists = [first, ...(await Promise.all(others))].filter((each) => each !== undefined);
+  const lists = (await Promise.all([list(kind ?? COMMON_KINDS.pods), ...others])).filter((each) => each !== undefined);
   return { names: [...new Set(lists.flatMap(({ names }) => names))], unread: lists.flatMap(({ unread }) => unread) };
 }
 

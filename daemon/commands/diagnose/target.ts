@@ -14,7 +14,7 @@ import { findClusterError } from './fixes.ts';
 import type { Operands } from './operands.ts';
 import { selectNames } from './select.ts';
 
-/** What a name without a kind may stand for, the most frequent first. */
+/** What a name without a kind may stand for. The first kind that has it counts. */
 const DEFAULT_KINDS = (
   [
     'deployments',
@@ -66,7 +66,7 @@ export async function findTarget(request: TargetRequest, parts: TargetParts): Pr
   if (namespace !== undefined) checkName(namespace, allowed);
   if (selector !== undefined) return await findSelected(scoped, selector, kind, parts);
   if (names.length === 0) return { namespace, names, unread: await checkNamespace(scoped, parts) };
-  const [found] = await mapFirstAlone(names, (name) => findObject(scoped, name, kind, parts));
+  const [found] = await Promise.all(names.map((name) => findObject(scoped, name, kind, parts)));
   // The Pods of a node are in every namespace.
   return { namespace: kind === undefined && !found?.isNamespaced ? undefined : namespace, kind, names, unread: [] };
 }
@@ -143,10 +143,8 @@ async function findObject(
   parts: TargetParts,
 ): Promise<ClusterKind> {
   const { namespace } = request;
-  const [likely, ...others] = given ? [given] : DEFAULT_KINDS;
   const look = async (kind: ClusterKind) => ({ kind, state: await lookUp(kind, namespace, name, parts) });
-  const results = likely ? [await look(likely)] : [];
-  if (results[0]?.state !== 'found') results.push(...(await Promise.all(others.map(look))));
+  const results = await Promise.all((given ? [given] : DEFAULT_KINDS).map(look));
   const found = results.find(({ state }) => state === 'found');
   if (found !== undefined) return found.kind;
   const isNamespaced = given?.isNamespaced ?? true;
@@ -183,10 +181,4 @@ async function lookUp(
 function formatScope(kind: ClusterKind | undefined, namespace: string | undefined): string {
   if (kind?.isNamespaced === false) return '';
   return namespace === undefined ? ' -A' : ` -n ${namespace}`;
-}
-
-/** The first request is sent alone, so that a credential plugin runs once. */
-async function mapFirstAlone<T, R>(items: readonly T[], map: (item: T) => Promise<R>): Promise<R[]> {
-  const first = await Promise.all(items.slice(0, 1).map(map));
-  return [...first, ...(await Promise.all(items.slice(1).map(map)))];
 }

@@ -34,3 +34,14 @@ test('diagnose / mcp --diagnose reads only the namespaces of the configuration',
   assert.match((await callDiagnose(client, { allNamespaces: true })).text, /Found no strong lead/);
   assert.doesNotMatch(rig.api.requests.join('\n'), /shop|v1\/pods/);
 });
+
+test('diagnose / concurrent calls of an agent read the cluster one after the other', async (t) => {
+  const rig = await startRig(t);
+  const client = await rig.startMcp('--diagnose');
+  await Promise.all(['shopp', 'shop', 'empty'].map((namespace) => callDiagnose(client, { namespace })));
+  const namespaces = rig.api.requests.flatMap((each) => /namespaces\/(\w+)/.exec(each)?.[1] ?? []);
+  assert.deepEqual(
+    namespaces.filter((each, at) => each !== namespaces[at - 1]),
+    ['shopp', 'shop', 'empty'],
+  );
+});
