@@ -49,7 +49,7 @@ export async function resolveKind(given: string, cluster: ClusterReader, signal:
 
 /** Groups of subprojects, like `gateway.networking.k8s.io`, are not built in. */
 export function isBuiltInGroup(group: string): boolean {
-  return /^(?:[a-z]*|(?:[a-z]+|rbac\.authorization)\.k8s\.io)$/.test(group);
+  return /^(?:[a-z]*|(?:[a-z]+|rbac\.authorization|[a-z]+\.apiserver)\.k8s\.io)$/.test(group);
 }
 
 function findKinds(name: string, kinds: readonly ClusterKind[]): ClusterKind[] {

@@ -239,7 +239,7 @@ function serveSizes(t: TestContext, sizes: readonly number[], { ignoresLimit = f
 const NAMES_ONLY = { resource: 'configmaps', keep: ({ metadata }: JsonObject) => ({ metadata }) } as const;
 
 test('cluster reader / a page that is too large is requested again in parts, and no object is lost', async (t) => {
-  const sizes = [...Array(150).fill(10), ...Array(10).fill(1e6), ...Array(150).fill(10)];
+  const sizes = [...Array(550).fill(10), ...Array(10).fill(1e6), ...Array(150).fill(10)];
   const { items, cut } = await (await serveSizes(t, sizes)).reader.list(NAMES_ONLY, SIGNAL);
   assert.deepEqual([cut, items], [false, sizes.map((_, at) => ({ metadata: { name: String(at) } }))]);
 });
@@ -252,7 +252,7 @@ test('cluster reader / a server that ignores the page size is read up to the lim
 });
 
 test('cluster reader / the doctor names the custom groups that the node was not given', async (t) => {
-  const names = ['apps', 'networking.k8s.io', 'gateway.networking.k8s.io', 'given.test', 'other.test'];
+  const names = ['apps', 'flowcontrol.apiserver.k8s.io', 'gateway.networking.k8s.io', 'given.test', 'other.test'];
   const items = names.map((name) => buildAggregated(name, { version: 'v1', resources: [buildServed('cars', 'Car')] }));
   const check = async (apiGroups: string[], status = 200) => {
     const answer = ({ pathname }: URL): [number, unknown] =>

@@ -4,6 +4,7 @@ import { sumBy } from '#lib/sum.ts';
 import type { ListQuery } from '#roles/ports/node-tools.ts';
 import { reportDiscarded } from '../runtime/garbage.ts';
 import { isTooLarge, LARGE_RESPONSE_BYTES, SMALL_RESPONSE_BYTES } from './limited-client.ts';
+import { FIRST_PAGE, type PageSize, planPage, shrinkPage } from './page-size.ts';
 
 const PageSchema = z.object({
   metadata: z.object({ continue: z.string().optional() }),
@@ -16,19 +17,7 @@ export const MAX_KEPT_BYTES = 16 * 2 ** 20;
 /** Objects that `keep` drops still cost time, here and in the API server. */
 export const MAX_READ_BYTES = 64 * 2 ** 20;
 
-interface PageSize {
-  readonly limit: number;
-  readonly isLarge: boolean;
-}
-
-/** Most lists end with this page. For the others, it reveals the size of their objects. */
-const FIRST_PAGE: PageSize = { limit: 100, isLarge: false };
-/** As in kubectl. */
-const MAX_PAGE_OBJECTS = 500;
-/** Steep, because each response that is too large is wasted, and the next page grows again. */
-const SHRINK_FACTOR = 20;
-/** A page is planned to fill this share of its response, because objects differ in size. */
-const PLANNED_SHARE = 0.5;
+const TOO_LARGE = 'the objects are too large';
 
 export interface PageRequest extends PageSize {
   readonly namespace: string;
@@ -49,20 +38,22 @@ export async function readPages(list: PagedList, add: (objects: readonly JsonObj
     let next: string | undefined;
     for (let hasMore = true; hasMore;) {
       if (objects >= MAX_OBJECTS) throw new Error('there are too many objects');
-      if (keptBytes >= MAX_KEPT_BYTES || readBytes >= MAX_READ_BYTES) throw new Error('the objects are too large');
+      if (keptBytes >= MAX_KEPT_BYTES || readBytes >= MAX_READ_BYTES) throw new Error(TOO_LARGE);
       const page = await readPage(list, { ...size, namespace, next });
       const bytes = page?.bytes ?? (size.isLarge ? LARGE_RESPONSE_BYTES : SMALL_RESPONSE_BYTES);
       readBytes += bytes;
       reportDiscarded(bytes);
       if (page === undefined) {
-        size = shrinkPage(size);
+        const smaller = shrinkPage(size);
+        if (smaller === undefined) throw new Error(TOO_LARGE);
+        size = smaller;
         continue;
       }
       add(page.kept);
       objects += page.kept.length;
       keptBytes += measure(page.kept);
       [next, hasMore] = [page.next, Boolean(page.next)];
-      if (hasMore && page.count > 0) size = planPage(bytes / page.count, MAX_OBJECTS - objects);
+      if (hasMore && page.count > 0) size = planPage(size, page, MAX_OBJECTS - objects);
     }
   }
 }
@@ -83,17 +74,4 @@ async function readPage({ read, keep }: PagedList, request: PageRequest) {
 /** Characters are close enough to bytes. */
 function measure(objects: readonly JsonObject[]): number {
   return sumBy(objects, (object) => JSON.stringify(object).length);
-}
-
-/** The retry also allows a large response, because some servers, such as the metrics API, ignore `limit`. */
-function shrinkPage({ limit, isLarge }: PageSize): PageSize {
-  if (limit === 1 && isLarge) throw new Error('the objects are too large');
-  return { limit: Math.ceil(limit / SHRINK_FACTOR), isLarge: true };
-}
-
-function planPage(objectBytes: number, missingObjects: number): PageSize {
-  const fitting = Math.ceil((LARGE_RESPONSE_BYTES * PLANNED_SHARE) / objectBytes);
-  // If `keep` drops most objects, a page of only the missing ones would hardly advance.
-  const limit = Math.min(MAX_PAGE_OBJECTS, fitting, Math.max(missingObjects, FIRST_PAGE.limit));
-  return { limit, isLarge: limit * objectBytes > SMALL_RESPONSE_BYTES * PLANNED_SHARE };
 }
