@@ -8,8 +8,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { KubeClient } from '../../daemon/adapters/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/adapters/kube/cluster-reader.ts';
-import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { createRedactor, type Redact } from '../../roles/text/secrets/redact.ts';
+import { accessTo } from '../../test/support/kube-access.ts';
 import { callTool } from '../../test/support/node-tools/call-tool.ts';
 import { stampLines } from '../../test/support/node-tools/log-cluster.ts';
 import { median } from '../median.ts';
@@ -101,15 +101,7 @@ async function writeLog(file: string, length: number, build: (at: number) => str
 }
 
 function connect(server: string): KubeClusterReader {
-  const config = new KubeConfig();
-  config.loadFromString(
-    JSON.stringify({
-      clusters: [{ name: 'c', cluster: { server, 'insecure-skip-tls-verify': true } }],
-      users: [{ name: 'u', user: {} }],
-      contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-      'current-context': 'x',
-    }),
-  );
+  const config = accessTo(server);
   return new KubeClusterReader(
     { namespaces: [] },
     { connect: async () => new KubeClient({ namespace: '' }, { config }) },

@@ -50,7 +50,7 @@ export function composeNodeTools(config: ToolsConfig, version: string, parts: No
   };
 }
 
-/** Loaded on demand: the Kubernetes client is large. */
+/** Loaded on demand, because many nodes read no cluster. */
 async function connect(): Promise<KubeClient> {
   const [{ KubeClient }, { findCluster }] = await Promise.all([
     import('../adapters/kube/client.ts'),

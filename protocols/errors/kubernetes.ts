@@ -4,7 +4,7 @@ export const KUBERNETES_ERRORS = {
   'cluster-unknown': {
     retryable: false,
     http: 500,
-    text: 'no Kubernetes cluster is configured: {problem}',
+    text: 'cannot connect to a Kubernetes cluster: {problem}',
     fix: 'Set KUBECONFIG to a file that works with kubectl and has a current context. In a cluster, give the Pod a service account with a token.',
   },
   'cluster-unavailable': {

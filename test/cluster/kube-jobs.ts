@@ -2,7 +2,6 @@ import { KubeClient } from '../../daemon/adapters/kube/client.ts';
 import { findCluster } from '../../daemon/adapters/kube/find-cluster.ts';
 import type { JobSettings } from '../../daemon/adapters/kube/job-manifest.ts';
 import { KubeJobs } from '../../daemon/adapters/kube/jobs.ts';
-import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { createLog } from '../../daemon/adapters/runtime/log.ts';
 import { createRuntime } from '../../daemon/adapters/runtime/runtime.ts';
 import { maskSecrets } from '../../roles/text/secrets/redact.ts';
@@ -34,8 +33,7 @@ export function kubeJobs(namespace: string, settings: Partial<JobSettings> = {})
 
 /** Returns a client that has only this token. */
 export async function clientWith(namespace: string, token: string): Promise<KubeClient> {
-  const config = new KubeConfig();
-  config.loadFromString(await kubeconfigWith(token));
+  const config = { ...findCluster(), credentials: { get: async () => ({ authorization: `Bearer ${token}` }) } };
   return new KubeClient({ namespace }, { config });
 }
 

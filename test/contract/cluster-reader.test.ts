@@ -10,11 +10,11 @@ import { SUMMARIES } from '../../agents/cluster/summaries.ts';
 import { KubeClient } from '../../daemon/adapters/kube/client.ts';
 import { KubeClusterReader } from '../../daemon/adapters/kube/cluster-reader.ts';
 import { MAX_RETRIES } from '../../daemon/adapters/kube/limited-client.ts';
-import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { checkCluster } from '../../daemon/node/node-tools.ts';
 import type { Clock } from '../../lib/clock.ts';
 import type { JsonObject } from '../../lib/json.ts';
 import { COMMON_KINDS, formatKind } from '../../roles/ports/node-tools.ts';
+import { accessTo } from '../support/kube-access.ts';
 import { callTool } from '../support/node-tools/call-tool.ts';
 
 const SIGNAL = new AbortController().signal;
@@ -34,19 +34,7 @@ async function serve(
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());
-  const cluster = {
-    server: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
-    'insecure-skip-tls-verify': true,
-  };
-  const config = new KubeConfig();
-  config.loadFromString(
-    JSON.stringify({
-      clusters: [{ name: 'c', cluster }],
-      users: [{ name: 'u', user: {} }],
-      contexts: [{ name: 'x', context: { cluster: 'c', user: 'u' } }],
-      'current-context': 'x',
-    }),
-  );
+  const config = accessTo(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const connect = async () => new KubeClient({ namespace: '' }, { config });
   return { reader: new KubeClusterReader({ namespaces, apiGroups }, { connect, clock: createHastyClock() }), asked };
 }

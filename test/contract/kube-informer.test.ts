@@ -5,8 +5,8 @@ import { type TestContext, test } from 'node:test';
 import * as z from 'zod';
 import { KubeClient } from '../../daemon/adapters/kube/client.ts';
 import { Informer } from '../../daemon/adapters/kube/informer.ts';
-import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { manualRuntime } from '../fakes/manual-runtime.ts';
+import { accessTo } from '../support/kube-access.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 interface Stored {
@@ -88,13 +88,7 @@ const schema = z.object({ metadata: z.object({ name: z.string(), resourceVersion
 
 async function informerOf(t: TestContext, options: { readonly watchMs?: number } = {}) {
   const api = await startApiServer(t, options);
-  const config = new KubeConfig();
-  const named = {
-    clusters: [{ name: 'c', cluster: { server: api.url, 'insecure-skip-tls-verify': true } }],
-    users: [{ name: 'u', user: {} }],
-  };
-  const contexts = [{ name: 'x', context: { cluster: 'c', user: 'u' } }];
-  config.loadFromString(JSON.stringify({ ...named, contexts, 'current-context': 'x' }));
+  const config = accessTo(api.url);
   const client = new KubeClient({ namespace: 'runs' }, { config });
   const informer = new Informer({ resource: 'jobs', schema }, { client, runtime: manualRuntime() });
   informer.start();

@@ -4,8 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { KubeClient } from '../../daemon/adapters/kube/client.ts';
-import { KubeConfig } from '../../daemon/adapters/kube/package.js';
 import { verifyServiceAccountToken } from '../../daemon/adapters/kube/token-review.ts';
+import { accessTo } from '../support/kube-access.ts';
 
 interface Review {
   readonly kind: string;
@@ -38,14 +38,7 @@ async function clientOf(t: TestContext): Promise<KubeClient> {
     server.closeAllConnections();
     server.close();
   });
-  const config = new KubeConfig();
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const named = {
-    clusters: [{ name: 'c', cluster: { server: url, 'insecure-skip-tls-verify': true } }],
-    users: [{ name: 'u', user: {} }],
-  };
-  const contexts = [{ name: 'x', context: { cluster: 'c', user: 'u' } }];
-  config.loadFromString(JSON.stringify({ ...named, contexts, 'current-context': 'x' }));
+  const config = accessTo(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   return new KubeClient({ namespace: 'ops' }, { config });
 }
 

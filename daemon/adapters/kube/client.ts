@@ -1,19 +1,14 @@
 import { setTimeout } from 'node:timers/promises';
 import * as z from 'zod';
 import { readBounded } from '#lib/read-bounded.ts';
-import { MeshError } from '#protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { ClusterKind, ClusterLocation } from '#roles/ports/node-tools.ts';
 import { deadlineSignal } from '../network/timers.ts';
 import type { PodProcess } from '../sandbox/shared/pods.ts';
 import { formatApiPath } from './api-path.ts';
 import { clusterUnavailableError, findThrottle, toClusterError } from './cluster-errors.ts';
-import {
-  type Connections,
-  createConfiguration,
-  type HttpResponse,
-  type KubeConfig,
-  RequestContext,
-} from './package.js';
+import type { ClusterAccess } from './connection/access.ts';
+import { Connection, type HttpResponse } from './connection/connection.ts';
 import { RUN_GROUP, RUN_VERSION } from './run-resource.ts';
 
 /** API path of each resource: https://kubernetes.io/docs/reference/using-api/api-concepts/#resource-uris */
@@ -82,30 +77,32 @@ export const TIMEOUT_MS = 30_000;
 /** A read that gets 429 with Retry-After is repeated. Writes are not delayed: their callers retry, and hold leases. */
 export const MAX_THROTTLED_RETRIES = 3;
 const MAX_RETRY_AFTER_MS = 5_000;
-/** The library's name for the context of a service account. */
-const POD_CONTEXT = 'inClusterContext';
+/** A Status object is small, but a proxy may send a whole page. */
+const MAX_ERROR_BYTES = 2 ** 16;
+
+interface KubeClientParts {
+  readonly config: ClusterAccess;
+  /** Cancels every request, and with them a credential plugin that is still running. */
+  readonly signal?: AbortSignal;
+}
 
 /**
- * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it, because the library's
- * classes convert times to dates in lists but not in watches. Every method throws MeshError `cluster-unavailable` or
- * `cluster-refused`.
+ * Client for the API server of one cluster. Objects are plain JSON as Kubernetes documents it. Every method throws
+ * MeshError `cluster-unavailable` or `cluster-refused`, and `cluster-unknown` for credentials that cannot be used.
  */
 export class KubeClient {
   readonly namespace: string;
-  readonly #config: KubeConfig;
-  readonly #http = createConfiguration().httpApi;
-  /** Connection pool for all requests. The library would open new connections for each one. */
-  #connections: Connections | undefined;
+  readonly location: ClusterLocation;
+  readonly #connection: Connection;
+  readonly #isCompressed: boolean;
+  readonly #signal: AbortSignal | undefined;
 
-  constructor({ namespace }: KubeClientOptions, { config }: { readonly config: KubeConfig }) {
+  constructor({ namespace }: KubeClientOptions, { config, signal }: KubeClientParts) {
     this.namespace = namespace;
-    this.#config = config;
-  }
-
-  get location(): ClusterLocation {
-    const context = this.#config.getCurrentContext();
-    if (context === POD_CONTEXT) return 'pod';
-    return { context, host: URL.parse(this.#config.getCurrentCluster()?.server ?? '')?.host ?? 'an invalid URL' };
+    this.location = config.isPod ? 'pod' : { context: config.context, host: config.server.host };
+    this.#connection = new Connection(config);
+    this.#isCompressed = config.isCompressed;
+    this.#signal = signal;
   }
 
   read(request: KubeRequest): Promise<unknown> {
@@ -138,22 +135,20 @@ export class KubeClient {
   /** Starts a process in a container of the Pod with this name. */
   async exec({ name, container, argv, signal }: ExecRequest): Promise<PodProcess> {
     const request = { resource: 'pods', name, part: 'exec' } as const;
-    const url = new URL(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(request)}`);
     const streams = ['stdin', 'stdout', 'stderr'].map((stream) => [stream, 'true']);
-    url.search = String(
-      new URLSearchParams([['container', container], ...streams, ...argv.map((arg) => ['command', arg])]),
-    );
-    const options = {};
-    await this.#config.applyToHTTPSOptions(options);
-    return (await import('./exec.ts')).openExec(url, options, describeRequest('GET', request), signal);
+    const query = new URLSearchParams([['container', container], ...streams, ...argv.map((arg) => ['command', arg])]);
+    const description = describeRequest('GET', request);
+    const { url, options } = await this.#connection
+      .prepareUpgrade(`${this.#buildPath(request)}?${query}`, signal)
+      .catch((error: unknown) => Promise.reject(toConnectionError(description, error)));
+    return (await import('./exec.ts')).openExec(url, options, description, signal);
   }
 
   /** Yields the bytes of a response as they arrive, until the server ends it. */
   async *stream(request: KubeRequest): AsyncGenerator<Uint8Array> {
     const { body } = await this.#send('GET', request);
     try {
-      // The log of a Pod without a node is a 204, which has no body.
-      yield* body.stream() ?? [];
+      yield* body;
     } catch (error) {
       throw clusterUnavailableError(describeRequest('GET', request), error);
     }
@@ -176,7 +171,7 @@ export class KubeClient {
     const response = await this.#send(method, { ...request, signal }, body);
     const { maxBytes = Number.POSITIVE_INFINITY } = request;
     try {
-      const bytes = await readBounded(response.body.stream(), maxBytes);
+      const bytes = await readBounded(response.body, maxBytes);
       if (bytes !== undefined) return JSON.parse(bytes.toString());
     } catch (error) {
       throw clusterUnavailableError(describeRequest(method, request), error);
@@ -186,17 +181,12 @@ export class KubeClient {
 
   async #send(method: Method, request: KubeRequest, body?: RequestBody, retries = 0): Promise<HttpResponse> {
     const response = await this.#fetch(method, request, body).catch((error: unknown) => {
-      // These connections may use a certificate that has been renewed since.
-      this.#connections = undefined;
-      throw clusterUnavailableError(describeRequest(method, request), error);
+      throw toConnectionError(describeRequest(method, request), error);
     });
-    if (response.httpStatusCode < 300) return response;
-    const error = toClusterError(
-      describeRequest(method, request),
-      response.httpStatusCode,
-      await response.body.text(),
-      response.headers['retry-after'],
-    );
+    const { status, retryAfter } = response;
+    if (status < 300) return response;
+    const text = await readBounded(response.body, MAX_ERROR_BYTES).catch(() => undefined);
+    const error = toClusterError(describeRequest(method, request), status, String(text ?? ''), retryAfter);
     const waitMs = findThrottle(error)?.waitMs;
     const isRetried = method === 'GET' && request.isRetried !== false && retries < MAX_THROTTLED_RETRIES;
     if (!isRetried || waitMs === undefined || waitMs > MAX_RETRY_AFTER_MS) throw error;
@@ -205,18 +195,20 @@ export class KubeClient {
   }
 
   async #fetch(method: Method, { query = {}, accept, signal, ...target }: KubeRequest, body?: RequestBody) {
-    const context = new RequestContext(`${this.#config.getCurrentCluster()?.server}${this.#buildPath(target)}`, method);
-    for (const [name, value] of Object.entries(query)) context.setQueryParam(name, value);
-    if (accept) context.setHeaderParam('Accept', accept);
-    if (signal) context.setSignal(signal);
-    if (body) {
-      context.setHeaderParam('Content-Type', body.type);
-      context.setBody(JSON.stringify(body.object));
-    }
-    await this.#config.applySecurityAuthentication(context);
-    this.#connections ??= context.getDispatcher();
-    if (this.#connections) context.setDispatcher(this.#connections);
-    return await this.#http.send(context).toPromise();
+    const search = String(new URLSearchParams(query));
+    // Compression would hold back the lines of a log or a watch.
+    const isCompressed = this.#isCompressed && target.part !== 'log' && query.watch === undefined;
+    return await this.#connection.send({
+      method,
+      path: `${this.#buildPath(target)}${search && `?${search}`}`,
+      headers: {
+        accept: accept ?? 'application/json, */*',
+        ...(isCompressed && { 'accept-encoding': 'gzip' }),
+        ...(body && { 'content-type': body.type }),
+      },
+      body: body && Buffer.from(JSON.stringify(body.object)),
+      signal: AbortSignal.any([signal, this.#signal].filter((each) => each !== undefined)),
+    });
   }
 
   #buildPath({ resource, namespace = this.namespace, name, part }: KubeRequest): string {
@@ -225,6 +217,10 @@ export class KubeClient {
     const scope = isNamespaced && namespace !== '' ? ['namespaces', encodeSegment(namespace)] : [];
     return [root, ...scope, plural, name && encodeSegment(name), part].filter(Boolean).join('/');
   }
+}
+
+function toConnectionError(request: string, error: unknown): MeshError {
+  return hasCode(error, 'cluster-unknown') ? error : clusterUnavailableError(request, error);
 }
 
 function isDiscoveryPath(resource: KubeRequest['resource']): resource is `/api${string}` {

@@ -1,7 +1,6 @@
 import { ignoreError } from '#lib/ignore-error.ts';
 import { asObject, parseJson } from '#lib/json.ts';
 import { errorMessage, hasCode, MeshError } from '#protocols/errors.ts';
-import { CERTIFICATE_FIX } from '../network/connection-fix.ts';
 
 /**
  * Maps Kubernetes messages to a fix. The same messages come in responses of the API server and in events of a Job whose
@@ -66,10 +65,8 @@ export function toClusterError(request: string, status: number, body: string, re
 }
 
 export function clusterUnavailableError(request: string, cause: unknown): MeshError {
-  // The error of fetch only says that it failed; its cause has the reason.
-  const reason = cause instanceof Error && cause.cause !== undefined ? cause.cause : cause;
-  // Only the cluster's own CA is trusted for the API server.
-  const problem = errorMessage(reason).replace(CERTIFICATE_FIX, 'check certificate-authority in the kubeconfig');
+  // The error of an aborted request only says so; its cause has the reason.
+  const problem = errorMessage(cause instanceof Error && cause.cause !== undefined ? cause.cause : cause);
   return new MeshError('cluster-unavailable', { request, problem }, { cause });
 }
 

@@ -31,8 +31,12 @@ export function explainFailure(error: unknown, connection: FailedConnection): vo
   error.message = `${error.message.replace(/; if the root CA .*/, '') || code}; ${fix}`;
 }
 
+export function isUnknownAuthority(code: string): boolean {
+  return UNKNOWN_AUTHORITY.test(code);
+}
+
 function suggestFix(code: string, message: string, { destination, proxy }: FailedConnection): string | undefined {
-  if (UNKNOWN_AUTHORITY.test(code)) return CERTIFICATE_FIX;
+  if (isUnknownAuthority(code)) return CERTIFICATE_FIX;
   if (code === 'ABORT_ERR') return undefined;
   if (proxy !== undefined) return suggestProxyFix(message, destination, proxy);
   const isExternal = destination.protocol === 'https:' && UNREACHABLE.test(code);

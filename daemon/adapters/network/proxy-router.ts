@@ -25,6 +25,8 @@ const LOOKUP_TIMEOUT_MS = 2_000;
 const CACHE_TTL_MS = 60_000;
 const MAX_CACHED_HOSTS = 1_000;
 
+type ProxySettings = Pick<NetworkSettings, 'proxies' | 'noProxy' | 'isLocalDirect'>;
+
 export interface ProxyRouterParts {
   /** Returns the addresses of a name; none if that is unknown. */
   readonly resolve: (host: string) => Promise<readonly string[]>;
@@ -33,7 +35,7 @@ export interface ProxyRouterParts {
 
 /** Decides which destinations are reached through a proxy. */
 export class ProxyRouter {
-  readonly #settings: NetworkSettings;
+  readonly #settings: ProxySettings;
   readonly #parts: ProxyRouterParts;
   readonly #isExcluded: HostMatcher;
   readonly #isLocal = createHostMatcher([...LOCAL_NETWORK, ...LOCAL_IPV6_BLOCKS]);
@@ -41,7 +43,7 @@ export class ProxyRouter {
     MAX_CACHED_HOSTS,
   );
 
-  constructor(settings: NetworkSettings, parts: ProxyRouterParts = { resolve, monotonic: () => performance.now() }) {
+  constructor(settings: ProxySettings, parts: ProxyRouterParts = { resolve, monotonic: () => performance.now() }) {
     this.#settings = settings;
     this.#parts = parts;
     this.#isExcluded = createHostMatcher(settings.noProxy);

@@ -1,11 +1,9 @@
-import { once } from 'node:events';
-import http, { type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { type Duplex, pipeline } from 'node:stream';
 import { errorMessage, hasCode } from '#protocols/errors.ts';
 import type { Logger } from '#roles/ports/runtime.ts';
-import { trustCaCertificates } from './authorities.ts';
 import { suggestProxyFix } from './connection-fix.ts';
-import { decodeCredentials } from './settings.ts';
+import { openTunnel } from './tunnel.ts';
 
 export interface RelayParts {
   /** @throws MeshError `run-token-refused` unless the token is that of an open run */
@@ -13,9 +11,6 @@ export interface RelayParts {
   resolveProxy(destination: URL): Promise<URL | undefined>;
   readonly log: Logger;
 }
-
-/** How long a proxy may take to open a tunnel. */
-const CONNECT_TIMEOUT_MS = 30_000;
 
 /**
  * Opens tunnels through the node's proxy for coding agents (RFC 9110, 9.3.6). They authenticate with the token of their
@@ -78,33 +73,6 @@ export class ProxyRelay {
 function parseBasicPassword(header = ''): string {
   const credentials = Buffer.from(/^basic +(\S+)$/i.exec(header)?.[1] ?? '', 'base64').toString();
   return credentials.slice(credentials.indexOf(':') + 1);
-}
-
-async function openTunnel({ hostname, port }: URL, proxy: URL, signal: AbortSignal): Promise<Duplex> {
-  const isSecure = proxy.protocol === 'https:';
-  if (isSecure) trustCaCertificates();
-  const { request } = isSecure ? process.getBuiltinModule('node:https') : http;
-  const path = `${hostname}:${port || 443}`;
-  const credentials = decodeCredentials(proxy);
-  const headers = {
-    host: path,
-    ...(credentials && { 'proxy-authorization': `Basic ${Buffer.from(credentials).toString('base64')}` }),
-  };
-  // Node would take the TLS server name from the `host` header, which names the destination.
-  const servername = /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname;
-  const options = { method: 'CONNECT', path, headers, agent: false, servername, signal };
-  const connectRequest = request(proxy.origin, options).end();
-  const deadline = setTimeout(
-    () => connectRequest.destroy(new Error(`no response within ${CONNECT_TIMEOUT_MS / 1_000} s`)),
-    CONNECT_TIMEOUT_MS,
-  );
-  const [response, socket, head] = await once(connectRequest, 'connect').finally(() => clearTimeout(deadline));
-  if (response.statusCode !== 200) {
-    socket.destroy();
-    throw new Error(`the proxy responded with ${response.statusCode} for ${hostname}`);
-  }
-  if (head.length > 0) socket.unshift(head);
-  return socket;
 }
 
 function pipeTunnel(socket: Duplex, head: Buffer, upstream: Duplex): void {

@@ -1,5 +1,4 @@
 import { KubeClient } from '../../adapters/kube/client.ts';
-import { stopPluginsOn } from '../../adapters/kube/credential-plugins.ts';
 import { findCluster } from '../../adapters/kube/find-cluster.ts';
 
 /** The options of kubectl that choose the cluster and the user. */
@@ -19,9 +18,7 @@ interface Connection {
 
 /** @throws MeshError `cluster-unknown` */
 export function connect(request: ConnectRequest, signal: AbortSignal): Connection {
-  const config = findCluster(request.kubeconfig, request.context);
-  stopPluginsOn(signal, config);
-  const context = config.getCurrentContext();
-  const namespace = config.getContextObject(context)?.namespace || 'default';
-  return { client: new KubeClient({ namespace: '' }, { config }), context, namespace };
+  const config = findCluster({ ...request, proxyRules: 'kubectl' });
+  const { context, namespace } = config;
+  return { client: new KubeClient({ namespace: '' }, { config, signal }), context, namespace };
 }

@@ -62,10 +62,6 @@ export async function bundle(options: BundleOptions): Promise<readonly OutputChu
 const OPTIONS = {
   platform: 'node',
   logLevel: 'silent', // errors are thrown with their text
-  // Its generated classes for every API are 3 MB that no command uses.
-  treeshake: {
-    moduleSideEffects: (id: string) => (id.includes('/@kubernetes/client-node/dist/gen/') ? false : undefined),
-  },
   transform: {
     target: `node${OLDEST_NODE_MAJOR}`,
     // The ws package looks for two optional addons that are not installed.

@@ -1,7 +1,6 @@
 import { after, before } from 'node:test';
 import { KubeClient } from '../../../daemon/adapters/kube/client.ts';
 import { findCluster } from '../../../daemon/adapters/kube/find-cluster.ts';
-import { KubeConfig } from '../../../daemon/adapters/kube/package.js';
 import { KubeSandboxPods } from '../../../daemon/adapters/kube/sandbox/sandbox-pods.ts';
 import {
   JobSandboxes,
@@ -23,13 +22,8 @@ export async function openSandboxNamespace() {
   for (const object of buildSandboxObjects({ namespace: namespace.name, account })) await namespace.apply(object);
   const who = `--as=system:serviceaccount:${namespace.name}:general`;
   await waitFor('the role to count', () => namespace.kubectl('auth', 'can-i', 'create', 'jobs', who), 60_000);
-  const config = new KubeConfig();
-  config.loadFromOptions({
-    clusters: [{ ...findCluster().getCurrentCluster(), name: 'test' }],
-    users: [{ name: 'general', token: (await namespace.kubectl('create', 'token', 'general')).trim() }],
-    contexts: [{ name: 'test', cluster: 'test', user: 'general' }],
-    currentContext: 'test',
-  });
+  const authorization = `Bearer ${(await namespace.kubectl('create', 'token', 'general')).trim()}`;
+  const config = { ...findCluster(), credentials: { get: async () => ({ authorization }) } };
   const client = new KubeClient({ namespace: namespace.name }, { config });
   const jobs = { ...(await configOf({ yaml: '' })).config.sandbox.jobs, helperImage: DAEMON_IMAGE };
   return {

@@ -23,8 +23,12 @@ test('diagnose / a healthy cluster exits with 0, and --context selects another, 
 
 test('diagnose / what does not exist is an error with a fix, and never healthy', async (t) => {
   const rig = await startRig(t, { failing: 0 });
-  assertFails(await rig.start([], { KUBECONFIG: 'missing' }).ended, 2, /no Kubernetes cluster.*\nfix: Set KUBECONFIG/);
-  assertFails(await rig.diagnose('--context', 'prd'), 2, /no context prd\nfix: Set --context to one of: prod\./);
+  assertFails(
+    await rig.start([], { KUBECONFIG: 'missing' }).ended,
+    2,
+    /no context is defined in missing.*\nfix: Set KUBECONFIG/,
+  );
+  assertFails(await rig.diagnose('--context', 'prd'), 2, /no context prd\nfix: Choose one with --context .*: prod\./);
   assertFails(await rig.diagnose('-n', 'shopp'), 3, /no namespace shopp\nfix: .*kubectl get namespaces/);
   assertFails(await rig.diagnose('wbe'), 3, /no workload wbe in the namespace shop\nfix: /);
   assertFails(await rig.diagnose('sts/web'), 3, /no statefulset web in the namespace shop/);
@@ -67,7 +71,10 @@ test('diagnose / a credential plugin runs once, and its failure is shown', async
 
 test('diagnose / an API server or a credential plugin that hangs ends the command with 6', async (t) => {
   const rig = await startRig(t, { reject: () => 'hang' });
-  rig.write('waiting', formatKubeconfig({ eks: rig.api.url }, { exec: { command: 'sh', args: ['-c', 'cat; true'] } }));
+  rig.write(
+    'waiting',
+    formatKubeconfig({ eks: rig.api.url }, { exec: { command: 'sh', args: ['-c', 'exec tail -f /dev/null'] } }),
+  );
   for (const result of await Promise.all([rig.diagnose(), rig.diagnose('--kubeconfig', 'waiting')]))
     assertFails(result, 6, /no answer within 15000 ms\nfix: /);
 });
