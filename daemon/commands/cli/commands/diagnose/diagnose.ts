@@ -6,7 +6,6 @@ import type { CommandHandler } from '../../command.ts';
 import { loadCliSettings } from '../../config-flags.ts';
 import { EXIT, REVIEW_EXIT } from '../../exit-codes.ts';
 import { parseFormat, print } from '../../format.ts';
-import { useNetwork } from '../../network.ts';
 import { createStepProgress } from '../../progress.ts';
 import { reportError } from '../../report-error.ts';
 import type { Terminal } from '../../terminal.ts';
@@ -44,7 +43,6 @@ async function printDiagnosis(args: Args, terminal: Terminal, signal: AbortSigna
   const { tools } = (await loadCliSettings(args, terminal)).settings;
   const settings = { ...tools.kubernetes, showValues: [...tools.kubernetes.showValues, ...rules] };
   const inquiry = await loadInquiry(args, terminal, tools);
-  if (inquiry === undefined) useNetwork(terminal);
   const isForPeople = ['table', 'wide'].includes(parseFormat(args));
   let progress = createStepProgress(terminal);
   const onLeads = async (view: DiagnosisView) => {
