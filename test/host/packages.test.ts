@@ -50,6 +50,7 @@ describe('what people install', () => {
     assert.ok(size < 40 * MEGABYTE, `${size} bytes`);
     const mindmesh = join(prefix, 'bin/mindmesh');
     await answersSample([mindmesh]);
+    assert.match(typed(`${prefix}/bin/kubectl-mindmesh --help`, somebody, dir).stdout, /^Usage: kubectl mindmesh /);
     const old = typed(`PATH=${await installOldNode()}:$PATH ${mindmesh} version`, somebody, dir);
     assert.match(old.stderr, /^mindmesh needs Node 26 or newer, and this is Node 20\.[^\n]+; install [^\n]+\n$/);
     assert.equal(old.status, 1);

@@ -1,6 +1,7 @@
 import packageJson from '#package.json' with { type: 'json' };
 import { COMPLETION_FLAG, getString } from './args.ts';
 import { EXIT } from './exit-codes.ts';
+import { KUBECTL_PLUGIN_FLAG, toDiagnoseArgs, toPluginHelp } from './kubectl-plugin.ts';
 import { parse } from './parser/parser.ts';
 import { reportError } from './report-error.ts';
 import type { OutputStream, Terminal } from './terminal.ts';
@@ -19,9 +20,13 @@ export async function runCli(argv: readonly string[], terminal: Terminal): Promi
       return EXIT.ok;
     }
     const width = Math.min(MAX_HELP_WIDTH, terminal.stdout.columns ?? MAX_HELP_WIDTH);
-    const parsed = await parse(argv, { version: packageJson.version, width });
+    const isPlugin = argv[0] === KUBECTL_PLUGIN_FLAG;
+    const parsed = await parse(isPlugin ? toDiagnoseArgs(argv.slice(1)) : argv, {
+      version: packageJson.version,
+      width,
+    });
     if ('text' in parsed) {
-      terminal.stdout.write(parsed.text);
+      terminal.stdout.write(isPlugin ? toPluginHelp(parsed.text) : parsed.text);
       return EXIT.ok;
     }
     json = getString(parsed.args, 'output') === 'json';

@@ -24,6 +24,7 @@ export interface BundleOptions {
  * Bundles the daemon into a directory that starts without node_modules:
  *
  *     bin/mindmesh    starts mindmesh.js on bin/node, which packages add, or else on the user's Node
+ *     bin/kubectl-mindmesh  the same, as a plugin of kubectl
  *     mindmesh.js     checks the system and Node's version, and runs app/main.js
  *     loader.js       loads app/ together with its compiled code
  *     app/            the code, split so that a command loads only what it uses
@@ -117,7 +118,8 @@ async function writeRest(root: string, outdir: string): Promise<void> {
   const { name, version, license } = JSON.parse(await readFile(join(root, 'package.json'), 'utf8'));
   const packageJson = { name, version, license, type: 'commonjs', engines: { node: `>=${OLDEST_NODE_MAJOR}` } };
   await writeFile(join(outdir, 'package.json'), `${JSON.stringify(packageJson, null, 2)}\n`);
-  await cp(join(import.meta.dirname, 'launcher.sh'), join(outdir, 'bin/mindmesh'));
+  for (const program of ['mindmesh', 'kubectl-mindmesh'])
+    await cp(join(import.meta.dirname, 'launcher.sh'), join(outdir, 'bin', program));
   // classic-level looks for its addon beside its code.
   await cp(join(findPackage('classic-level'), 'prebuilds'), join(outdir, 'app/prebuilds'), { recursive: true });
   for (const folder of ['templates', 'deploy']) {

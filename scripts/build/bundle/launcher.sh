@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts mindmesh with the Node of its package, or else with the one in PATH. bundle.ts copies this file to bin/mindmesh.
+# Starts mindmesh with the Node of its package, or else with the one in PATH. bundle.ts copies this file into bin/.
 self=$0
 while [ -L "$self" ]; do
   target=$(readlink "$self")
@@ -9,6 +9,11 @@ while [ -L "$self" ]; do
   esac
 done
 home=$(cd "${self%/*}/.." && pwd -P) || exit 1
+
+# kubectl runs a program of this name for `kubectl mindmesh`.
+if [ "${0##*/}" = kubectl-mindmesh ] || [ "${self##*/}" = kubectl-mindmesh ]; then
+  set -- --kubectl-plugin "$@"
+fi
 
 # By default, glibc keeps a heap for almost every thread, which takes 65 MiB more.
 export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-1}"

@@ -20,7 +20,8 @@ export async function writeDebianPackage(
   using dir = mkdtempDisposableSync(join(tmpdir(), 'mindmesh-debian-'));
   await fillReleaseFolder(join(dir.path, 'usr/lib/mindmesh'), platform);
   mkdirSync(join(dir.path, 'usr/bin'));
-  symlinkSync('../lib/mindmesh/bin/mindmesh', join(dir.path, 'usr/bin/mindmesh'));
+  for (const program of ['mindmesh', 'kubectl-mindmesh'])
+    symlinkSync(`../lib/mindmesh/bin/${program}`, join(dir.path, 'usr/bin', program));
   copy('mindmesh.service', join(dir.path, 'usr/lib/systemd/system/mindmesh.service'));
   copy('mindmesh.yaml', join(dir.path, 'etc/mindmesh/mindmesh.yaml'));
   const manual = join(dir.path, 'usr/share/doc/mindmesh');

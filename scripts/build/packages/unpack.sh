@@ -26,4 +26,5 @@ if [ ! -x "$home/bin/mindmesh" ]; then
   # If a concurrent start was faster, mv puts this copy inside its directory, so remove it from there.
   mv "$part" "$home" && rm -rf "$home/${part##*/}"
 fi
+[ "${0##*/}" = kubectl-mindmesh ] && exec "$home/bin/kubectl-mindmesh" "$@"
 exec "$home/bin/mindmesh" "$@"
