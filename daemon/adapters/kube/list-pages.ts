@@ -17,6 +17,9 @@ export const MAX_KEPT_BYTES = 16 * 2 ** 20;
 /** Objects that `keep` drops still cost time, here and in the API server. */
 export const MAX_READ_BYTES = 64 * 2 ** 20;
 
+/** A page is garbage as chunks, as their concatenation, as text and as objects. */
+const COPIES_OF_PAGE = 4;
+
 const TOO_LARGE = 'the objects are too large';
 
 export interface PageRequest extends PageSize {
@@ -42,7 +45,7 @@ export async function readPages(list: PagedList, add: (objects: readonly JsonObj
       const page = await readPage(list, { ...size, namespace, next });
       const bytes = page?.bytes ?? (size.isLarge ? LARGE_RESPONSE_BYTES : SMALL_RESPONSE_BYTES);
       readBytes += bytes;
-      reportDiscarded(bytes);
+      reportDiscarded(bytes * COPIES_OF_PAGE);
       if (page === undefined) {
         const smaller = shrinkPage(size);
         if (smaller === undefined) throw new Error(TOO_LARGE);
