@@ -189,7 +189,7 @@ export const LAYER_RULES: LayerRules = {
       path: 'daemon/adapters/sandbox/workspace/',
       imports: [...GIT, FILTER, 'daemon/adapters/git/', 'daemon/adapters/sandbox/shared/'],
     },
-    { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts'] },
+    { path: 'daemon/adapters/kube/', imports: [...ADAPTER, 'daemon/adapters/sandbox/shared/pods.ts', GARBAGE] },
     // Shared by the forge adapters.
     {
       path: 'daemon/adapters/forges/shared/',
