@@ -1,6 +1,6 @@
 import type { Answer, Finding } from '#protocols/work/result.ts';
 import { fitAnswer } from '#roles/policy/fit-answer.ts';
-import type { Lead, Leads } from '../cluster/leads/lead.ts';
+import { formatCoverage, type Lead, type Leads } from '../cluster/leads/lead.ts';
 
 const MAX_COMMANDS = 3;
 
@@ -20,6 +20,7 @@ export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer 
     toSentence(first?.title ?? nothing),
     ...(first?.isStrong === false ? [`Perhaps unrelated: ${strong[0]?.title}`] : []),
     `${why}, so this comes only from general checks of Kubernetes objects.`,
+    ...(first || isBlind ? [] : [formatCoverage(found)].filter(Boolean)),
     ...(unread.length > 0 ? [toSentence(`Not read: ${unread.map((each) => each.replace(/\.$/, '')).join('; ')}`)] : []),
   ];
   const commands = new Set((first ? [first, ...strong] : leads).map(({ command }) => `Run \`${command}\`.`));

@@ -29,6 +29,10 @@ function defineKind(apiVersion: string, plural: string, ...aliases: readonly str
   return { group, version, plural, aliases, isNamespaced: true };
 }
 
+function defineWebhookKind(name: string): ClusterKind {
+  return { ...defineKind('admissionregistration.k8s.io/v1', `${name}s`, name), isNamespaced: false };
+}
+
 /** Kinds that are read without discovery. Every cluster has them, except for those of the metrics API. */
 export const COMMON_KINDS = {
   pods: defineKind('v1', 'pods', 'pod', 'po'),
@@ -62,6 +66,8 @@ export const COMMON_KINDS = {
     ...defineKind('rbac.authorization.k8s.io/v1', 'clusterrolebindings', 'clusterrolebinding'),
     isNamespaced: false,
   },
+  validatingwebhookconfigurations: defineWebhookKind('validatingwebhookconfiguration'),
+  mutatingwebhookconfigurations: defineWebhookKind('mutatingwebhookconfiguration'),
   podmetrics: defineKind('metrics.k8s.io/v1beta1', 'pods', 'podmetrics'),
   nodemetrics: { ...defineKind('metrics.k8s.io/v1beta1', 'nodes', 'nodemetrics'), isNamespaced: false },
 } as const;

@@ -1,7 +1,9 @@
 import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { plural } from '#lib/plural.ts';
 import { joinShellWords } from '#lib/shell-words.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
+import { formatSome } from '../render.ts';
 
 export interface Subject {
   readonly kind: string;
@@ -11,7 +13,24 @@ export interface Subject {
 }
 
 /** A fault of an earlier layer can cause one of a later layer, and so comes first. */
-export const LAYERS = ['node', 'quota', 'storage', 'pod', 'routing', 'program', 'job', 'change', 'unused'] as const;
+export const LAYERS = [
+  'node',
+  'quota',
+  'storage',
+  'pod',
+  'routing',
+  /** A write that trouble followed. */
+  'change',
+  'program',
+  'job',
+  /** What an object reports of itself, often because a workload fails. */
+  'status',
+  /** Such as a change that no trouble has followed. */
+  'recent',
+  /** Errors that are old, rare or over. */
+  'noise',
+  'unused',
+] as const;
 
 /** A lead before it is ranked, masked and truncated. */
 export interface Draft {
@@ -26,6 +45,12 @@ export interface Draft {
   readonly affects?: readonly Subject[];
   /** What fails only because of it, and gets no lead of its own. */
   readonly covers?: readonly Subject[];
+  /** If another check reports the same object, this one only adds its strength and its evidence. */
+  readonly isAside?: boolean;
+  /** Of a change. Among equals, the newest comes first. */
+  readonly time?: number;
+  /** Optional reads without which its evidence is incomplete. */
+  readonly needs?: readonly string[];
   /** Arguments of kubectl. Default: those that describe the subject. */
   readonly command?: readonly string[];
 }
@@ -37,6 +62,11 @@ export function toSubject(kind: string, object: JsonObject): Subject {
 /** `Deployment shop/orders` */
 export function formatSubject({ kind, namespace, name }: Subject): string {
   return `${kind} ${joinParts([namespace, name], '/')}`;
+}
+
+/** `2 workloads: Deployment shop/web, Deployment shop/api` */
+export function formatWorkloads(workloads: readonly Subject[]): string {
+  return `${plural(workloads.length, 'workload')}: ${formatSome(workloads.map(formatSubject), 3)}`;
 }
 
 export function formatCommand({ subject: { kind, namespace, name }, command }: Draft): string {

@@ -2,29 +2,25 @@ import { readText } from '#lib/fields.ts';
 import { plural } from '#lib/plural.ts';
 import type { ClusterKind, ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { readLastErrors } from '../logs/last-errors.ts';
 import { formatSome } from '../render.ts';
-import { WORKLOAD_KINDS } from '../rollouts/revisions.ts';
 import type { RolloutFields } from '../rollouts/rollout.ts';
-import { loadWorkload } from '../rollouts/workload.ts';
-import { describeHistory } from '../rollouts.ts';
-import { checkPlatform } from './check-platform.ts';
-import { checkServices } from './check-services.ts';
-import { checkWorkloads } from './check-workloads.ts';
+import { runChecks } from './checks/checks.ts';
 import { type Draft, formatSubject } from './draft.ts';
-import { fitLeads, fitLine } from './fit.ts';
-import { Gaps } from './gaps.ts';
-import { assessHealth } from './health.ts';
+import { fitLeads, fitLine, MAX_LEADS } from './fit.ts';
 import { Inventory } from './inventory.ts';
 import type { Leads } from './lead.ts';
-import { rankDrafts } from './rank.ts';
-import type { Examined, Scene } from './scene.ts';
-import { findNamed, listWorkloads } from './workloads.ts';
+import { followTrouble, readMissingPods, readRollout } from './reading/follow.ts';
+import { Gaps } from './reading/gaps.ts';
+import { readKnownKinds } from './reading/known-kinds.ts';
+import { Logs } from './reading/logs.ts';
+import { readOtherKinds, type Scope } from './reading/other-kinds.ts';
+import type { Survey } from './reading/survey.ts';
+import { type Examined, Scene } from './scene.ts';
 
 export interface Focus {
   /** Default: the whole cluster. */
   readonly namespaces?: readonly string[];
-  /** Of workloads, Pods, Services, claims or nodes. Their leads come first. */
+  /** Of objects of any kind. Their leads come first. */
   readonly names?: readonly string[];
   /** The kind of the names, if a person gave it. It is read even if the checks do not know it. */
   readonly kind?: ClusterKind;
@@ -48,105 +44,114 @@ export interface FoundLeads extends Leads {
   readonly rolledOut?: string;
 }
 
-/** Both count from the start. The lists end first, so that one slow kind leaves time for logs and rollouts. */
-export const [LISTS_MS, TOTAL_MS] = [9_000, 14_000];
+/** All count from the start, so that a slow step leaves time for the next. */
+export const [LISTS_MS, LOGS_MS, FOLLOW_MS, TOTAL_MS] = [9_000, 11_500, 13_000, 14_000];
 export const MAX_LEAD_NAMESPACES = 5;
 /** Fixed, so that the number of requests does not grow with the number of failures. */
-export const [MAX_LOGS, MAX_ROLLOUTS] = [8, 3];
-const [MAX_UNREAD, MAX_UNREAD_CHARS] = [4, 220];
+export const [MAX_LOGS, MAX_ROLLOUTS] = [20, 4];
+/** For the workloads that the first logs point to. */
+const RESERVED_LOGS = 4;
+const [MAX_GAPS, MAX_GAP_CHARS] = [4, 220];
 
 /**
- * Lists what is abnormal. A first pass over the objects chooses the workloads whose logs and rollouts are worth
- * reading, and a second one ranks all evidence. A refusal or an outage is reported in the result.
+ * Lists what is abnormal. The objects decide which logs are read first, and the errors in those decide what else is
+ * read. A refusal or an outage is reported in the result.
  */
 export async function findLeads(focus: Focus, reading: LeadReading): Promise<FoundLeads> {
-  const { cluster, redact, signal, now } = reading;
-  const { names = [], namespaces: wanted = [] } = focus;
-  const [gaps, inventory, deadline] = [new Gaps(signal), new Inventory(now), cluster.withDeadline(signal, TOTAL_MS)];
-  const namespaces = wanted.slice(0, MAX_LEAD_NAMESPACES);
+  const { cluster, redact, signal, now, maxLeads = MAX_LEADS, maxLogs = MAX_LOGS } = reading;
+  const { names = [], namespaces: wanted = [], kind } = focus;
+  const scope = { namespaces: wanted.slice(0, MAX_LEAD_NAMESPACES), names, kind };
+  const [gaps, inventory, logs] = [new Gaps(signal), new Inventory(now), new Logs(reading.readsLogs ? maxLogs : 0)];
   for (const each of wanted.slice(MAX_LEAD_NAMESPACES)) gaps.add(each, 'too many namespaces were named');
-  await inventory.load(namespaces, cluster, cluster.withDeadline(signal, LISTS_MS), gaps);
+  const until = (ms: number): Survey => ({
+    cluster,
+    redact,
+    inventory,
+    gaps,
+    signal: cluster.withDeadline(signal, ms),
+  });
+  const steps = { lists: until(LISTS_MS), logs: until(LOGS_MS), follow: until(FOLLOW_MS), last: until(TOTAL_MS) };
+  await Promise.all([readWorkloads(scope, logs, steps), readOtherKinds(scope, steps.follow)]);
 
-  const found = listWorkloads(inventory);
-  const named = new Set(findNamed(found, names));
-  const workloads = found.map(
-    (each): Examined => ({ ...each, ...assessHealth(each, inventory), isNamed: named.has(each) }),
-  );
-  const scene = { inventory, workloads, names, isWholeCluster: namespaces.length === 0 };
-  const suspects = chooseSuspects(scene);
-  const timed = { ...reading, signal: deadline };
-  await Promise.all([
-    ...suspects.slice(0, reading.readsLogs ? MAX_LOGS : 0).map((each) => addLog(each, timed, gaps)),
-    ...suspects.slice(0, MAX_ROLLOUTS).map((each) => addRollout(each, timed, gaps)),
-  ]);
-
+  const scene = new Scene(inventory, scope, logs.best);
+  const suspects = listSuspects(scene, runChecks(scene));
+  await Promise.all(suspects.slice(0, MAX_ROLLOUTS).map((each) => readRollout(each, steps.last)));
+  signal.throwIfAborted();
   const drafts = runChecks(scene);
-  const leads = fitLeads(drafts, redact, reading.maxLeads);
-  const first = workloads.find((each) => formatSubject(each) === leads[0]?.object);
-  const allUnread = gaps.list();
-  const more = allUnread.length - MAX_UNREAD;
-  const unread = [
-    ...allUnread.slice(0, MAX_UNREAD),
-    ...(more > 0 ? [`more, for ${plural(more, 'other reason')}`] : []),
-  ];
+  for (const subject of drafts.flatMap(({ isStrong, needs = [] }) => (isStrong ? needs : []))) gaps.need(subject);
+  if (reading.readsLogs)
+    logs.reportUnread(
+      scene.workloads.filter((each) => scene.isInScope(each)),
+      steps.last,
+    );
+  else gaps.add('logs', 'this general may not read them', false);
+
+  const leads = fitLeads(drafts, redact, maxLeads);
+  const first = suspects.find(({ rollout }) => rollout !== undefined);
+  const isFirst = first && [drafts[0]?.subject, ...(drafts[0]?.affects ?? [])].includes(first);
   return {
-    scope: describeScope(namespaces, names),
+    scope: describeScope(scope),
     leads,
     omitted: drafts.length - leads.length,
-    unread: unread.map((line) => fitLine(line, redact, MAX_UNREAD_CHARS)),
-    coverage: { kinds: [], objects: 0, logs: 0 },
-    skipped: [],
+    coverage: { ...inventory.count(), logs: logs.count },
+    unread: fitGaps(gaps.list(true), redact),
+    skipped: fitGaps(gaps.list(false), redact),
     isBlind: !inventory.hasRead('pods'),
-    rollouts: first?.rollout?.fields,
-    rolledOut: first?.rollout && first.name,
+    rollouts: isFirst ? first.rollout?.fields : undefined,
+    rolledOut: isFirst ? first.name : undefined,
   };
+}
+
+async function readWorkloads(
+  scope: Scope,
+  logs: Logs,
+  steps: Record<'lists' | 'logs' | 'follow', Survey>,
+): Promise<void> {
+  const look = () => {
+    const scene = new Scene(steps.follow.inventory, scope, logs.best);
+    return { scene, suspects: listSuspects(scene, runChecks(scene)) };
+  };
+  await readKnownKinds(scope.namespaces, steps.lists);
+  await readMissingPods(new Scene(steps.follow.inventory, scope, logs.best), steps.logs);
+  const listed = look();
+  await logs.read(
+    [...new Set([...listed.suspects, ...sortNewestFirst(listed.scene.workloads)])],
+    steps.logs,
+    RESERVED_LOGS,
+  );
+  const logged = look();
+  await followTrouble(logged.scene, logged.suspects, steps.follow);
+  const { scene, suspects } = look();
+  const own = sortNewestFirst(scene.workloads).filter((each) => scene.isInScope(each) && !steps.logs.signal.aborted);
+  await logs.read([...new Set([...suspects, ...own])], steps.follow);
+}
+
+/** Returns the workloads that the leads are about, then those that they call. The named ones come early. */
+function listSuspects(scene: Scene, drafts: readonly Draft[]): Examined[] {
+  const byName = new Map(scene.workloads.map((each) => [formatSubject(each), each]));
+  const blamed = drafts
+    .flatMap(({ subject, affects = [] }) =>
+      byName.has(formatSubject(subject)) ? [subject, ...affects.slice(0, 1)] : affects.slice(0, 3),
+    )
+    .flatMap((subject) => byName.get(formatSubject(subject)) ?? []);
+  const named = scene.workloads.filter(({ isNamed }) => isNamed);
+  return scene.addDependencies([...blamed.slice(0, 1), ...named.slice(0, 2), ...blamed, ...named]);
+}
+
+/** By the time at which all their Pods were replaced. */
+function sortNewestFirst(workloads: readonly Examined[]): Examined[] {
+  const readStart = ({ pods }: Examined) => Date.parse(readText(pods.at(-1), 'metadata.creationTimestamp')) || 0;
+  return workloads.toSorted((a, b) => readStart(b) - readStart(a));
+}
+
+function fitGaps(lines: readonly string[], redact: Redact): string[] {
+  const more = lines.length > MAX_GAPS ? [`more, for ${plural(lines.length - MAX_GAPS, 'other reason')}`] : [];
+  return [...lines.slice(0, MAX_GAPS), ...more].map((line) => fitLine(line, redact, MAX_GAP_CHARS));
 }
 
 /** In the whole cluster, only what concerns the names can be a strong lead. */
-function describeScope(namespaces: readonly string[], names: readonly string[]): string {
+function describeScope({ namespaces, names }: Scope): string {
   if (namespaces.length > 1) return `the namespaces ${namespaces.join(', ')}`;
   if (namespaces.length === 1) return `the namespace ${namespaces[0]}`;
   return names.length > 0 ? `the cluster for ${formatSome(names, 3)}` : 'the cluster';
-}
-
-function runChecks(scene: Scene): Draft[] {
-  return rankDrafts([...checkPlatform(scene), ...checkWorkloads(scene), ...checkServices(scene)], scene);
-}
-
-/** Without a strong lead, the workloads whose Pods were all replaced last are suspects too. */
-function chooseSuspects(scene: Scene): Examined[] {
-  const { workloads } = scene;
-  const byName = new Map(workloads.map((each) => [formatSubject(each), each]));
-  const toWorkloads = (drafts: readonly Draft[] = []) =>
-    drafts.flatMap(
-      ({ subject, affects = [] }) => byName.get(formatSubject(subject)) ?? (subject.kind === 'Service' ? affects : []),
-    );
-  const { strong, weak } = Object.groupBy(runChecks(scene), ({ isStrong }) => (isStrong ? 'strong' : 'weak'));
-  const readStart = ({ pods }: Examined) => Date.parse(readText(pods.at(-1), 'metadata.creationTimestamp')) || 0;
-  const newest = strong ? [] : workloads.filter(({ job }) => !job).sort((a, b) => readStart(b) - readStart(a));
-  const [first, others] = [toWorkloads(strong).slice(0, 1), toWorkloads(strong).slice(1)];
-  const named = workloads.filter(({ isNamed }) => isNamed).slice(0, 2);
-  const ordered = [...first, ...named, ...others, ...newest.slice(0, 2), ...toWorkloads(weak), ...newest];
-  return [...new Set(ordered.flatMap((subject) => byName.get(formatSubject(subject)) ?? []))];
-}
-
-async function addLog(workload: Examined, reading: LeadReading, gaps: Gaps): Promise<void> {
-  const pod = workload.failing[0] ?? workload.pods[0];
-  // A Pod that was evicted or has not started has no log.
-  if (pod === undefined || (workload.fault && !['run', 'memory'].includes(workload.fault.stage))) return;
-  const subject = `the log of ${workload.name}`;
-  workload.log = await gaps.read(subject, reading.signal, readLastErrors(pod, reading));
-  if (workload.log?.problem) gaps.add(subject, workload.log.problem);
-}
-
-async function addRollout(workload: Examined, reading: LeadReading, gaps: Gaps): Promise<void> {
-  const kind = WORKLOAD_KINDS.find((each) => each === `${workload.kind.toLowerCase()}s`);
-  if (kind === undefined) return;
-  const { namespace, name } = workload;
-  const load = async (): Promise<Examined['rollout']> => {
-    const loaded = await loadWorkload(kind, { namespace, name }, reading);
-    const { length: revisions, 0: newest } = loaded.history;
-    return { ...(await describeHistory(namespace, loaded, reading)), revisions, created: newest?.created ?? '' };
-  };
-  workload.rollout = await gaps.read(`the rollouts of ${name}`, reading.signal, load());
 }

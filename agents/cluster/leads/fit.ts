@@ -19,14 +19,17 @@ const MAIL_ADDRESS = /[\w.+-]{1,64}@[a-z\d-]+(?:\.[a-z\d-]+)*\.[a-z]{2,}\b/gi;
 /** Masks the first drafts. Each keeps its title, and the earlier ones as much of their evidence as fits. */
 export function fitLeads(drafts: readonly Draft[], redact: Redact, maxLeads = MAX_LEADS): Lead[] {
   const strong = drafts.filter(({ isStrong }) => isStrong).length;
-  const titled = drafts.slice(0, Math.min(maxLeads, strong + MAX_WEAK_LEADS)).map((draft, at) => {
-    const text = `${formatSubject(draft.subject)} ${draft.state}`;
-    return { draft, title: fitLine(text, redact, at === 0 ? MAX_LINE_CHARS : MAX_LATER_TITLE_CHARS) };
-  });
+  const titled = drafts
+    .slice(0, Math.min(maxLeads, strong + Math.max(MAX_WEAK_LEADS, maxLeads / 10)))
+    .map((draft, at) => {
+      const text = `${formatSubject(draft.subject)} ${draft.state}`;
+      return { draft, title: fitLine(text, redact, at === 0 ? MAX_LINE_CHARS : MAX_LATER_TITLE_CHARS) };
+    });
   let remaining = (MAX_CHARS * maxLeads) / MAX_LEADS - sumBy(titled, ({ title }) => title.length);
   return titled.map(({ draft, title }, at) => {
     const floor = Math.max(0, remaining - (at === 0 ? FIRST_CHARS : draft.isStrong ? STRONG_CHARS : WEAK_CHARS));
-    const lines = new Set(draft.evidence.flatMap((line) => (line ? fitLine(line, redact) : [])));
+    const fitted = draft.evidence.flatMap((line) => (line ? fitLine(line, redact) : []));
+    const lines = new Set(fitted.filter((line) => !title.includes(line.replace(/^log of \S+: /, ''))));
     const evidence: string[] = [];
     for (const line of lines) {
       if (remaining - line.length < floor) continue;

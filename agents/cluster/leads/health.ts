@@ -1,13 +1,13 @@
-import { readNumber, readObjects, readText } from '#lib/fields.ts';
+import { readNumber, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
-import { DAY_MS } from '#protocols/time.ts';
-import { readTime } from '../events.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { formatReason } from '../summaries/summary.ts';
 import { isPodReady } from '../summaries/workloads.ts';
-import { type Subject, toSubject } from './draft.ts';
 import type { Inventory } from './inventory.ts';
+import { assessJob } from './jobs.ts';
 import { compareMildness, type Fault, findCondition, findPodFault, getAge } from './pod-faults.ts';
+import { findRefusal } from './refusals.ts';
 import type { Workload } from './workloads.ts';
 
 /** How a workload does, by the status of its objects. */
@@ -22,9 +22,11 @@ export interface Health {
 
 export function assessHealth(workload: Workload, inventory: Inventory): Health {
   const { job, object, pods } = workload;
+  // Kubernetes gives up on a rollout only after this deadline, and the old Pods serve meanwhile.
+  const deadlineMs = 1_000 * readNumber(object, 'spec.progressDeadlineSeconds') || DEFAULT_DEADLINE_MS;
   const faults = pods
     .flatMap((pod) => {
-      const fault = findPodFault(pod, job !== undefined, inventory);
+      const fault = findPodFault(pod, job !== undefined, deadlineMs, inventory);
       return fault ? [{ pod, fault }] : [];
     })
     .sort((a, b) => compareMildness(a.fault, b.fault));
@@ -44,60 +46,21 @@ export function assessHealth(workload: Workload, inventory: Inventory): Health {
   const isShort = ready < wanted || stalled !== undefined;
   const hasOld = ready >= wanted && active.some((pod) => !isPodReady(pod));
   const state = `has ${ready} of ${plural(wanted, 'Pod')} ready${hasOld ? ', and a new one that is not' : ''}`;
-  const unexplained: Fault = { stage: 'run', text: formatReason(stalled ?? {}), isMild: ready > 0 && !stalled };
+  // The counts of a workload follow its Pods with a delay.
+  const isPatient =
+    !stalled && pods.some((pod) => getAge(pod, 'metadata.creationTimestamp', inventory.now) < MINUTE_MS);
+  const unexplained: Fault = { stage: 'run', text: formatReason(stalled ?? {}), isMild: !stalled, isPatient };
   const fault = isShort ? (findRefusal(workload, inventory) ?? worst ?? unexplained) : worst;
   const isDown = wanted > 0 && ready === 0;
-  return { state, isDown, failing, fault: fault && { ...fault, isMild: fault.isMild && !isDown } };
+  const isWaiting = fault?.isPatient === true && !stalled;
+  const isMild = isWaiting || (fault?.isMild === true && !isDown && !stalled);
+  return { state, isDown, failing, fault: fault && { ...fault, isMild, isPatient: isWaiting } };
 }
 
+/** That of a Deployment by default. Other kinds have none. */
+const DEFAULT_DEADLINE_MS = 10 * MINUTE_MS;
 const ENDED = ['Succeeded', 'Failed'];
 const COUNTS = {
   replicas: ['status.readyReplicas', 'spec.replicas'],
   daemons: ['status.numberReady', 'status.desiredNumberScheduled'],
 } as const;
-
-function assessJob(workload: Workload, pods: Pick<Health, 'failing' | 'fault'>, inventory: Inventory): Health {
-  const { job, kind } = workload;
-  const name = kind === 'CronJob' && job ? ` in its latest Job ${readText(job, 'metadata.name')}` : '';
-  const [failed, complete] = ['Failed', 'Complete'].map((type) => findCondition(job, type, 'True'));
-  const refusal = failed || (complete && kind === 'Job') ? undefined : findRefusal(workload, inventory);
-  if (refusal) return { state: 'cannot run', isDown: false, failing: [], fault: refusal };
-  if (complete) return { state: `succeeded${name}`, isDown: false, failing: [] };
-  if (!failed) return { state: job ? `has not finished${name}` : 'has no Job', isDown: false, ...pods };
-  const fault: Fault = pods.fault ?? { stage: 'run', text: formatReason(failed) };
-  // Nothing deletes a failed Job that has no CronJob, not even when a later attempt succeeds.
-  const age = getAge(failed, 'lastTransitionTime', inventory.now);
-  const isLaterSuccess = (each: JsonObject) =>
-    readObjects(each, 'metadata.ownerReferences').length === 0 &&
-    getAge(findCondition(each, 'Complete', 'True'), 'lastTransitionTime', inventory.now) <= age;
-  const isMild =
-    kind === 'Job'
-      ? age > DAY_MS || inventory.list('jobs', workload.namespace).some(isLaterSuccess)
-      : readText(workload.object, 'spec.suspend') === 'true';
-  return {
-    ...pods,
-    state: `failed${name} (${readText(failed, 'reason')})`,
-    isDown: false,
-    fault: { ...fault, isMild },
-  };
-}
-
-/** The objects whose events are those of the workload. */
-export function listOwners(workload: Workload): Subject[] {
-  return workload.kind === 'CronJob' && workload.job ? [workload, toSubject('Job', workload.job)] : [workload];
-}
-
-/** Events outlive a refusal, so one counts only if nothing was created after it. */
-function findRefusal(workload: Workload, inventory: Inventory): Fault | undefined {
-  const condition = findCondition(workload.object, 'ReplicaFailure', 'True');
-  const created = readText(workload.pods[0], 'metadata.creationTimestamp');
-  const event = inventory
-    .listWarnings(listOwners(workload))
-    .find((each) => each.reason === 'FailedCreate' && readTime(each) >= created);
-  const message = readText(condition, 'message') || readText(event, 'message');
-  return message === '' ? undefined : { stage: 'create', text: `it cannot create Pods: ${removePrefix(message)}` };
-}
-
-function removePrefix(message: string): string {
-  return message.replace(/^(?:\(combined from similar events\): )?(?:Error creating: )?/, '');
-}

@@ -1,40 +1,53 @@
 import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
 import { compareText } from '#protocols/ids.ts';
-import { type ClusterReader, COMMON_KINDS, formatKind } from '#roles/ports/node-tools.ts';
+import { type ClusterKind, COMMON_KINDS, formatKind } from '#roles/ports/node-tools.ts';
 import { formatEvents, readTime } from '../events.ts';
-import type { Related, Summary } from '../summaries/summary.ts';
+import { type Related, readName, type Summary } from '../summaries/summary.ts';
 import { SUMMARIES } from '../summaries.ts';
-import { loadUsage, type Usage } from '../usage.ts';
-import { formatSubject, removeHash, type Subject } from './draft.ts';
-import type { Gaps } from './gaps.ts';
+import type { Usage } from '../usage.ts';
+import { formatSubject, removeHash, type Subject, toSubject } from './draft.ts';
+import type { Other } from './reading/reduce.ts';
 
-const RESOURCES = [
-  'pods',
-  'events',
-  'deployments',
-  'statefulsets',
-  'daemonsets',
-  'jobs',
-  'cronjobs',
-  'services',
-  'ingresses',
-  'networkpolicies',
-  'horizontalpodautoscalers',
-  'persistentvolumeclaims',
-  'resourcequotas',
-  'nodes',
-  'persistentvolumes',
-  'storageclasses',
-] as const;
-export type Resource = (typeof RESOURCES)[number];
+/** The kinds whose meaning the checks know. All others are judged by their status alone. */
+export const KINDS = {
+  pods: 'Pod',
+  events: 'Event',
+  deployments: 'Deployment',
+  statefulsets: 'StatefulSet',
+  daemonsets: 'DaemonSet',
+  jobs: 'Job',
+  cronjobs: 'CronJob',
+  services: 'Service',
+  ingresses: 'Ingress',
+  networkpolicies: 'NetworkPolicy',
+  horizontalpodautoscalers: 'HorizontalPodAutoscaler',
+  persistentvolumeclaims: 'PersistentVolumeClaim',
+  resourcequotas: 'ResourceQuota',
+  poddisruptionbudgets: 'PodDisruptionBudget',
+  configmaps: 'ConfigMap',
+  roles: 'Role',
+  rolebindings: 'RoleBinding',
+  nodes: 'Node',
+  namespaces: 'Namespace',
+  persistentvolumes: 'PersistentVolume',
+  storageclasses: 'StorageClass',
+  ingressclasses: 'IngressClass',
+  validatingwebhookconfigurations: 'ValidatingWebhookConfiguration',
+  mutatingwebhookconfigurations: 'MutatingWebhookConfiguration',
+} as const;
+export type Resource = keyof typeof KINDS;
 
-/** The objects of some namespaces or of the whole cluster, from one list of each kind. */
+/** The objects that were read, of some namespaces or of the whole cluster. */
 export class Inventory {
   readonly now: number;
+  /** By their subjects. */
+  readonly others = new Map<string, Other>();
   podUsage: Usage = { items: [] };
   nodeUsage: Usage = { items: [] };
   readonly #objects = new Map<Resource, Map<string, JsonObject[]>>();
+  readonly #otherKinds = new Set<string>();
   /** As `pods shop`. An empty namespace stands for all. */
   readonly #complete = new Set<string>();
   #warnings = new Map<string, JsonObject[]>();
@@ -43,33 +56,31 @@ export class Inventory {
     this.now = now;
   }
 
-  async load(namespaces: readonly string[], cluster: ClusterReader, signal: AbortSignal, gaps: Gaps): Promise<void> {
-    const loadKind = async (resource: Resource) => {
-      const scopes = COMMON_KINDS[resource].isNamespaced && namespaces.length > 0 ? namespaces : [undefined];
-      const fieldSelector = resource === 'events' ? 'type=Warning' : undefined;
-      const lists = await Promise.all(
-        scopes.map(async (namespace) => {
-          const subject = scopes.length > 1 ? `${resource} of ${namespace}` : resource;
-          const list = await gaps.read(subject, signal, cluster.list({ resource, namespace, fieldSelector }, signal));
-          if (list?.cut) gaps.add(subject, 'there are too many, so only some were read');
-          else if (list) this.#complete.add(`${resource} ${namespace ?? ''}`);
-          return list?.items;
-        }),
-      );
-      const items = lists.flatMap((list) => list ?? []);
-      if (lists.some(Boolean)) this.#objects.set(resource, Map.groupBy(items, readNamespace));
-    };
-    // Many clusters have no metrics API, so its absence is no gap.
-    const loadUsages = async () => {
-      const scopes = namespaces.length > 0 ? namespaces : [undefined];
-      const [nodes, ...pods] = await Promise.all([
-        loadUsage(undefined, cluster, signal, 'nodemetrics'),
-        ...scopes.map((namespace) => loadUsage(namespace, cluster, signal)),
+  /** @param completes the namespace of which these are all objects, or an empty string for the whole cluster */
+  add(resource: Resource, items: readonly JsonObject[], completes?: string): void {
+    const byNamespace = this.#objects.getOrInsertComputed(resource, () => new Map());
+    for (const [namespace, group] of Map.groupBy(items, readNamespace)) {
+      const names = new Set(group.map(readName));
+      byNamespace.set(namespace, [
+        ...this.list(resource, namespace).filter((each) => !names.has(readName(each))),
+        ...group,
       ]);
-      [this.nodeUsage, this.podUsage] = [nodes, { items: pods.flatMap(({ items }) => items) }];
-    };
-    await Promise.all([...RESOURCES.map(loadKind), gaps.read('metrics', signal, loadUsages())]);
-    this.#warnings = Map.groupBy(this.list('events'), (event) => formatSubject(readSubject(event)));
+    }
+    if (completes !== undefined) this.#complete.add(`${resource} ${completes}`);
+    if (resource === 'events')
+      this.#warnings = Map.groupBy(this.list('events'), (event) => formatSubject(readSubject(event)));
+  }
+
+  addOthers(kind: ClusterKind, others: readonly Other[]): void {
+    this.#otherKinds.add(formatKind(kind));
+    for (const other of others) this.others.set(formatSubject(toSubject(other.kind, other)), other);
+  }
+
+  count(): { kinds: string[]; objects: number } {
+    const known = [...this.#objects.keys()];
+    const kinds = [...known.map((resource) => formatKind(COMMON_KINDS[resource])), ...this.#otherKinds];
+    const objects = sumBy(known, (resource) => this.list(resource).length) + this.others.size;
+    return { kinds: kinds.sort(compareText), objects };
   }
 
   hasRead(resource: Resource): boolean {
@@ -81,6 +92,10 @@ export class Inventory {
     return namespace === undefined ? [...(byNamespace?.values() ?? [])].flat() : (byNamespace?.get(namespace) ?? []);
   }
 
+  find(resource: Resource, namespace: string, name: string): JsonObject | undefined {
+    return this.list(resource, namespace).find((each) => readName(each) === name);
+  }
+
   /** Only then may a check conclude that an object does not exist. */
   isComplete(resource: Resource, namespace: string): boolean {
     return this.#complete.has(`${resource} `) || this.#complete.has(`${resource} ${namespace}`);
@@ -88,13 +103,16 @@ export class Inventory {
 
   /** The newest first. */
   listWarnings(subjects: readonly Subject[]): JsonObject[] {
-    const events = subjects.flatMap((subject) => this.#warnings.get(formatSubject(subject)) ?? []);
+    const events = [...new Set(subjects.map(formatSubject))].flatMap((key) => this.#warnings.get(key) ?? []);
     // A back-off only repeats that something else failed.
     return events.filter(({ reason }) => reason !== 'BackOff').sort((a, b) => compareText(readTime(b), readTime(a)));
   }
 
-  formatWarnings(subjects: readonly Subject[], max = 2): string[] {
-    return formatEvents(this.listWarnings(subjects)).slice(0, max);
+  /** Returns lines of evidence. */
+  formatWarnings(subjects: readonly Subject[]): string[] {
+    return formatEvents(this.listWarnings(subjects))
+      .slice(0, 2)
+      .map((line) => `event ${line}`);
   }
 
   /** Returns what `kube_list` shows. */
@@ -109,7 +127,7 @@ export class Inventory {
   }
 }
 
-function readNamespace(object: JsonObject): string {
+export function readNamespace(object: JsonObject): string {
   return readText(object, 'metadata.namespace');
 }
 

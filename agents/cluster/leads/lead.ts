@@ -42,7 +42,8 @@ export function formatCoverage({ coverage, skipped }: Pick<Leads, 'coverage' | '
 }
 
 /** Returns the lines that a model reads. */
-export function formatLeads({ scope, leads, omitted, unread, isBlind }: Leads): string[] {
+export function formatLeads(found: Leads): string[] {
+  const { scope, leads, omitted, unread, isBlind } = found;
   const hasStrong = leads.some(({ isStrong }) => isStrong);
   return [
     ...(hasStrong || isBlind ? [] : [`No strong lead was found in ${scope}.`]),
@@ -52,5 +53,6 @@ export function formatLeads({ scope, leads, omitted, unread, isBlind }: Leads): 
     ]),
     ...(omitted > 0 ? [`${plural(omitted, 'less likely lead is', 'less likely leads are')} not shown.`] : []),
     ...unread.map((line) => `Not read: ${line}`),
+    ...(isBlind ? [] : [formatCoverage(found)].filter(Boolean)),
   ];
 }

@@ -1,12 +1,15 @@
-import { readNumber, readObject, readObjects, readText } from '#lib/fields.ts';
+import { readNumber, readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
+import { sumBy } from '#lib/sum.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
 import { readTime } from '../events.ts';
+import { formatSome } from '../render.ts';
 import { formatReason } from '../summaries/summary.ts';
-import { hasRestartedLately, isPodReady, listContainerStatuses } from '../summaries/workloads.ts';
+import { hasRestartedLately, isPodReady, listContainerStatuses, listContainers } from '../summaries/workloads.ts';
 import { toSubject } from './draft.ts';
+import { formatAge } from './format-age.ts';
 import type { Inventory } from './inventory.ts';
 
 export interface Fault {
@@ -17,23 +20,50 @@ export interface Fault {
   readonly isSymptom?: boolean;
   /** It may be over, or not have begun: a single restart, an old failed Job, a Pod that starts. */
   readonly isMild?: boolean;
+  /** It waits within the time that its own specification allows, so nothing makes it strong. */
+  readonly isPatient?: boolean;
+  /** The latest time at which it can have begun. */
+  readonly since?: number;
 }
 
 const SCHEDULING_MS = 10_000;
 const STARTING_MS = 2 * MINUTE_MS;
 /** After this long without a crash, the kubelet forgets a crash loop. */
 const CRASH_LOOP_MS = 10 * MINUTE_MS;
-const STUCK_DELETION_MS = 5 * MINUTE_MS;
+const MAX_BACK_OFF_MS = 5 * MINUTE_MS;
+/** Counted from the end of the grace period, which is what `deletionTimestamp` holds. */
+export const [SLOW_DELETION_MS, STUCK_DELETION_MS] = [MINUTE_MS, 5 * MINUTE_MS];
 const ROUTINE_WAITS = ['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'];
 
-/** Returns the first stage of its life in which a Pod fails. */
-export function findPodFault(pod: JsonObject, isOfJob: boolean, inventory: Inventory): Fault | undefined {
+/**
+ * Returns the first stage of its life in which a Pod fails.
+ * @param deadlineMs how long its owner waits for a Pod that is at work, but not ready yet
+ */
+export function findPodFault(
+  pod: JsonObject,
+  isOfJob: boolean,
+  deadlineMs: number,
+  inventory: Inventory,
+): Fault | undefined {
+  const fault = findStage(pod, isOfJob, deadlineMs, inventory);
+  const changed = Date.parse(readText(findCondition(pod, 'Ready', 'False'), 'lastTransitionTime')) || inventory.now;
+  // A container that crashes is ready now and then, but the kubelet's pauses between its runs add up.
+  const restarts = Math.max(0, ...listContainerStatuses(pod).map((status) => readNumber(status, 'restartCount')));
+  const pauses = sumBy(
+    Array.from({ length: Math.min(restarts, 100) }, (_, at) => at),
+    (at) => Math.min(5_000 * 2 ** at, MAX_BACK_OFF_MS),
+  );
+  return fault && { ...fault, since: Math.min(changed, inventory.now - pauses) };
+}
+
+function findStage(pod: JsonObject, isOfJob: boolean, deadlineMs: number, inventory: Inventory): Fault | undefined {
   const { now } = inventory;
   const phase = readText(pod, 'status.phase');
-  if (readText(pod, 'metadata.deletionTimestamp') !== '')
-    return getAge(pod, 'metadata.deletionTimestamp', now) > STUCK_DELETION_MS
-      ? { stage: 'start', text: 'a Pod does not terminate' }
-      : undefined;
+  if (readText(pod, 'metadata.deletionTimestamp') !== '') {
+    const age = getAge(pod, 'metadata.deletionTimestamp', now);
+    const text = joinParts(['a Pod does not terminate', formatFinalizers(pod)], ', and ');
+    return age > SLOW_DELETION_MS ? { stage: 'start', text, isMild: age < STUCK_DELETION_MS } : undefined;
+  }
   if (phase === 'Succeeded') return undefined;
   const statuses = listContainerStatuses(pod);
   const warnings = inventory.listWarnings([toSubject('Pod', pod)]);
@@ -54,8 +84,47 @@ export function findPodFault(pod: JsonObject, isOfJob: boolean, inventory: Inven
   const reason = formatReason(readObject(waiting, 'state.waiting'));
   if (waiting) return { stage: 'start', text: `${nameContainer(pod, waiting)} waits with ${reason}` };
   if (crash) return { ...crash, isMild: false };
-  const isRunning = statuses.some((status) => 'running' in readObject(status, 'state'));
-  return { stage: isRunning ? 'run' : 'start', text: warning, isSymptom: isRunning, isMild: age < STARTING_MS };
+  const running = statuses.filter((status) => 'running' in readObject(status, 'state'));
+  if (running.length === 0)
+    return { stage: 'start', text: warning, isMild: age < STARTING_MS, isPatient: warning === '' && age < STARTING_MS };
+  // A Job need not be ready to do its work.
+  if (isOfJob) return undefined;
+  const preparing = phase === 'Pending' ? running.at(-1) : undefined;
+  const unready = running.filter(({ ready }) => ready !== true);
+  const isPatient = preparing
+    ? age < deadlineMs
+    : (unready.length > 0 ? unready : running).every((status) => isStarting(pod, status, now));
+  const text = preparing
+    ? `${nameContainer(pod, preparing)} has run for ${formatAge(age)}`
+    : warning || describeGates(pod);
+  return {
+    stage: 'run',
+    text,
+    isSymptom: true,
+    isMild: isPatient || age < Math.max(STARTING_MS, deadlineMs),
+    isPatient,
+  };
+}
+
+/** Whether the probes of a container still allow it not to be ready. */
+function isStarting(pod: JsonObject, status: JsonObject, now: number): boolean {
+  const container = listContainers(pod).find(({ name }) => name === status.name);
+  const sumProbe = (probe: JsonObject) =>
+    readNumber(probe, 'initialDelaySeconds') +
+    (readNumber(probe, 'periodSeconds') || 10) * (readNumber(probe, 'failureThreshold') || 3);
+  const probes = ['readinessProbe', ...(status.started === false ? ['startupProbe'] : [])];
+  const allowedMs = 1_000 * sumBy(probes, (name) => sumProbe(readObject(container, name)));
+  return getAge(status, 'state.running.startedAt', now) < allowedMs;
+}
+
+function describeGates(pod: JsonObject): string {
+  const ready = findCondition(pod, 'Ready', 'False');
+  return ready?.reason === 'ReadinessGatesNotReady' ? readText(ready, 'message') : '';
+}
+
+export function formatFinalizers(object: JsonObject): string {
+  const finalizers = readTexts(object, 'metadata.finalizers');
+  return finalizers.length === 0 ? '' : `waits for the finalizer ${formatSome(finalizers)}`;
 }
 
 /** An evicted Pod is replaced, and stays in the list for weeks. */

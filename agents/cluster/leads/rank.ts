@@ -1,49 +1,115 @@
 import { type Draft, formatSubject, LAYERS, type Subject } from './draft.ts';
-import { calls, type Examined, type Scene } from './scene.ts';
+import type { Scene } from './scene.ts';
 
-/** Returns the most likely cause first, and nothing that another lead covers. */
-export function rankDrafts(drafts: readonly Draft[], { workloads, names, isWholeCluster }: Scene): Draft[] {
-  const toKeys = (subjects: readonly Subject[]) => new Set(subjects.map(formatSubject));
-  const namedWorkloads = workloads.filter(({ isNamed }) => isNamed);
-  const [named, needed] = [toKeys(namedWorkloads), toKeys(addDependencies(namedWorkloads, workloads))];
-  const isNamed = (subject: Subject) => names.includes(subject.name) || named.has(formatSubject(subject));
+/** A lead of these layers is often only the symptom of another. */
+const SYMPTOMS: readonly Draft['layer'][] = ['storage', 'program', 'job', 'status', 'noise'];
+/** A workload that is the subject of only these has no trouble of its own. */
+const CALM: readonly Draft['layer'][] = ['recent', 'unused'];
+
+/** Returns one lead for each object, the most likely cause first, and nothing that another lead covers. */
+export function rankDrafts(all: readonly Draft[], scene: Scene): Draft[] {
+  const drafts = selectInScope(
+    [...Map.groupBy(all, ({ subject }) => formatSubject(subject)).values()].map(merge),
+    scene,
+  );
+  const namedWorkloads = scene.workloads.filter(({ isNamed }) => isNamed);
+  const [named, needed] = [toKeys(namedWorkloads), toKeys(scene.addDependencies(namedWorkloads))];
+  const isNamed = (subject: Subject) => scene.isNamed(subject) || named.has(formatSubject(subject));
   const isRelated = ({ subject, affects = [] }: Draft) =>
-    isNamed(subject) || [subject, ...affects].some((each) => needed.has(formatSubject(each)));
-  const strong = drafts.filter(({ isStrong }) => isStrong);
-  const covered = toKeys(strong.flatMap(({ covers = [] }) => covers));
-  const affected = toKeys(strong.flatMap(({ affects = [] }) => affects));
+    [subject, ...affects].some((each) => scene.isNamed(each) || needed.has(formatSubject(each)));
+  const covered = toKeys(drafts.flatMap(({ isStrong, covers = [] }) => (isStrong ? covers : [])));
   // Something fails in every large cluster, and rarely explains an alert about something else.
-  const isNarrow = isWholeCluster && drafts.some(isRelated);
+  const isNarrow = scene.isWholeCluster && drafts.some(isRelated);
   const rows = drafts
     .filter(({ subject }) => !covered.has(formatSubject(subject)))
-    // Many healthy programs log errors.
-    .filter((draft) => draft.isStrong || draft.layer !== 'program' || strong.length === 0 || isNamed(draft.subject))
     .map((draft) => {
-      const isStrong = draft.isStrong && (!isNarrow || isRelated(draft));
-      const isSymptom = draft.layer === 'program' && affected.has(formatSubject(draft.subject));
+      const related = isRelated(draft);
+      const isStrong = draft.isStrong && (!isNarrow || related);
       // What is wrong with the alert's own workload says more than a failure that nothing connects to it.
-      const isOwnTrouble = named.has(formatSubject(draft.subject)) && !['change', 'unused'].includes(draft.layer);
+      const isOwnTrouble = named.has(formatSubject(draft.subject)) && !CALM.includes(draft.layer);
       const order = [
-        !(isStrong && isRelated(draft)),
-        !isOwnTrouble && !(isStrong && isRelated(draft)),
+        !(isStrong && related),
+        !isOwnTrouble && !(isStrong && related),
         !isStrong,
-        draft.layer === 'unused',
-        !isRelated(draft),
+        draft.layer === 'unused' && !isNamed(draft.subject),
+        !related,
         LAYERS.indexOf(draft.layer),
-        isSymptom,
         !isNamed(draft.subject),
+        -(draft.time ?? 0),
         -(draft.affects?.length ?? 0),
       ];
       return { draft: { ...draft, isStrong }, order: order.map(Number) };
     });
   rows.sort((a, b) => a.order.map((value, at) => value - (b.order[at] ?? 0)).find(Boolean) ?? 0);
-  return rows.map(({ draft }) => draft);
+  return putCausesFirst(rows.map(({ draft }) => draft));
 }
 
-/** Adds the workloads that these call, directly or through others. */
-function addDependencies(start: readonly Examined[], all: readonly Examined[]): Examined[] {
-  const found = new Set(start);
-  for (const caller of found)
-    for (const each of all) if (each.services.some((service) => calls(caller, service))) found.add(each);
-  return [...found];
+function toKeys(subjects: readonly Subject[]): Set<string> {
+  return new Set(subjects.map(formatSubject));
+}
+
+/** The gravest finding about an object is its title, and the others are evidence. */
+function merge(same: readonly Draft[]): Draft {
+  const byWeight = same.toSorted(
+    (a, b) => Number(b.isStrong) - Number(a.isStrong) || LAYERS.indexOf(a.layer) - LAYERS.indexOf(b.layer),
+  );
+  const [gravest = same[0] as Draft] = byWeight;
+  const main = gravest.isAside
+    ? (byWeight.find(({ isAside, layer }) => !isAside && layer !== 'unused') ?? gravest)
+    : gravest;
+  const rest = byWeight.filter((each) => each !== main);
+  const aside = rest.filter(({ isAside, layer, state }) => !isAside && layer !== 'unused' && state !== main.state);
+  return {
+    ...main,
+    isStrong: gravest.isStrong,
+    layer: gravest.layer,
+    evidence: [
+      ...main.evidence,
+      ...aside.slice(0, 2).map(({ state }) => `it ${state}`),
+      ...rest.flatMap(({ evidence }) => evidence),
+    ],
+    affects: byWeight.flatMap(({ layer, affects = [] }) =>
+      CALM.includes(layer) && layer !== gravest.layer ? [] : affects,
+    ),
+    covers: same.flatMap(({ covers = [] }) => covers),
+    time: Math.max(...same.map(({ time = 0 }) => time)),
+  };
+}
+
+/** What lies outside the namespaces in question is a lead only if it affects something in them. */
+function selectInScope(drafts: readonly Draft[], scene: Scene): Draft[] {
+  const isClusterWide = ({ subject }: Draft) =>
+    subject.namespace === '' && !scene.inventory.others.has(formatSubject(subject));
+  const causes = mapCauses(drafts);
+  const own = drafts.filter(
+    (draft) =>
+      isClusterWide(draft) ||
+      scene.isNamed(draft.subject) ||
+      [draft.subject, ...(draft.affects ?? [])].some((each) => scene.isInScope(each)),
+  );
+  const kept = new Set(own);
+  for (const { subject } of kept) for (const cause of causes.get(formatSubject(subject)) ?? []) kept.add(cause);
+  return drafts.filter((draft) => kept.has(draft));
+}
+
+/** Returns the leads that affect each subject. */
+function mapCauses(drafts: readonly Draft[]): Map<string, Draft[]> {
+  const causes = new Map<string, Draft[]>();
+  for (const draft of drafts) for (const key of toKeys(draft.affects ?? [])) causes.getOrInsert(key, []).push(draft);
+  return causes;
+}
+
+/** Moves a lead before the symptoms that it explains, unless it is weaker. */
+function putCausesFirst(drafts: readonly Draft[]): Draft[] {
+  const causes = mapCauses(drafts.filter(({ layer }) => !CALM.includes(layer)));
+  const [seen, sorted] = [new Set<Draft>(), [] as Draft[]];
+  const visit = (draft: Draft) => {
+    if (seen.has(draft)) return;
+    seen.add(draft);
+    for (const cause of SYMPTOMS.includes(draft.layer) ? (causes.get(formatSubject(draft.subject)) ?? []) : [])
+      if (cause.isStrong || !draft.isStrong) visit(cause);
+    sorted.push(draft);
+  };
+  for (const draft of drafts) visit(draft);
+  return sorted;
 }

@@ -1,45 +1,112 @@
-import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
-import type { LastErrors } from '../logs/last-errors.ts';
 import type { History } from '../rollouts.ts';
-import { readName } from '../summaries/summary.ts';
-import type { Health } from './health.ts';
-import type { Inventory } from './inventory.ts';
-import type { Workload } from './workloads.ts';
+import { type Call, CallFinder, FAILED_LOOKUP } from './calls.ts';
+import { DNS_NAMESPACE, DNS_SERVICE, needsDns } from './causes.ts';
+import { formatSubject, type Subject, toSubject } from './draft.ts';
+import { assessHealth, type Health } from './health.ts';
+import { type Inventory, KINDS } from './inventory.ts';
+import type { Scope } from './reading/other-kinds.ts';
+import { listReferences } from './references.ts';
+import { findMainError, findTrouble, type PodLog, type Trouble } from './trouble.ts';
+import { findNamed, listWorkloads, type Workload } from './workloads.ts';
 
-/** A workload, and what is known of it. Logs and rollouts are read only for a few. */
+/** A workload, and what is known of it. Rollouts are read only for a few. */
 export interface Examined extends Workload, Health {
   readonly isNamed: boolean;
-  log?: LastErrors;
+  readonly log?: PodLog;
+  /** What its log says about its trouble, the most telling line first. */
+  readonly errors: readonly string[];
+  readonly trouble?: Trouble;
+  readonly calls: readonly Call[];
   rollout?: History & { readonly revisions: number; readonly created: string };
 }
 
 /** What the checks look at. They read nothing themselves. */
-export interface Scene {
+export class Scene {
   readonly inventory: Inventory;
   readonly workloads: readonly Examined[];
   /** Those of the alert or the question. */
   readonly names: readonly string[];
   readonly isWholeCluster: boolean;
+  readonly #scope: Scope;
+  readonly #behind = new Map<JsonObject, Examined[]>();
+  readonly #callers = new Map<JsonObject, Examined[]>();
+
+  /** @param logs by the subjects of the workloads */
+  constructor(inventory: Inventory, scope: Scope, logs: ReadonlyMap<string, PodLog>) {
+    [this.inventory, this.#scope, this.names] = [inventory, scope, scope.names];
+    this.isWholeCluster = scope.namespaces.length === 0;
+    const found = listWorkloads(inventory);
+    const own = found.filter((each) => this.isInScope(each));
+    const named = new Set(findNamed(own, [...scope.names, ...this.#listReferredNames()]));
+    const finder = new CallFinder(inventory.list('services'), found);
+    const dns = inventory.find('services', DNS_NAMESPACE, DNS_SERVICE);
+    this.workloads = found.map((workload): Examined => {
+      const [health, log] = [assessHealth(workload, inventory), logs.get(formatSubject(workload))];
+      const errors = listErrors(health, log, inventory.now);
+      const trouble = findTrouble(health.fault, log, inventory.now);
+      const lookups = dns && needsDns({ ...workload, errors }) && !workload.services.includes(dns) ? [dns] : [];
+      const error = errors.find((line) => FAILED_LOOKUP.test(line));
+      const calls = [...finder.list(workload, errors), ...lookups.map((service) => ({ service, port: 53, error }))];
+      return { ...workload, ...health, isNamed: named.has(workload), log, errors, trouble, calls };
+    });
+    for (const workload of this.workloads) {
+      for (const service of workload.services) this.#behind.getOrInsert(service, []).push(workload);
+      for (const { service } of workload.calls) this.#callers.getOrInsert(service, []).push(workload);
+    }
+  }
+
+  /** Other namespaces are read only because a failing call leads there. */
+  isInScope({ namespace }: Subject): boolean {
+    return this.isWholeCluster || this.#scope.namespaces.includes(namespace);
+  }
+
+  isNamed({ kind, name }: Subject): boolean {
+    return this.names.includes(name) && (this.#scope.kind?.aliases.includes(kind.toLowerCase()) ?? true);
+  }
+
+  /** The names of an alert have no kind, and an Ingress or an autoscaler usually has the name of its workload. */
+  isAskedAbout(subject: Subject): boolean {
+    return (
+      this.isNamed(subject) &&
+      (this.#scope.kind !== undefined || !this.workloads.some(({ name }) => name === subject.name))
+    );
+  }
+
+  listBehind(service: JsonObject): readonly Examined[] {
+    return this.#behind.get(service) ?? [];
+  }
+
+  listCallers(service: JsonObject): readonly Examined[] {
+    return this.#callers.get(service) ?? [];
+  }
+
+  /** Adds the workloads that these call, directly or through others. */
+  addDependencies(start: readonly Examined[]): Examined[] {
+    const found = new Set(start);
+    for (const { calls } of found)
+      for (const { service } of calls) for (const each of this.listBehind(service)) found.add(each);
+    return [...found];
+  }
+
+  /** Who asks about an Ingress, an autoscaler or a custom route also asks about what it leads to. */
+  #listReferredNames(): string[] {
+    const known = (['ingresses', 'horizontalpodautoscalers'] as const).flatMap((resource) =>
+      this.inventory
+        .list(resource)
+        .filter((each) => this.isNamed(toSubject(KINDS[resource], each)))
+        .flatMap(({ spec }) => listReferences(spec)),
+    );
+    const others = [...this.inventory.others.values()].filter((each) => this.isNamed(toSubject(each.kind, each)));
+    return [...known, ...others.flatMap(({ references }) => references)]
+      .filter(({ kind }) => ['Service', 'Deployment', 'StatefulSet'].includes(kind))
+      .map(({ name }) => name);
+  }
 }
 
-export function listErrors({ log }: Examined): readonly string[] {
-  return log?.hasErrors ? log.lines : [];
-}
-
-export function listCallers(service: JsonObject, { workloads }: Scene): Examined[] {
-  return workloads.filter((each) => !each.services.includes(service) && calls(each, service));
-}
-
-/** Whether a workload has the address of a Service in a variable or in an error. */
-export function calls(workload: Examined, service: JsonObject): boolean {
-  if (workload.addresses.some((address) => address.service === service)) return true;
-  const errors = listErrors(workload);
-  if (errors.length === 0) return false;
-  const hosts = [readName(service), readText(service, 'spec.clusterIP')].filter((host) => host && host !== 'None');
-  return hosts.some((host) => mentions(errors, host));
-}
-
-export function mentions(lines: readonly string[], word: string): boolean {
-  return lines.some((line) => new RegExp(`(?<![\\w-])${RegExp.escape(word)}(?![\\w-])`, 'i').test(line));
+/** A program that waits for another says so without a word of failure. */
+function listErrors({ fault }: Health, log: PodLog | undefined, now: number): string[] {
+  const main = findMainError(log, now);
+  const lines = log && (main || fault?.isSymptom) ? log.lines.toReversed() : [];
+  return [...new Set([...(main ? [main.text] : []), ...lines])];
 }

@@ -5,7 +5,7 @@ import { type Address, listAddresses } from '../addresses.ts';
 import { selectObjects } from '../selectors.ts';
 import { readName } from '../summaries/summary.ts';
 import { formatSubject, removeHash, type Subject, toSubject } from './draft.ts';
-import type { Inventory } from './inventory.ts';
+import { type Inventory, readNamespace } from './inventory.ts';
 
 /** What people deploy, with its Pods. A Pod without an owner is a workload of its own. */
 export interface Workload extends Subject {
@@ -52,15 +52,22 @@ export function listWorkloads(inventory: Inventory): Workload[] {
     pods.getOrInsertComputed(formatSubject(owner), () => []).push(pod);
     if (!jobs.has(formatSubject(owner))) add(owner);
   }
+  const known = inventory.list('services').filter((each) => inventory.isComplete('services', readNamespace(each)));
   return [...groups.values()].map((group) => {
     const owner = group.job ? toSubject('Job', group.job) : group.subject;
-    return toWorkload(group, pods.get(formatSubject(owner)) ?? [], inventory);
+    return toWorkload(group, pods.get(formatSubject(owner)) ?? [], inventory, known);
   });
 }
 
-function toWorkload({ subject, object, job }: Group, pods: readonly JsonObject[], inventory: Inventory): Workload {
+function toWorkload(
+  { subject, object, job }: Group,
+  pods: readonly JsonObject[],
+  inventory: Inventory,
+  known: readonly JsonObject[],
+): Workload {
   const { namespace } = subject;
-  const template = object ? readObject(job ?? object, 'spec.template') : (pods[0] ?? {});
+  const path = subject.kind === 'CronJob' && !job ? 'spec.jobTemplate.spec.template' : 'spec.template';
+  const template = object ? readObject(job ?? object, path) : (pods[0] ?? {});
   const services = inventory.list('services', namespace);
   return {
     ...subject,
@@ -70,15 +77,16 @@ function toWorkload({ subject, object, job }: Group, pods: readonly JsonObject[]
     template,
     services: services.filter((service) => selectByService(service, [template]).length > 0),
     addresses: inventory.isComplete('services', namespace)
-      ? listAddresses(readObject(template, 'spec'), namespace, services)
+      ? listAddresses(readObject(template, 'spec'), namespace, known, inventory.list('configmaps', namespace))
       : [],
   };
 }
 
-/** A Service without a selector selects nothing. */
+/** A Service without a selector selects nothing, and Kubernetes ignores the selector of an external name. */
 export function selectByService(service: JsonObject, pods: readonly JsonObject[]): JsonObject[] {
   const matchLabels = readObject(service, 'spec.selector');
-  return Object.keys(matchLabels).length === 0 ? [] : selectObjects(pods, { matchLabels });
+  const isExternal = readText(service, 'spec.type') === 'ExternalName';
+  return isExternal || Object.keys(matchLabels).length === 0 ? [] : selectObjects(pods, { matchLabels });
 }
 
 /** A ReplicaSet is named after its owner and the hash of its Pods, so the many old ones need not be listed. */

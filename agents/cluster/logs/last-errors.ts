@@ -1,27 +1,42 @@
 import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { sumBy } from '#lib/sum.ts';
 import { truncate, truncateMiddle } from '#lib/truncate.ts';
-import { MINUTE_MS } from '#protocols/time.ts';
-import { chooseContainer, hasFailedRecently, hasLog, isFailing, toLogQuery } from './containers.ts';
-import type { Excerpt } from './matches.ts';
+import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { type Container, chooseContainer, hasFailedRecently, hasLog, isFailing, toLogQuery } from './containers.ts';
+import type { Match } from './matches.ts';
 import { describeFailure, LogSearch, type SearchParts } from './search.ts';
-import { Shapes } from './shapes.ts';
+import { type Shape, Shapes } from './shapes.ts';
+
+/** Error lines that differ only in numbers, ids and times. */
+export interface LoggedError {
+  /** The last of them. Masked, but untrusted. */
+  readonly text: string;
+  readonly count: number;
+  readonly first: number;
+  readonly last: number;
+  /** `new`: the log was free of it before. `start`: it began with the log. `earlier`: it began before what was read. */
+  readonly onset: 'new' | 'start' | 'earlier';
+  /** Its part of all lines since `first`. */
+  readonly share: number;
+}
 
 export interface LastErrors {
   readonly container: string;
-  /** Masked, but untrusted; oldest first. */
+  /** The oldest first. */
+  readonly errors: readonly LoggedError[];
+  /** The texts of the errors, or else just the last lines. */
   readonly lines: string[];
-  /** Otherwise the lines are just the last ones. */
-  readonly hasErrors: boolean;
   /** The lines are of the run before the last restart. */
   readonly previous?: boolean;
   /** Why the log could not be read. */
   readonly problem?: string;
 }
 
-const READ_LINES = 300;
-/** Of a healthy container, older errors are over. */
-const RECENT_MS = 15 * MINUTE_MS;
+export const READ_LINES = 600;
+/** Of a healthy container, older errors are over. It is read from further back, to find when the others began. */
+const [RECENT_MS, READ_MS] = [15 * MINUTE_MS, 3 * HOUR_MS];
+const MIN_CALM_MS = 20_000;
 const MAX_ERRORS = 5;
 const LAST_LINES = 3;
 const LINE_CHARS = 300;
@@ -31,49 +46,83 @@ const FRAME = /^\s(?!.*(?:Exception|Error): )|^\s+at |^[\w./*()-]+\(.*\)$|^gorou
 /** The end of a program, or the root of a trace: Python names the exception in the last line. */
 const CAUSE = /\b(?:fatal|panic|emerg|critical)\b|^Caused by|^F\d{4} |^[\w.]*(?:error|exception): /i;
 const ERROR =
-  /(?:error|exception)\b(?!"?[=:] ?(?:null|nil|<nil>|false|0\b|""))|\b(?:err|severe|fail|failed|failure|refused|denied|timed out|unable to|cannot|could not)\b|^E\d{4} |^\w+(?:\.\w+){2,}: /i;
+  /(?:error|exception)\b(?!"?[=:] ?(?:null|nil|<nil>|false|0\b|""))|\b(?:err|severe|fail|failed|failure|refused|denied|forbidden|unauthori[sz]ed|timed out|deadline exceeded|unable to|cannot|could not|can't|E(?:CONN|TIMEDOUT|NOTFOUND|AI_AGAIN|ACCES|NOSPC|ROFS|MFILE)\w*)\b|^E\d{4} |^\w+(?:\.\w+){2,}: /i;
+/** A response of a server that has failed, which access logs write at any level. */
+const SERVER_ERROR =
+  /(?:\bstatus(?:_?code)?\W{1,4}|HTTP\/[\d.]+"? |\b(?:GET|POST|PUT|PATCH|DELETE) \S+ (?:-> )?)5\d\d\b(?!\.)/i;
 /** A line of a low level is no error, whichever words it has. */
 const LOW_LEVEL =
   /^.{0,60}\b(?:INFO|DEBUG|TRACE|Note)\b|(?:level|severity|"s)"?[=:] ?"?(?:info|debug|trace|INFO|DEBUG|I")|^I\d{4} /;
 
-/** Returns the lines that best explain why a Pod fails, from the end of the log of the run that failed last. */
+/** Returns the lines that best explain why a Pod fails, by default from the log of the run that failed last. */
 export async function readLastErrors(
   pod: JsonObject,
   { now, ...parts }: SearchParts & { readonly now: number },
+  chosen: Container | undefined = chooseContainer(pod, false, now),
 ): Promise<LastErrors> {
-  const chosen = chooseContainer(pod, false, now);
   const container = chosen?.name ?? '';
-  if (chosen?.status === undefined || !hasLog(chosen, false)) return { container, lines: [], hasErrors: false };
+  if (chosen?.status === undefined || !hasLog(chosen, false)) return { container, errors: [], lines: [] };
   const query = toLogQuery(chosen, readText(pod, 'metadata.namespace'), hasFailedRecently(chosen, now));
-  const since = isFailing(chosen, now) ? 0 : (now - RECENT_MS) * 1000;
-  const search = new LogSearch({ patterns: [], since, until: Infinity, context: 0 }, parts);
+  const [since, recent] = isFailing(chosen, now) ? [0, 0] : [now - READ_MS, now - RECENT_MS];
+  const search = new LogSearch({ patterns: [], since: since * 1000, until: Infinity, context: 0 }, parts);
   const log = await search.read({ name: container, query: { ...query, tailLines: READ_LINES } });
-  const lines = log.matches
-    .list()
-    .map(({ line }) => line)
-    .filter(({ text }) => text !== '' && !FRAME.test(text));
-  const errors = selectErrors(lines);
-  const shown = errors.length > 0 ? errors : lines.slice(-LAST_LINES);
+  const matches = log.matches.list().filter(({ line: { text } }) => text !== '' && !FRAME.test(text));
+  const started = Date.parse(readText(chosen.status, 'state.running.startedAt')) || now;
+  const isCut = log.lines >= READ_LINES;
+  // A quiet program has no line before its first error.
+  const start = isCut ? log.first / 1000 : Math.min(log.first / 1000, Math.max(since, started));
+  const errors = selectErrors(matches, recent).map((shape) =>
+    toLoggedError(shape, matches, { start, isWhole: !isCut && started >= since }),
+  );
+  const last = matches.filter(({ last }) => last / 1000 >= recent).slice(-LAST_LINES);
   const problem = describeFailure(log) ?? (log.gap && `the log broke off (${log.gap.reason})`);
   return {
     container,
-    lines: shown.map(({ text }) => truncateMiddle(text.trim(), LINE_CHARS)),
-    hasErrors: errors.length > 0,
+    errors,
+    lines: errors.length > 0 ? errors.map(({ text }) => text) : last.map(({ line }) => fitText(line.text)),
     previous: query.previous,
     problem: problem && truncate(parts.redact(problem), LINE_CHARS),
   };
 }
 
-/** Selects the last line of each shape: causes first, then the newest. */
-function selectErrors(lines: readonly Excerpt[]): Excerpt[] {
+/** Selects causes first, then the newest. The times of the shapes are positions in `matches`. */
+function selectErrors(matches: readonly Match[], recent: number): Shape[] {
   const shapes = new Shapes();
-  for (const [at, { text }] of [...lines.entries()].reverse())
-    if ((CAUSE.test(text) || ERROR.test(text)) && !LOW_LEVEL.test(text)) shapes.add({ time: at, text }, '', 0);
+  for (const [at, { line, count }] of [...matches.entries()].reverse())
+    for (let left = isError(line.text) ? count : 0; left > 0; left -= 1)
+      shapes.add({ time: at, text: line.text }, '', 0);
+  const isCause = ({ example }: Shape) => Number(CAUSE.test(example.text));
   return shapes
     .list()
-    .map(({ example }) => example)
-    .sort((a, b) => Number(CAUSE.test(b.text)) - Number(CAUSE.test(a.text)) || b.time - a.time)
+    .filter(({ last }) => (matches[last]?.last ?? 0) / 1000 >= recent)
+    .sort((a, b) => isCause(b) - isCause(a) || b.last - a.last)
     .slice(0, MAX_ERRORS)
-    .sort((a, b) => a.time - b.time)
-    .flatMap(({ time }) => lines[time] ?? []);
+    .sort((a, b) => a.last - b.last);
+}
+
+function isError(text: string): boolean {
+  return SERVER_ERROR.test(text) || ((CAUSE.test(text) || ERROR.test(text)) && !LOW_LEVEL.test(text));
+}
+
+function toLoggedError(
+  shape: Shape,
+  matches: readonly Match[],
+  { start, isWhole }: { readonly start: number; readonly isWhole: boolean },
+): LoggedError {
+  const { example, count } = shape;
+  const [first, last] = [(matches[shape.first]?.line.time ?? 0) / 1000, (matches[shape.last]?.last ?? 0) / 1000];
+  const wasCalm = first - start > Math.max(MIN_CALM_MS, (3 * (last - first)) / Math.max(1, count - 1));
+  const share = count / sumBy(matches.slice(shape.first), (each) => each.count);
+  return {
+    text: fitText(example.text),
+    count,
+    first,
+    last,
+    share,
+    onset: wasCalm ? 'new' : isWhole ? 'start' : 'earlier',
+  };
+}
+
+function fitText(text: string): string {
+  return truncateMiddle(text.trim(), LINE_CHARS);
 }

@@ -50,7 +50,7 @@ export async function describeConfigMaps(
   return [...described.flat(), ...(unread.length > 0 ? [`ConfigMaps that were not read: ${unread.join(', ')}`] : [])];
 }
 
-function listConfigMaps(template: JsonObject | undefined): string[] {
+export function listConfigMaps(template: JsonObject | undefined): string[] {
   const containers = ['containers', 'initContainers'].flatMap((field) => readObjects(template, `spec.${field}`));
   const volumes = readObjects(template, 'spec.volumes');
   const readNames = (owners: readonly JsonObject[], list: string, path: string) =>

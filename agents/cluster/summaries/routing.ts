@@ -30,10 +30,21 @@ function isDefaultClass(ingressClass: JsonObject): boolean {
 }
 
 function summarizeIngress(ingress: JsonObject, { ingressclasses, services }: Related): Summary {
-  const className = readText(ingress, 'spec.ingressClassName');
-  // Controllers accept this annotation without an IngressClass.
-  const annotated = readObject(ingress, 'metadata.annotations')['kubernetes.io/ingress.class'];
-  const routes = [
+  const hosts = readObjects(ingress, 'spec.rules').map((rule) => readText(rule, 'host') || '*');
+  const targets = listPaths(ingress).map(({ from, backend }) => `${from}→${formatBackend(backend)}`);
+  const addresses = readObjects(ingress, 'status.loadBalancer.ingress').map(({ ip, hostname }) => ip ?? hostname);
+  return toSummary(
+    [
+      `class ${readText(ingress, 'spec.ingressClassName') || readAnnotatedClass(ingress) || 'none'}`,
+      formatSome(targets) || formatSome(hosts),
+      `address ${addresses.join(' ') || 'none'}`,
+    ],
+    [ingressclasses && findClassProblem(ingress, ingressclasses), ...listBackendProblems(ingress, services)],
+  );
+}
+
+function listPaths(ingress: JsonObject): { readonly from: string; readonly backend: JsonObject }[] {
+  return [
     ...readObjects(ingress, 'spec.rules').flatMap((rule) =>
       readObjects(rule, 'http.paths').map((path) => ({
         from: `${rule.host ?? '*'}${readText(path, 'path').replace(/\?.*/s, '')}`,
@@ -42,26 +53,28 @@ function summarizeIngress(ingress: JsonObject, { ingressclasses, services }: Rel
     ),
     { from: 'default', backend: readObject(ingress, 'spec.defaultBackend') },
   ].filter(({ backend }) => backend.service !== undefined || backend.resource !== undefined);
-  const hosts = readObjects(ingress, 'spec.rules').map((rule) => readText(rule, 'host') || '*');
-  const targets = routes.map(({ from, backend }) => `${from}→${formatBackend(backend)}`);
-  const addresses = readObjects(ingress, 'status.loadBalancer.ingress').map(({ ip, hostname }) => ip ?? hostname);
-  return toSummary(
-    [
-      `class ${className || annotated || 'none'}`,
-      formatSome(targets) || formatSome(hosts),
-      `address ${addresses.join(' ') || 'none'}`,
-    ],
-    [
-      ingressclasses && (className !== '' || annotated === undefined) && findClassProblem(className, ingressclasses),
-      ...new Set(routes.map(({ backend }) => findBackendProblem(backend, ingress, services))),
-    ],
-  );
 }
 
-function findClassProblem(name: string, classes: readonly JsonObject[]): string | false {
+export function listBackendProblems(ingress: JsonObject, services: Related['services']): string[] {
+  return [
+    ...new Set(listPaths(ingress).flatMap(({ backend }) => findBackendProblem(backend, ingress, services) || [])),
+  ];
+}
+
+/** Controllers accept this annotation without an IngressClass. */
+function readAnnotatedClass(ingress: JsonObject): unknown {
+  return readObject(ingress, 'metadata.annotations')['kubernetes.io/ingress.class'];
+}
+
+export function findClassProblem(ingress: JsonObject, classes: readonly JsonObject[]): string | false {
+  const name = readText(ingress, 'spec.ingressClassName');
   const known = `(the cluster has ${formatSome(classes.map(readName)) || 'none'})`;
-  if (name === '') return !classes.some(isDefaultClass) && `no IngressClass is the default ${known}`;
-  return !classes.map(readName).includes(name) && `the IngressClass ${name} does not exist ${known}`;
+  if (name !== '') return !classes.map(readName).includes(name) && `the IngressClass ${name} does not exist ${known}`;
+  return (
+    readAnnotatedClass(ingress) === undefined &&
+    !classes.some(isDefaultClass) &&
+    `no IngressClass is the default ${known}`
+  );
 }
 
 function readPort(backend: JsonObject): string {

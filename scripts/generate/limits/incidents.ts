@@ -1,5 +1,7 @@
 import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/cluster/leads/find.ts';
 import { MAX_CHARS, MAX_LEADS } from '../../../agents/cluster/leads/fit.ts';
+import { MAX_CALLED_NAMESPACES } from '../../../agents/cluster/leads/reading/follow.ts';
+import { READ_LINES } from '../../../agents/cluster/logs/last-errors.ts';
 import { MAX_READ_NOTIFICATIONS } from '../../../agents/investigate/endings/load.ts';
 import { RECALL_LIMITS } from '../../../agents/investigate/endings/recall.ts';
 import { INVESTIGATION_DELAYS_MS, MAX_INCIDENT_INVESTIGATIONS } from '../../../agents/investigate/incidents/decide.ts';
@@ -64,9 +66,14 @@ export const INCIDENT_LIMITS: Limits = {
     ],
     ['Leads', `${count(MAX_LEADS)}, in ${count(MAX_CHARS, 'characters')}`, 'The least likely are only counted.'],
     [
-      'Workloads whose logs, and whose rollouts, are read for the leads',
-      `${count(MAX_LOGS)}, ${count(MAX_ROLLOUTS)}`,
-      'The others are judged by their status and events.',
+      'Logs that are read for the leads',
+      `${count(MAX_LOGS)}, each in its last ${count(READ_LINES, 'lines')}; \`mindmesh diagnose\` reads as many as its time allows`,
+      'The others are counted, and their workloads are judged by their status and events.',
+    ],
+    [
+      'Rollouts, and other namespaces, that are read for the leads',
+      `${count(MAX_ROLLOUTS)}, ${count(MAX_CALLED_NAMESPACES)}`,
+      'Those of the least likely leads are left out.',
     ],
     [
       'Time for the lists of the leads, and in total',

@@ -1,116 +1,113 @@
+import { setImmediate } from 'node:timers/promises';
 import { type Focus, findLeads } from '../../../agents/cluster/leads/find.ts';
 import { formatLeads } from '../../../agents/cluster/leads/lead.ts';
 import type { KubeRequest } from '../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../daemon/adapters/kube/cluster-errors.ts';
 import { KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
-import { readText } from '../../../lib/fields.ts';
-import type { JsonObject } from '../../../lib/json.ts';
+import { readObject, readText } from '../../../lib/fields.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
+import { ago, type Item, NOW } from './leads-objects.ts';
 
-const NOW = Date.parse('2026-01-02T03:00:00Z');
+type Line = readonly [text: string, minutesAgo: number];
 
-export function ago(minutes: number): string {
-  return new Date(NOW - minutes * 60_000).toISOString().replace('.000', '');
-}
-
-/** An object of the namespace `shop`, with the plural of its kind. */
-export type Item = readonly [resource: string, object: JsonObject];
-
-export function buildItem(resource: string, name: string, fields: JsonObject & { metadata?: object } = {}): Item {
-  const metadata = { name, uid: name, namespace: 'shop', creationTimestamp: ago(600), ...fields.metadata };
-  return [resource, { ...fields, metadata }];
-}
-
-export function buildCrash(reason = 'Error') {
-  const lastState = { terminated: { reason, exitCode: 1, startedAt: ago(2), finishedAt: ago(1) } };
-  return { ready: false, restartCount: 5, state: { waiting: { reason: 'CrashLoopBackOff' } }, lastState };
-}
-
-interface AppOptions {
-  readonly replicas?: number;
-  readonly env?: Readonly<Record<string, string>>;
-  /** Fields of the status of each container, of each Pod, and of its specification. */
-  readonly container?: JsonObject;
-  readonly status?: JsonObject;
-  readonly spec?: JsonObject;
-  readonly service?: JsonObject;
-}
-
-/** A Deployment with its Pods and its Service. */
-export function buildApp(app: string, { replicas = 1, env = {}, container, status, ...more }: AppOptions = {}): Item[] {
-  const [labels, variables] = [{ app }, Object.entries(env).map(([name, value]) => ({ name, value }))];
-  const containers = [{ name: 'app', image: `acme/${app}:1`, env: variables, ports: [{ containerPort: 8080 }] }];
-  const spec = { nodeName: 'one', containers, ...more.spec };
-  const isReady = status === undefined && container?.ready !== false;
-  const pod = {
-    metadata: {
-      labels: { app, 'pod-template-hash': 'x' },
-      ownerReferences: [{ kind: 'ReplicaSet', name: `${app}-x` }],
-    },
-    spec,
-    status: status ?? {
-      phase: 'Running',
-      containerStatuses: [{ name: 'app', ready: true, state: { running: {} }, ...container }],
-    },
-  };
-  return [
-    buildItem('deployments', app, {
-      spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-      status: { readyReplicas: isReady ? replicas : 0 },
-    }),
-    buildItem('services', app, {
-      spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }], ...more.service },
-    }),
-    ...Array.from({ length: replicas }, (_, at) => buildItem('pods', `${app}-x-${at}`, pod)),
-  ];
-}
-
-export function buildNode(name: string, status = 'True'): Item {
-  const conditions = [{ type: 'Ready', status, message: status === 'True' ? '' : 'Kubelet stopped posting' }];
-  return buildItem('nodes', name, { metadata: { namespace: undefined }, status: { conditions } });
-}
-
-export function buildWarning(kind: string, name: string, reason: string, message: string): Item {
-  const involvedObject = { kind, namespace: 'shop', name };
-  return buildItem('events', name, { type: 'Warning', reason, message, lastTimestamp: ago(1), involvedObject });
-}
+/** `end` breaks off a list after its first object, and a log before its first line. */
+export type Mishap = 'fail' | 'hang' | 'end';
 
 interface RunOptions extends Focus {
-  /** The one line of each app, and its age in minutes. */
-  readonly logs?: Readonly<Record<string, string | readonly [string, number]>>;
+  /** By the name of an app, or of a Pod. */
+  readonly logs?: Readonly<Record<string, string | readonly Line[]>>;
   readonly readsLogs?: boolean;
+  readonly maxLogs?: number;
+  /** `tools.kubernetes.namespaces` */
+  readonly allowed?: readonly string[];
   readonly forbidden?: readonly string[];
-  /** Requests for these kinds never end, whatever their signal says. */
-  readonly hanging?: (resource: string) => boolean;
+  /** @param resource a plural, `logs`, or a path of the discovery API */
+  readonly meddle?: (resource: string, request: KubeRequest) => Mishap | undefined;
+}
+
+/** Its deadlines pass only while a request hangs and nothing else is at work. */
+class PatientReader extends KubeClusterReader {
+  elapsedMs = 0;
+  readonly #deadlines: { readonly at: number; readonly end: AbortController }[] = [];
+
+  override withDeadline(signal: AbortSignal, ms: number): AbortSignal {
+    const end = new AbortController();
+    this.#deadlines.push({ at: this.elapsedMs + ms, end });
+    return AbortSignal.any([signal, end.signal]);
+  }
+
+  async passTime(isWaiting: () => boolean): Promise<void> {
+    for (let turn = 0; turn < 20; turn += 1) await setImmediate();
+    const next = isWaiting() ? this.#deadlines.sort((a, b) => a.at - b.at).shift() : undefined;
+    this.elapsedMs = next?.at ?? this.elapsedMs;
+    next?.end.abort(new DOMException('late', 'TimeoutError'));
+  }
+}
+
+function refuse(status: number, message: string): never {
+  throw toClusterError('GET', status, JSON.stringify({ message }));
+}
+
+function discover(path: string, items: readonly Item[]): unknown {
+  const custom = items.filter(([, { apiVersion }]) => apiVersion !== undefined);
+  if (path === '/apis') return { groups: [{ name: 'acme.example', versions: [{ version: 'v1' }] }] };
+  const resources = (path.startsWith('/apis/') ? custom : []).map(([name, object]) => {
+    return { name, kind: object.kind, namespaced: readText(object, 'metadata.namespace') !== '', verbs: ['list'] };
+  });
+  return { resources };
+}
+
+function select(plural: string, { namespace, name, query }: KubeRequest, items: readonly Item[]) {
+  const labels = (query?.labelSelector?.split(',') ?? []).map((term) => term.split('='));
+  return items
+    .flatMap(([each, object]) => (each === plural ? [object] : []))
+    .filter((each) => !namespace || [namespace, ''].includes(readText(each, 'metadata.namespace')))
+    .filter((each) => !name || readText(each, 'metadata.name') === name)
+    .filter((each) => labels.every(([key = '', value]) => readObject(each, 'metadata.labels')[key] === value));
 }
 
 /** Gathers the leads through the real reader, from an API server in memory that pages its lists. */
 export async function runLeads(items: readonly Item[], options: RunOptions = {}) {
-  const { namespaces = ['shop'], names, logs = {}, readsLogs = true, forbidden = [], hanging } = options;
+  const { namespaces = ['shop'], names, kind, logs = {}, readsLogs = true, maxLogs } = options;
+  const { allowed = [], forbidden = [], meddle } = options;
   const requests: KubeRequest[] = [];
-  const read = async (request: KubeRequest): Promise<unknown> => {
+  const hanging: KubeRequest[] = [];
+  const admit = async (resource: string, request: KubeRequest) => {
     requests.push(request);
+    const mishap = meddle?.(resource, request);
+    // It ignores its signal, as a stuck connection would.
+    if (mishap === 'hang') await new Promise(() => hanging.push(request));
+    if (mishap === 'fail' || request.query?.continue === 'broken') refuse(500, 'etcd has no leader');
+    if (forbidden.includes(resource)) refuse(403, `${resource} is forbidden: User "reader" cannot list resource`);
+    return mishap;
+  };
+  const read = async (request: KubeRequest): Promise<unknown> => {
     const { resource, name, query } = request;
-    const plural = typeof resource === 'string' ? resource : resource.plural;
-    if (hanging?.(plural)) await new Promise(() => {});
-    const message = `${plural} is forbidden: User "reader" cannot list resource "${plural}"`;
-    if (forbidden.includes(plural)) throw toClusterError('GET', 403, JSON.stringify({ message }));
-    if (typeof resource !== 'string' && resource.group === 'metrics.k8s.io') throw toClusterError('GET', 404, '');
-    const all = items.flatMap(([each, object]) => (each === plural ? [object] : []));
-    if (name) return all.find((object) => readText(object, 'metadata.name') === name);
+    const mishap = await admit(typeof resource === 'string' ? resource : resource.plural, request);
+    if (typeof resource === 'string') return discover(resource, items);
+    if (resource.group === 'metrics.k8s.io') refuse(404, 'not found');
+    const all = select(resource.plural, request, items);
+    if (name) return all[0] ?? refuse(404, 'not found');
+    if (mishap === 'end') return { metadata: { continue: 'broken' }, items: all.slice(0, 1) };
     const [from, to] = [Number(query?.continue ?? 0), Number(query?.continue ?? 0) + Number(query?.limit)];
     return { metadata: to < all.length ? { continue: String(to) } : {}, items: all.slice(from, to) };
   };
   async function* stream(request: KubeRequest): AsyncGenerator<Uint8Array> {
-    requests.push(request);
-    if (hanging?.('logs')) await new Promise(() => {});
-    const log = logs[request.name?.split('-')[0] ?? ''] ?? 'listening';
-    const [line, minutes] = typeof log === 'string' ? [log, 1] : log;
-    yield Buffer.from(`${ago(minutes)} ${line}\n`);
+    const { name = '' } = request;
+    if ((await admit('logs', request)) === 'end') throw new Error('the connection was reset');
+    const log = logs[name] ?? logs[name.split('-')[0] ?? ''] ?? 'listening';
+    const lines: readonly Line[] = typeof log === 'string' ? [[log, 1]] : log;
+    yield Buffer.from(lines.map(([text, minutes]) => `${ago(minutes)} ${text}\n`).join(''));
   }
-  const cluster = new KubeClusterReader({ namespaces: [] }, { connect: async () => ({ read, stream }) });
-  const reading = { cluster, redact: maskSecrets, signal: new AbortController().signal, now: NOW, readsLogs };
-  const found = await findLeads({ namespaces, names }, reading);
-  const strong = found.leads.filter(({ isStrong }) => isStrong);
-  return { ...found, strong: strong.map(({ object }) => object), text: formatLeads(found).join('\n'), requests };
+  const settings = { namespaces: allowed, readsAllGroups: true };
+  const cluster = new PatientReader(settings, { connect: async () => ({ read, stream }) });
+  const reading = { cluster, redact: maskSecrets, signal: new AbortController().signal, now: NOW, readsLogs, maxLogs };
+  let isDone = false;
+  const finding = findLeads({ namespaces, names, kind }, reading).finally(() => {
+    isDone = true;
+  });
+  while (meddle && !isDone) await cluster.passTime(() => !isDone && hanging.some(({ signal }) => !signal?.aborted));
+  const found = await finding;
+  const strong = found.leads.filter(({ isStrong }) => isStrong).map(({ object }) => object);
+  return { ...found, strong, text: formatLeads(found).join('\n'), requests, elapsedMs: cluster.elapsedMs };
 }

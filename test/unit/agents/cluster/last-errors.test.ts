@@ -33,15 +33,16 @@ test('last errors / are the causes and the newest errors, once each and without 
     'ERROR request 4 failed',
     'INFO 0 jobs failed',
   ];
-  const { lines, hasErrors, requests } = await readLines(log);
+  const { lines, errors, requests } = await readLines(log);
   assert.deepEqual(lines.toSpliced(3, 1), [log[1], log[3], log[7], log[12]]);
   assert.match(lines[3] ?? '', /^ERROR request 3 failed with \[/);
-  assert.deepEqual([hasErrors, requests.map(({ query }) => query?.tailLines)], [true, ['300']]);
+  assert.deepEqual([errors.at(-1)?.count, requests.map(({ query }) => query?.tailLines)], [3, ['600']]);
 });
 
 test('last errors / a log without errors gives its last lines, and a long line both ends', async () => {
   const quiet = ['start', '{"msg":"done","error":null}', 'level=info msg="retry failed jobs"', 'errors=0'];
-  assert.partialDeepStrictEqual(await readLines(quiet), { lines: quiet.slice(1), hasErrors: false });
+  assert.partialDeepStrictEqual(await readLines(quiet), { lines: quiet.slice(1) });
+  assert.deepEqual((await readLines(quiet)).errors, []);
   const [line = ''] = (await readLines([`{"level":"error","a":"${'b '.repeat(400)}","error":"x509: expired"}`])).lines;
   assert.match(line, /^\{"level":"error".*….*x509: expired"\}$/);
   assert.equal(line.length, 300);
@@ -51,7 +52,7 @@ test('last errors / a refusal is a problem, not an exception', async () => {
   const found = await read(buildPod('a'), () => {
     throw new Error('forbidden');
   });
-  assert.partialDeepStrictEqual(found, { hasErrors: false, problem: 'forbidden' });
+  assert.partialDeepStrictEqual(found, { problem: 'forbidden' });
 });
 
 const end = (exitCode: number, minutesAgo: number) => ({

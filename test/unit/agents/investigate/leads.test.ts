@@ -172,7 +172,7 @@ test('leads / their rollout lets the model blame a change without reading the ro
 test('leads / without a model they are the diagnosis, and say so (W15)', async () => {
   const { answer, engine, incomplete } = await answerAlert(await boot(), alertEvent([ORDERS]));
   assert.match(answer.summary, /^[^.]*shop\/orders.* No model was asked/);
-  assert.match(answer.findings[0]?.detail ?? '', new RegExp(CRASH_LINE));
+  assert.match(answer.findings[0]?.title ?? '', new RegExp(CRASH_LINE));
   assert.match(answer.recommendations[0] ?? '', /^Run `kubectl /);
   assert.deepEqual([engine, incomplete], ['offline-rules', undefined]);
 });

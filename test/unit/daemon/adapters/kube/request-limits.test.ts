@@ -10,7 +10,7 @@ import { sumBy } from '../../../../../lib/sum.ts';
 import { MeshError } from '../../../../../protocols/errors.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 import { manualRuntime } from '../../../../fakes/manual-runtime.ts';
-import { ago, buildApp, buildCrash } from '../../../../support/node-tools/leads-cluster.ts';
+import { ago, buildApp, buildCrash, moveTo } from '../../../../support/node-tools/leads-objects.ts';
 
 const SIGNAL = new AbortController().signal;
 const LOG = { namespace: 'shop', pod: 'a', container: 'a', previous: false };
@@ -114,9 +114,9 @@ test('request limits / many lists of large objects have at most 64 MiB in flight
 /** Starts the leads of 400 alerts at once, and returns them after their deadline. */
 async function runStorm(toNamespace: (at: number) => string) {
   const items = buildApp('orders', { container: buildCrash() });
-  const { cluster, clock, seen } = createScene(50, ({ resource, name }) => {
+  const { cluster, clock, seen } = createScene(50, ({ resource, name, namespace = '' }) => {
     const plural = typeof resource === 'string' ? resource : resource.plural;
-    const objects = items.flatMap(([each, object]) => (each === plural ? [object] : []));
+    const objects = moveTo(namespace, items).flatMap(([each, object]) => (each === plural ? [object] : []));
     if (name === undefined) return { metadata: {}, items: objects };
     const found = objects.find((object) => readText(object, 'metadata.name') === name);
     if (found === undefined) throw toClusterError('GET', 404, 'not found');

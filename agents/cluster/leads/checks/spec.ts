@@ -1,12 +1,13 @@
-import { readObject, readObjects } from '#lib/fields.ts';
+import { readNumber, readObject, readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { COMMON_KINDS } from '#roles/ports/node-tools.ts';
-import { joinParts } from '../../context/tools/node-tool.ts';
-import { renderInline } from '../render.ts';
-import { readName } from '../summaries/summary.ts';
-import { createValuePolicy, withholdValues } from '../withhold.ts';
-import type { Fault } from './pod-faults.ts';
-import { type Examined, mentions, type Scene } from './scene.ts';
+import { joinParts } from '../../../context/tools/node-tool.ts';
+import { renderInline } from '../../render.ts';
+import { formatPods, readName } from '../../summaries/summary.ts';
+import { createValuePolicy, withholdValues } from '../../withhold.ts';
+import { mentions } from '../calls.ts';
+import type { Fault } from '../pod-faults.ts';
+import type { Examined, Scene } from '../scene.ts';
 
 const MAX_NODES = 4;
 
@@ -43,7 +44,9 @@ export function describeSpec(
   ];
   if (stage === 'create') return demands;
   // Kubernetes adds the tolerations of its own taints to every Pod.
-  const tolerations = readObjects(spec, 'tolerations').filter((each) => each.tolerationSeconds !== 300);
+  const tolerations = readObjects(spec, 'tolerations').filter(
+    (each) => !readText(each, 'key').startsWith('node.kubernetes.io/') || each.tolerationSeconds === undefined,
+  );
   const rules = ['nodeSelector', 'affinity', 'topologySpreadConstraints', 'tolerations'];
   const placement = formatPicked('it asks for', { ...spec, tolerations }, rules);
   const nodes = inventory.list('nodes');
@@ -53,7 +56,23 @@ export function describeSpec(
     return `Node ${readName(node)} ${joinParts(parts)}`;
   });
   const more = nodes.length > MAX_NODES ? [`Only ${MAX_NODES} of ${nodes.length} nodes are shown.`] : [];
-  return [...placement, ...demands, ...more, ...offers];
+  return [...describeHostPorts(failing[0], scene), ...placement, ...demands, ...more, ...offers];
+}
+
+function describeHostPorts(pod: JsonObject | undefined, { inventory }: Scene): string[] {
+  const listPorts = (each: JsonObject | undefined) =>
+    readObjects(each, 'spec.containers')
+      .flatMap((container) => readObjects(container, 'ports'))
+      .flatMap((port) => readNumber(port, 'hostPort') || []);
+  return listPorts(pod).map((port) => {
+    const holders = inventory
+      .list('pods')
+      .filter((each) => readText(each, 'spec.nodeName') !== '' && listPorts(each).includes(port));
+    return joinParts([
+      `it asks for the host port ${port}`,
+      holders.length > 0 && `which is held by ${formatPods(holders)}`,
+    ]);
+  });
 }
 
 function formatPicked(title: string, object: JsonObject, fields: readonly string[]): string[] {

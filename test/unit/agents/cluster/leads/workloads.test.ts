@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runLeads } from '../../../../support/node-tools/leads-cluster.ts';
 import {
   ago,
   buildApp,
@@ -7,8 +8,7 @@ import {
   buildItem,
   buildNode,
   buildWarning,
-  runLeads,
-} from '../../../support/node-tools/leads-cluster.ts';
+} from '../../../../support/node-tools/leads-objects.ts';
 
 const CRASH = { container: buildCrash() };
 const UNREADY = { container: { ready: false } };
@@ -62,7 +62,7 @@ test('leads / a crash has its error line in the title, and the command that show
   });
   assert.equal(
     leads[0]?.title,
-    'Deployment shop/orders has 0 of 1 Pod ready: container app ended with Error (exit 1) and restarted 5 times; it logs: FATAL no price list for [address].',
+    'Deployment shop/orders has 0 of 1 Pod ready: container app ended with Error (exit 1) and restarted 5 times; it logs: FATAL no price list for [address] (once, 60 s ago).',
   );
   assert.equal(leads[0].command, 'kubectl -n shop logs orders-x-0 -c app --previous');
 });
@@ -134,7 +134,8 @@ test('leads / a mismatch is strong only if a recent error supports it', async ()
     [[], /DB_ADDR .* names no Service/],
   ] as const;
   for (const [db, title] of mismatches) {
-    const run = (minutes: number) => runLeads([...web, ...db], { logs: { web: ['ERROR dial db: refused', minutes] } });
+    const run = (minutes: number) =>
+      runLeads([...web, ...db], { logs: { web: [['ERROR dial db: refused', minutes]] } });
     const [first] = (await run(1)).leads;
     assert.match(first?.title ?? '', title);
     assert.equal(first?.isStrong, true);
@@ -178,7 +179,9 @@ test('leads / no withheld value and no secret of a log appears', async () => {
 test('leads / what is forbidden is named once, and nothing is concluded from its absence', async () => {
   const some = await runLeads(buildApp('orders', CRASH), { forbidden: ['nodes', 'persistentvolumes'] });
   assert.deepEqual([some.strong, some.isBlind], [['Deployment shop/orders'], false]);
-  assert.deepEqual(some.unread, ['nodes, persistentvolumes (forbidden for reader)']);
+  assert.deepEqual([some.unread, some.skipped[0]], [[], 'nodes, persistentvolumes (forbidden)']);
+  const waiting = await runLeads(buildApp('orders', buildUnscheduled('1 Insufficient cpu')), { forbidden: ['nodes'] });
+  assert.deepEqual(waiting.unread, ['nodes (forbidden)']);
   const blind = await runLeads(buildApp('orders'), { forbidden: ['pods'] });
   assert.deepEqual([blind.isBlind, blind.text], [true, 'Not read: pods (forbidden for reader)']);
 });
@@ -194,7 +197,7 @@ test('leads / for 1 000 Pods with 300 failing, the text stays short and only pag
   const [small, large] = [await run(40, 1), await run(500, 2)];
   // Names and numbers take about three characters for each token.
   assert.ok(large.text.length < 6_000, `${large.text.length} characters`);
-  assert.match(large.text, /\[\d+ more lines?\]/);
+  assert.match(large.text, /142 less likely leads are not shown/);
   assert.equal(large.omitted, 142);
   assert.equal(large.firstPages, small.firstPages);
 });

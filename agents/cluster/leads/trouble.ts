@@ -1,0 +1,67 @@
+import { formatTime } from '../../context/tools/node-tool.ts';
+import type { LastErrors, LoggedError } from '../logs/last-errors.ts';
+import { formatAge } from './format-age.ts';
+import type { Fault } from './pod-faults.ts';
+
+export interface PodLog extends LastErrors {
+  readonly pod: string;
+}
+
+/** What is wrong with a workload, for comparing it with the times of changes. */
+export interface Trouble {
+  /** Continues the name of the workload. */
+  readonly text: string;
+  readonly since: number;
+  /** Otherwise it began before `since`. */
+  readonly isStartKnown: boolean;
+  /** More than what healthy programs log. */
+  readonly isSerious: boolean;
+}
+
+const MIN_COUNT = 4;
+const MIN_SHARE = 0.25;
+const MIN_PAUSE_MS = 30_000;
+
+/** An error is serious if it keeps coming, and is either new or a large part of the log. */
+export function isSerious({ count, first, last, onset, share }: LoggedError, now: number): boolean {
+  const isOngoing = now - last < Math.max(MIN_PAUSE_MS, (3 * (last - first)) / (count - 1));
+  return count >= MIN_COUNT && isOngoing && (onset === 'new' || share >= MIN_SHARE);
+}
+
+/** Of a program that runs on, a new and lasting error says most. Of one that has ended, the last does. */
+export function findMainError(log: LastErrors | undefined, now: number): LoggedError | undefined {
+  const errors = log?.errors ?? [];
+  return log?.previous ? errors.at(-1) : errors.toSorted((a, b) => weighError(a, now) - weighError(b, now)).at(-1);
+}
+
+export function weighLog(log: LastErrors | undefined, now: number): number {
+  const error = findMainError(log, now);
+  return error ? 1 + weighError(error, now) : 0;
+}
+
+function weighError(error: LoggedError, now: number): number {
+  return isSerious(error, now) ? 1 + Number(error.onset === 'new') : 0;
+}
+
+export function findTrouble(fault: Fault | undefined, log: LastErrors | undefined, now: number): Trouble | undefined {
+  const error = findMainError(log, now);
+  const logged = error && `logs: ${formatError(error, now)}`;
+  if (fault && !fault.isPatient) {
+    const text = (fault.isSymptom && logged) || `fails: ${fault.text}`;
+    const since = error?.onset === 'new' && !log?.previous ? error.first : fault.since;
+    return { text, since: since ?? now, isStartKnown: since !== undefined, isSerious: !fault.isMild };
+  }
+  if (error === undefined || logged === undefined || error.count < 2) return undefined;
+  return {
+    text: logged,
+    since: error.first,
+    isStartKnown: error.onset !== 'earlier',
+    isSerious: isSerious(error, now),
+  };
+}
+
+/** `no such host (48 times since 2026-01-31T10:00:00Z)` */
+export function formatError({ text, count, first, onset }: LoggedError, now: number): string {
+  const start = `${onset === 'earlier' ? 'at least ' : ''}${formatTime(first)}`;
+  return `${text} (${count === 1 ? `once, ${formatAge(now - first)} ago` : `${count} times since ${start}`})`;
+}

@@ -1,0 +1,124 @@
+import { readObjects, readText } from '#lib/fields.ts';
+import type { JsonObject } from '#lib/json.ts';
+import { listConfigMaps } from '../rollouts/config-maps.ts';
+import { selectObjects } from '../selectors.ts';
+import { readName } from '../summaries/summary.ts';
+import { DNS_NAMESPACE, isRefusedByApi, needsDns } from './causes.ts';
+import type { Route } from './checks/routes.ts';
+import { formatSubject, type Subject, toSubject } from './draft.ts';
+import { KINDS, type Resource, readNamespace } from './inventory.ts';
+import { listApplying } from './network-policies.ts';
+import type { Other } from './reading/reduce.ts';
+import { listReferences, refersTo } from './references.ts';
+import type { Examined, Scene } from './scene.ts';
+
+/** An object that a workload uses, calls or is reached through. */
+export interface Use {
+  readonly subject: Subject;
+  readonly object: JsonObject;
+  /** `Deployment shop/web uses it` */
+  readonly how: string;
+  readonly summarize?: () => string;
+  /** Its labels or annotations decide how requests are treated. */
+  readonly hasActiveMetadata?: boolean;
+  /** Its creation takes nothing away. */
+  readonly isHarmlessWhenNew?: boolean;
+}
+
+/** Finds the objects whose change can affect a workload. */
+export class Uses {
+  readonly #scene: Scene;
+  readonly #routes: readonly Route[];
+  /** Those that can apply to a workload, by namespace. */
+  readonly #others: ReadonlyMap<string, readonly Other[]>;
+  readonly #direct = new Map<Examined, Use[]>();
+
+  constructor(scene: Scene, routes: readonly Route[]) {
+    this.#scene = scene;
+    this.#routes = routes;
+    // What a controller owns is written by that controller, whenever Pods come and go.
+    const others = [...scene.inventory.others.values()].filter(
+      (each) => readObjects(each, 'metadata.ownerReferences').length === 0,
+    );
+    this.#others = Map.groupBy(others, readNamespace);
+  }
+
+  /** Includes what the workloads behind its calls use, and what its errors point to. */
+  listAll(workload: Examined): Use[] {
+    const { inventory } = this.#scene;
+    const name = formatSubject(workload);
+    const called = this.#scene.addDependencies([workload]).slice(1);
+    const dns = needsDns(workload)
+      ? inventory.list('configmaps', DNS_NAMESPACE).filter((each) => /dns/.test(readName(each)))
+      : [];
+    const access = isRefusedByApi(workload) ? (['roles', 'rolebindings'] as const) : [];
+    const uses = [
+      ...this.listDirect(workload),
+      ...workload.calls.map(({ service }) => this.#toUse('services', service, `${name} calls it`)),
+      ...called.flatMap((each) =>
+        this.listDirect(each).map((use) => ({
+          ...use,
+          how: use.subject === each ? `${name} depends on it` : `${use.how}, and ${name} depends on that`,
+        })),
+      ),
+      ...dns.map((each) =>
+        this.#toUse('configmaps', each, `it configures the cluster's DNS, in which lookups of ${name} fail`),
+      ),
+      ...access.flatMap((resource) =>
+        inventory
+          .list(resource, workload.namespace)
+          .map((each) => this.#toUse(resource, each, `Kubernetes refuses requests of ${name}`)),
+      ),
+    ];
+    return [...Map.groupBy(uses, ({ object }) => object).values()].flatMap((same) => same.slice(0, 1));
+  }
+
+  listDirect(workload: Examined): Use[] {
+    return this.#direct.getOrInsertComputed(workload, () => this.#findDirect(workload));
+  }
+
+  #findDirect(workload: Examined): Use[] {
+    const { inventory } = this.#scene;
+    const { namespace, object, template, services } = workload;
+    const name = formatSubject(workload);
+    const isTarget = (each: JsonObject) =>
+      listReferences(each.spec).some((reference) => refersTo(reference, namespace, workload));
+    const applies = ({ selects, references }: Other) =>
+      (selects !== undefined && selectObjects([template], { matchLabels: selects }).length > 0) ||
+      references.some((reference) => reference.kind !== '' && refersTo(reference, namespace, workload));
+    const routes = this.#routes.filter((route) => route.services.some((service) => services.includes(service)));
+    return [
+      ...(object ? [{ subject: workload, object, how: '', isHarmlessWhenNew: true }] : []),
+      ...listConfigMaps(template)
+        .map((each) => inventory.find('configmaps', namespace, each))
+        .filter((each) => each !== undefined)
+        .map((each) => this.#toUse('configmaps', each, `${name} uses it`)),
+      ...services.map((each) => this.#toUse('services', each, `it leads to ${name}`)),
+      ...routes.map(({ subject, object }) => ({
+        ...(subject.kind === KINDS.ingresses ? this.#toUse('ingresses', object, '') : { subject, object }),
+        how: `it leads to ${name}`,
+      })),
+      ...listApplying(template, inventory, namespace).map((each) =>
+        this.#toUse('networkpolicies', each, `it applies to ${name}`),
+      ),
+      ...inventory
+        .list('horizontalpodautoscalers', namespace)
+        .filter(isTarget)
+        .map((each) => this.#toUse('horizontalpodautoscalers', each, `it scales ${name}`)),
+      ...(this.#others.get(namespace) ?? [])
+        .filter(applies)
+        .map((each) => ({ subject: toSubject(each.kind, each), object: each, how: `it applies to ${name}` })),
+    ];
+  }
+
+  #toUse(resource: Resource, object: JsonObject, how: string): Use {
+    return {
+      subject: toSubject(KINDS[resource], object),
+      object,
+      how,
+      summarize: resource === 'configmaps' ? undefined : () => this.#scene.inventory.summarize(resource, object).text,
+      hasActiveMetadata: resource === 'ingresses' || readText(object, 'spec.type') === 'LoadBalancer',
+      isHarmlessWhenNew: resource === 'configmaps',
+    };
+  }
+}

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runLeads } from '../../../../support/node-tools/leads-cluster.ts';
+import {
+  ago,
+  buildApp,
+  buildCustom,
+  buildItem,
+  buildLog,
+  moveTo,
+  withWrite,
+} from '../../../../support/node-tools/leads-objects.ts';
+
+const SETTINGS = buildItem('configmaps', 'settings', { data: { 'app.ini': 'flag=marmalade' } });
+const API = buildApp('api', { spec: { volumes: [{ configMap: { name: 'settings' } }] } });
+const WEB = buildApp('web', { env: { API_URL: 'http://api' } });
+const ERRORS = buildLog('ERROR syntax error near WHERE', 8);
+
+test('leads / changes / a write that errors followed comes first, with its writer and keys but no value', async () => {
+  for (const logs of [{ api: ERRORS }, { web: ERRORS }]) {
+    const { leads, text } = await runLeads([...API, ...WEB, withWrite(SETTINGS, 9, 'data.mode')], { logs });
+    assert.match(
+      leads[0]?.title ?? '',
+      /^ConfigMap shop\/settings was changed 9 min ago, 60 s before .* \(49 times since/,
+    );
+    assert.equal(leads[0]?.isStrong, true);
+    assert.match(text, /written by kubectl-edit at 2026-01-02T02:51:00Z \(owns data\.mode\)/);
+    assert.doesNotMatch(text, /marmalade/);
+  }
+});
+
+test('leads / changes / a write is not strong unless lasting errors began soon after it', async () => {
+  const cases = [
+    [5, ERRORS],
+    [25, ERRORS],
+    [9, buildLog('ERROR the cache is cold', 8, 7)],
+    [9, buildLog('ERROR no collector', 30)],
+    [9, 'ERROR a client hung up'],
+  ] as const;
+  for (const [minutes, api] of cases)
+    assert.deepEqual(
+      (await runLeads([...API, withWrite(SETTINGS, minutes, 'data.mode')], { logs: { api } })).strong,
+      [],
+    );
+});
+
+test('leads / changes / writes to labels, and to what nothing uses, are no changes', async () => {
+  const items = [
+    ...API,
+    withWrite(SETTINGS, 9, 'metadata.labels'),
+    withWrite(buildItem('configmaps', 'lock'), 9, 'data.a'),
+  ];
+  const { leads } = await runLeads(items, { logs: { api: ERRORS } });
+  assert.deepEqual(
+    leads.map(({ object }) => object),
+    ['Deployment shop/api'],
+  );
+});
+
+test('leads / changes / errors after a change of the workload itself are strong, and come before their echo', async () => {
+  const [deployment, ...rest] = API;
+  const items = [withWrite(deployment ?? assert.fail(), 9, 'spec.template'), ...rest, ...WEB];
+  const { leads, strong } = await runLeads(items, { logs: { api: ERRORS, web: buildLog('ERROR api said no', 8) } });
+  assert.deepEqual(strong, ['Deployment shop/api']);
+  assert.match(leads[0]?.title ?? '', /has 1 of 1 Pod ready, but logs: ERROR syntax error/);
+});
+
+test('leads / changes / a changed route is a weak lead without any trouble, but a new installation is none', async () => {
+  const spec = { defaultBackend: { service: { name: 'api', port: { number: 80 } } } };
+  const routes = [
+    buildItem('ingresses', 'shop', { spec, status: { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } } }),
+    buildCustom('Route', 'shop', { spec: { backendRefs: [{ name: 'api' }] } }),
+  ];
+  for (const route of routes) {
+    const { leads } = await runLeads([...API, withWrite(route, 2, 'spec.rules')]);
+    assert.deepEqual(
+      leads.map(({ isStrong, title }) => [isStrong, /shop\/shop was changed 2 min ago/.test(title)]),
+      [[false, true]],
+    );
+  }
+  const installed = [...API, SETTINGS, ...routes].map(([resource, object]) =>
+    withWrite(
+      [resource, { ...object, metadata: { ...(object.metadata as object), creationTimestamp: ago(2) } }],
+      2,
+      'spec.all',
+    ),
+  );
+  assert.deepEqual((await runLeads(installed)).leads, []);
+});
+
+test('leads / changes / Pods that keep the old values of a ConfigMap are named', async () => {
+  const containers = [{ name: 'app', envFrom: [{ configMapRef: { name: 'settings' } }] }];
+  const { text } = await runLeads([...buildApp('api', { spec: { containers } }), withWrite(SETTINGS, 3, 'data.mode')]);
+  assert.match(text, /ConfigMap shop\/settings was changed 3 min ago, but Pods of Deployment shop\/api started before/);
+});
+
+test('leads / changes / failed lookups lead to the DNS of the cluster, unless no Service has the name', async () => {
+  const dns = moveTo('kube-system', [withWrite(buildItem('configmaps', 'coredns'), 9, 'data.Corefile')]);
+  const logs = { web: buildLog('ERROR getaddrinfo ENOTFOUND api', 8) };
+  for (const namespaces of [['shop'], []]) {
+    assert.deepEqual((await runLeads([...WEB, ...API, ...dns], { logs, namespaces })).strong, [
+      'ConfigMap kube-system/coredns',
+    ]);
+    assert.deepEqual((await runLeads([...WEB, ...dns], { logs, namespaces })).strong, ['Deployment shop/web']);
+  }
+  const stopped = moveTo('kube-system', buildApp('kube-dns', { replicas: 0 }));
+  assert.deepEqual((await runLeads([...WEB, ...API, ...stopped], { logs })).strong, [
+    'Deployment kube-system/kube-dns',
+  ]);
+});
