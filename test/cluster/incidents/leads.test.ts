@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { DiagnosisView } from '../../../protocols/api/diagnosis.ts';
 import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
+import { waitFor } from '../../support/wait-for.ts';
 import { type Namespace, openNamespace } from '../namespace.ts';
 import { loadNodeImage } from '../own-images.ts';
 import { PLANTED_FAULTS, plantNormalWork } from './planted-faults.ts';
@@ -20,7 +21,7 @@ function isWrong({ isStrong, object }: DiagnosisView['leads'][number]): boolean 
   return isStrong && INNOCENT.test(object);
 }
 
-describe('mindmesh diagnose without a model, in a cluster with ten faults at once', () => {
+describe('mindmesh diagnose without a model, in a cluster with twelve faults at once', () => {
   const namespaces = new Map<string, Namespace>();
   let home: string;
   let daemon: Awaited<ReturnType<typeof releasedDaemon>>;
@@ -82,6 +83,15 @@ describe('mindmesh diagnose without a model, in a cluster with ten faults at onc
     assert.deepEqual([code, state, leads.filter(({ isStrong }) => isStrong)], [0, 'complete', []]);
   });
 
+  it('cluster / leads / with the role view, a healthy namespace exits with 0', async () => {
+    const namespace = getNamespace('healthy');
+    await namespace.kubectl('create', 'rolebinding', 'viewer', '--clusterrole=view', '--user=viewer');
+    await waitFor('the role to count', () => namespace.kubectl('auth', 'can-i', 'list', 'pods', '--as=viewer'), 60_000);
+    const { code, out } = await diagnose(process.env.KUBECONFIG ?? '', '-n', namespace.name, '--as', 'viewer');
+    assert.equal(code, 0, out);
+    assert.match(out, /Not examined: .*nodes/s);
+  });
+
   it('cluster / leads / among the faults of all namespaces, no healthy workload is blamed', async () => {
     const { code, leads } = await readLeads(kubeconfigs.cluster, '-A');
     assert.deepEqual([code, leads.filter(isWrong)], [1, []]);
@@ -95,10 +105,10 @@ describe('mindmesh diagnose without a model, in a cluster with ten faults at onc
 
   it('cluster / leads / a role for one namespace gives leads for it, and names what it could not read', async () => {
     const { name } = getNamespace('init');
-    const { code, state, leads, unread } = await readLeads(kubeconfigs.namespace, '-n', name);
-    assert.deepEqual([code, state, leads[0]?.object], [1, 'partial', `Deployment ${name}/orders`]);
+    const { code, state, leads, skipped } = await readLeads(kubeconfigs.namespace, '-n', name);
+    assert.deepEqual([code, state, leads[0]?.object], [1, 'complete', `Deployment ${name}/orders`]);
     assert.match(leads[0]?.evidence.join('\n') ?? '', /already exists/);
-    assert.match(unread.join('\n'), /nodes/i);
+    assert.match(skipped.join('\n'), /nodes/i);
   });
 
   it('cluster / leads / that role calls no other namespace healthy', async () => {

@@ -123,7 +123,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   netpol: {
     fault: 'a NetworkPolicy that denies all calls',
-    object: /^Deployment \S+\/cart$/,
+    object: /^NetworkPolicy \S+\/default-deny$/,
     evidence: [/storefront:80 failed: i\/o timeout/, /NetworkPolicy default-deny.*allows no ingress/],
     async plant(namespace) {
       const spec = { podSelector: {}, policyTypes: ['Ingress'] };
@@ -146,11 +146,54 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     fault: 'an Ingress that leads to a renamed Service',
     object: /^Ingress \S+\/public$/,
     evidence: [/storefront-web/],
-    mayBeWeak: true,
     async plant(namespace) {
       const backend = { service: { name: 'storefront-web', port: { number: 80 } } };
       const rules = [{ host: 'shop.example.org', http: { paths: [{ path: '/', pathType: 'Prefix', backend }] } }];
       await namespace.apply(createObject(NETWORK_API, 'Ingress', 'public', { spec: { rules } }));
+    },
+  },
+  port: {
+    fault: 'a NetworkPolicy that allows the port of the Service instead of that of the Pod, while every Pod is ready',
+    object: /^NetworkPolicy \S+\/storefront$/,
+    evidence: [
+      /calls of Deployment \S+\/cart to the Service storefront \(target port 8080\)/,
+      /timed out \(\d+ times since/,
+    ],
+    async plant(namespace) {
+      const script = `httpd -p "$PORT" -h /etc; while sleep 1; do
+        if timeout 2 wget -q -O /dev/null "$STOREFRONT_URL/hostname" 2>/dev/null; then echo "INFO priced a cart"
+        else echo "ERROR GET $STOREFRONT_URL timed out"; fi; done`;
+      const env = createEnv({ STOREFRONT_URL: 'http://storefront:80' });
+      await applyAll(namespace, createServer('cart', { command: ['/bin/sh', '-c', script], env }));
+      await awaitRollout(namespace, 'cart');
+      const ingress = [{ from: [{ podSelector: { matchLabels: { app: 'cart' } } }], ports: [{ port: 80 }] }];
+      const spec = { podSelector: { matchLabels: { app: 'storefront' } }, ingress };
+      await namespace.apply(createObject(NETWORK_API, 'NetworkPolicy', 'storefront', { spec }));
+      await awaitOutput(namespace, /(ERROR.*\n){3}/, 'logs', 'deployment/cart');
+    },
+  },
+  setting: {
+    fault: 'an edit of a mounted ConfigMap, while every Pod is ready',
+    object: /^ConfigMap \S+\/prices$/,
+    evidence: [/kubectl-patch .*\(owns data\.currency\)/, /unknown currency \(\d+ times since/],
+    async plant(namespace) {
+      const script = `httpd -p "$PORT" -h /etc; while sleep 1; do
+        if grep -q EUR /settings/currency; then echo "INFO priced a cart"; else echo "ERROR unknown currency"; fi; done`;
+      const container = {
+        command: ['/bin/sh', '-c', script],
+        volumeMounts: [{ name: 'prices', mountPath: '/settings' }],
+      };
+      await applyAll(
+        namespace,
+        createObject('v1', 'ConfigMap', 'prices', { data: { currency: 'EUR', rounding: 'up' } }),
+        createServer('cart', container, { volumes: [{ name: 'prices', configMap: { name: 'prices' } }] }),
+      );
+      await awaitRollout(namespace, 'cart');
+      await awaitOutput(namespace, /(INFO.*\n){6}/, 'logs', 'deployment/cart');
+      await namespace.kubectl('patch', 'configmap/prices', '--patch={"data":{"currency":"marker-in-an-edit"}}');
+      // A change of the Pod makes the kubelet update its volumes at once.
+      await namespace.kubectl('annotate', 'pods', '--selector=app=cart', 'synced=now');
+      await awaitOutput(namespace, /(ERROR.*\n){5}/, 'logs', 'deployment/cart');
     },
   },
   evicted: {
@@ -182,20 +225,28 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
 };
 
-/** Adds the traces of normal work: a finished rollout, a finished Job, and a workload that is scaled to zero. */
+/** Adds normal work: a finished and a slow rollout, a finished and a long Job, and a workload that is scaled to zero. */
 export async function plantNormalWork(namespace: Namespace): Promise<void> {
   const preview = createServer('preview');
-  const pod = { containers: [createShell('import', 'echo "Imported 40 rows, 0 errors"')], restartPolicy: 'Never' };
-  const { template } = createServer('import', {}, pod).spec;
-  // A slow start fails the first probes.
-  const command = ['/bin/sh', '-c', `sleep 3; ${SERVE}`];
+  const createJob = (name: string, pod: Manifest) => {
+    const { template } = createServer(name, {}, { ...pod, restartPolicy: 'Never' }).spec;
+    return createObject('batch/v1', 'Job', name, { spec: { template } });
+  };
+  const startAfter = (seconds: number) => ['/bin/sh', '-c', `sleep ${seconds}; ${SERVE}`];
   await applyAll(
     namespace,
-    createServer('storefront', { command, env: createEnv({ WORKERS: '4' }) }),
+    // A slow start fails the first probes.
+    createServer('storefront', { command: startAfter(3), env: createEnv({ WORKERS: '4' }) }),
+    createServer('search'),
+    createService('search'),
     { ...preview, spec: { ...preview.spec, replicas: 0 } },
-    createObject('batch/v1', 'Job', 'import', { spec: { template } }),
+    createJob('import', { containers: [createShell('import', 'echo "Imported 40 rows, 0 errors"')] }),
+    createJob('restore', { initContainers: [createShell('download', 'echo "Downloading the dump"; sleep 900')] }),
   );
-  await awaitRollout(namespace, 'storefront');
+  await Promise.all(['storefront', 'search'].map((name) => awaitRollout(namespace, name)));
+  const startupProbe = { ...READINESS, failureThreshold: 600 };
+  await namespace.apply(createServer('search', { command: startAfter(900), startupProbe }));
+  await awaitOutput(namespace, /Startup probe failed/, 'get', 'events');
   await awaitOutput(namespace, /Complete/, 'get', 'jobs');
 }
 

@@ -42,9 +42,9 @@ test('diagnose / what does not exist is an error with a fix, and never healthy',
 test('diagnose / a role for some namespaces gets their leads, and what it could not read', async (t) => {
   const isAllowed = (path: string) => /\/namespaces\/(shop|typo)\/|^\/apis$|^\/api\/v1$/.test(path);
   const rig = await startRig(t, { reject: (path) => (isAllowed(path) ? undefined : 403) });
-  const { code, state, unread } = await rig.json();
-  assert.deepEqual([code, state], [1, 'partial']);
-  assert.match(unread.join(), /nodes/i);
+  const { code, state, skipped } = await rig.json();
+  assert.deepEqual([code, state], [1, 'complete']);
+  assert.match(skipped.join(), /nodes.*\(forbidden\)/);
   const typo = await rig.diagnose('-n', 'typo');
   assert.match(typo.out, /Not read:\n {2}the namespace typo, which has no Pods and may not exist/);
   assert.equal(typo.code, 6);

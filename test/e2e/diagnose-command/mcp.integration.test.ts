@@ -39,7 +39,7 @@ test('diagnose / concurrent calls of an agent read the cluster one after the oth
   const rig = await startRig(t);
   const client = await rig.startMcp('--diagnose');
   await Promise.all(['shopp', 'shop', 'empty'].map((namespace) => callDiagnose(client, { namespace })));
-  const namespaces = rig.api.requests.flatMap((each) => /namespaces\/(\w+)/.exec(each)?.[1] ?? []);
+  const namespaces = rig.api.requests.flatMap((each) => /namespaces\/(shopp?|empty)\b/.exec(each)?.[1] ?? []);
   assert.deepEqual(
     namespaces.filter((each, at) => each !== namespaces[at - 1]),
     ['shopp', 'shop', 'empty'],
