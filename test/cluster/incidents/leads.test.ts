@@ -107,7 +107,7 @@ describe('mindmesh diagnose without a model, in a cluster with twelve faults at 
     const { name } = getNamespace('init');
     const { code, state, leads, skipped } = await readLeads(kubeconfigs.namespace, '-n', name);
     assert.deepEqual([code, state, leads[0]?.object], [1, 'complete', `Deployment ${name}/orders`]);
-    assert.match(leads[0]?.evidence.join('\n') ?? '', /already exists/);
+    assert.match(leads[0]?.title ?? '', /already exists/);
     assert.match(skipped.join('\n'), /nodes/i);
   });
 

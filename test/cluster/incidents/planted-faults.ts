@@ -154,7 +154,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   },
   port: {
     fault: 'a NetworkPolicy that allows the port of the Service instead of that of the Pod, while every Pod is ready',
-    object: /^NetworkPolicy \S+\/storefront$/,
+    object: /^NetworkPolicy \S+\/from-cart$/,
     evidence: [
       /calls of Deployment \S+\/cart to the Service storefront \(target port 8080\)/,
       /timed out \(\d+ times since/,
@@ -168,7 +168,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
       await awaitRollout(namespace, 'cart');
       const ingress = [{ from: [{ podSelector: { matchLabels: { app: 'cart' } } }], ports: [{ port: 80 }] }];
       const spec = { podSelector: { matchLabels: { app: 'storefront' } }, ingress };
-      await namespace.apply(createObject(NETWORK_API, 'NetworkPolicy', 'storefront', { spec }));
+      await namespace.apply(createObject(NETWORK_API, 'NetworkPolicy', 'from-cart', { spec }));
       await awaitOutput(namespace, /(ERROR.*\n){3}/, 'logs', 'deployment/cart');
     },
   },
