@@ -45,7 +45,8 @@ export interface FoundLeads extends Leads {
 }
 
 /** All count from the start, so that a slow step leaves time for the next. */
-export const [LISTS_MS, LOGS_MS, FOLLOW_MS, TOTAL_MS] = [9_000, 11_500, 13_000, 14_000];
+export const [LISTS_MS, TOTAL_MS] = [9_000, 14_000];
+const [LOGS_MS, FOLLOW_MS] = [11_500, 13_000];
 export const MAX_LEAD_NAMESPACES = 5;
 /** Fixed, so that the number of requests does not grow with the number of failures. */
 export const [MAX_LOGS, MAX_ROLLOUTS] = [20, 4];

@@ -1,24 +1,13 @@
 import { readNumber, readText } from '#lib/fields.ts';
-import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { formatReason } from '../summaries/summary.ts';
 import { isPodReady } from '../summaries/workloads.ts';
 import type { Inventory } from './inventory.ts';
 import { assessJob } from './jobs.ts';
-import { compareMildness, type Fault, findCondition, findPodFault, getAge } from './pod-faults.ts';
+import { compareMildness, type Fault, findCondition, findPodFault, getAge, type Health } from './pod-faults.ts';
 import { findRefusal } from './refusals.ts';
 import type { Workload } from './workloads.ts';
-
-/** How a workload does, by the status of its objects. */
-export interface Health {
-  /** `has 0 of 2 Pods ready` */
-  readonly state: string;
-  readonly isDown: boolean;
-  /** The worst first. */
-  readonly failing: readonly JsonObject[];
-  readonly fault?: Fault;
-}
 
 export function assessHealth(workload: Workload, inventory: Inventory): Health {
   const { job, object, pods } = workload;

@@ -7,9 +7,8 @@ import { joinParts } from '../../context/tools/node-tool.ts';
 import { formatSome } from '../render.ts';
 import { formatReason, readName } from '../summaries/summary.ts';
 import { formatAge } from './format-age.ts';
-import type { Health } from './health.ts';
 import type { Inventory } from './inventory.ts';
-import { type Fault, findCondition, getAge } from './pod-faults.ts';
+import { type Fault, findCondition, getAge, type Health } from './pod-faults.ts';
 import { findRefusal } from './refusals.ts';
 import type { Workload } from './workloads.ts';
 

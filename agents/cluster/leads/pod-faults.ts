@@ -1,3 +1,4 @@
+import { exponentialBackoff } from '#lib/backoff.ts';
 import { readNumber, readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
@@ -26,11 +27,22 @@ export interface Fault {
   readonly since?: number;
 }
 
+/** How a workload does, by the status of its objects. */
+export interface Health {
+  /** `has 0 of 2 Pods ready` */
+  readonly state: string;
+  readonly isDown: boolean;
+  /** The worst first. */
+  readonly failing: readonly JsonObject[];
+  readonly fault?: Fault;
+}
+
 const SCHEDULING_MS = 10_000;
 const STARTING_MS = 2 * MINUTE_MS;
 /** After this long without a crash, the kubelet forgets a crash loop. */
 const CRASH_LOOP_MS = 10 * MINUTE_MS;
-const MAX_BACK_OFF_MS = 5 * MINUTE_MS;
+/** Less than the kubelet's first pause after a crash, and its longest. */
+const BACK_OFF_MS = [5_000, 5 * MINUTE_MS] as const;
 /** Counted from the end of the grace period, which is what `deletionTimestamp` holds. */
 export const [SLOW_DELETION_MS, STUCK_DELETION_MS] = [MINUTE_MS, 5 * MINUTE_MS];
 const ROUTINE_WAITS = ['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'];
@@ -49,11 +61,8 @@ export function findPodFault(
   const changed = Date.parse(readText(findCondition(pod, 'Ready', 'False'), 'lastTransitionTime')) || inventory.now;
   // A container that crashes is ready now and then, but the kubelet's pauses between its runs add up.
   const restarts = Math.max(0, ...listContainerStatuses(pod).map((status) => readNumber(status, 'restartCount')));
-  const pauses = sumBy(
-    Array.from({ length: Math.min(restarts, 100) }, (_, at) => at),
-    (at) => Math.min(5_000 * 2 ** at, MAX_BACK_OFF_MS),
-  );
-  return fault && { ...fault, since: Math.min(changed, inventory.now - pauses) };
+  const pauses = Array.from({ length: Math.min(restarts, 100) }, (_, at) => exponentialBackoff(at, ...BACK_OFF_MS));
+  return fault && { ...fault, since: Math.min(changed, inventory.now - sumBy(pauses, Number)) };
 }
 
 function findStage(pod: JsonObject, isOfJob: boolean, deadlineMs: number, inventory: Inventory): Fault | undefined {

@@ -20,12 +20,12 @@ export interface Trouble {
 
 const MIN_COUNT = 4;
 const MIN_SHARE = 0.25;
-const MIN_PAUSE_MS = 30_000;
+const [MIN_SPAN_MS, MIN_PAUSE_MS] = [5_000, 30_000];
 
 /** An error is serious if it keeps coming, and is either new or a large part of the log. */
-export function isSerious({ count, first, last, onset, share }: LoggedError, now: number): boolean {
+function isSerious({ count, first, last, onset, share }: LoggedError, now: number): boolean {
   const isOngoing = now - last < Math.max(MIN_PAUSE_MS, (3 * (last - first)) / (count - 1));
-  return count >= MIN_COUNT && isOngoing && (onset === 'new' || share >= MIN_SHARE);
+  return count >= MIN_COUNT && last - first >= MIN_SPAN_MS && isOngoing && (onset === 'new' || share >= MIN_SHARE);
 }
 
 /** Of a program that runs on, a new and lasting error says most. Of one that has ended, the last does. */
@@ -40,7 +40,8 @@ export function weighLog(log: LastErrors | undefined, now: number): number {
 }
 
 function weighError(error: LoggedError, now: number): number {
-  return isSerious(error, now) ? 1 + Number(error.onset === 'new') : 0;
+  // The status of a response says less than the message that comes with it.
+  return 2 * (isSerious(error, now) ? 1 + Number(error.onset === 'new') : 0) + Number(!error.isResponse);
 }
 
 export function findTrouble(fault: Fault | undefined, log: LastErrors | undefined, now: number): Trouble | undefined {
@@ -62,6 +63,6 @@ export function findTrouble(fault: Fault | undefined, log: LastErrors | undefine
 
 /** `no such host (48 times since 2026-01-31T10:00:00Z)` */
 export function formatError({ text, count, first, onset }: LoggedError, now: number): string {
-  const start = `${onset === 'earlier' ? 'at least ' : ''}${formatTime(first)}`;
+  const start = `${formatTime(first)}${onset === 'earlier' ? ' or earlier' : ''}`;
   return `${text} (${count === 1 ? `once, ${formatAge(now - first)} ago` : `${count} times since ${start}`})`;
 }

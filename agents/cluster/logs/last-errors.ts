@@ -19,6 +19,8 @@ export interface LoggedError {
   readonly onset: 'new' | 'start' | 'earlier';
   /** Its part of all lines since `first`. */
   readonly share: number;
+  /** It says no more than that a server answered with a status of 500 or above. */
+  readonly isResponse: boolean;
 }
 
 export interface LastErrors {
@@ -46,9 +48,9 @@ const FRAME = /^\s(?!.*(?:Exception|Error): )|^\s+at |^[\w./*()-]+\(.*\)$|^gorou
 /** The end of a program, or the root of a trace: Python names the exception in the last line. */
 const CAUSE = /\b(?:fatal|panic|emerg|critical)\b|^Caused by|^F\d{4} |^[\w.]*(?:error|exception): /i;
 const ERROR =
-  /(?:error|exception)\b(?!"?[=:] ?(?:null|nil|<nil>|false|0\b|""))|\b(?:err|severe|fail|failed|failure|refused|denied|forbidden|unauthori[sz]ed|timed out|deadline exceeded|unable to|cannot|could not|can't|E(?:CONN|TIMEDOUT|NOTFOUND|AI_AGAIN|ACCES|NOSPC|ROFS|MFILE)\w*)\b|^E\d{4} |^\w+(?:\.\w+){2,}: /i;
+  /(?:error|exception)\b(?!-\w|"?[=:] ?(?:null|nil|<nil>|false|0\b|""))|\b(?:err|severe|fail|failed|failure|refused|denied|forbidden|unauthori[sz]ed|timed out|deadline exceeded|unable to|cannot|could not|can't|E(?:CONN|TIMEDOUT|NOTFOUND|AI_AGAIN|ACCES|NOSPC|ROFS|MFILE)\w*)\b|^E\d{4} |^\w+(?:\.\w+){2,}: /i;
 /** A response of a server that has failed, which access logs write at any level. */
-const SERVER_ERROR =
+export const SERVER_ERROR =
   /(?:\bstatus(?:_?code)?\W{1,4}|HTTP\/[\d.]+"? |\b(?:GET|POST|PUT|PATCH|DELETE) \S+ (?:-> )?)5\d\d\b(?!\.)/i;
 /** A line of a low level is no error, whichever words it has. */
 const LOW_LEVEL =
@@ -101,7 +103,11 @@ function selectErrors(matches: readonly Match[], recent: number): Shape[] {
 }
 
 function isError(text: string): boolean {
-  return SERVER_ERROR.test(text) || ((CAUSE.test(text) || ERROR.test(text)) && !LOW_LEVEL.test(text));
+  return hasErrorWord(text) || SERVER_ERROR.test(text);
+}
+
+function hasErrorWord(text: string): boolean {
+  return (CAUSE.test(text) || ERROR.test(text)) && !LOW_LEVEL.test(text);
 }
 
 function toLoggedError(
@@ -119,6 +125,7 @@ function toLoggedError(
     first,
     last,
     share,
+    isResponse: !hasErrorWord(example.text),
     onset: wasCalm ? 'new' : isWhole ? 'start' : 'earlier',
   };
 }

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { stringify } from 'yaml';
+import type { DiagnosisView } from '../../../protocols/api/diagnosis.ts';
 import type { StatusView } from '../../../protocols/api/operator.ts';
 import { NODE, NODE_ADDRESS } from '../../../scripts/rigs/cluster/cluster.ts';
 import { blocksOf, fillIn, readSection } from '../../journeys/manual.ts';
@@ -47,10 +48,17 @@ function renderCommand(guide: keyof typeof GUIDES): string {
   return block(guide, 'grep').split('|')[0] ?? '';
 }
 
-/** Does what Flux's kustomize controller does after a commit, and waits for that revision of the release. */
+/**
+ * Does what Flux's kustomize controller does after a commit, and waits for that revision of the release. None of the
+ * states on the way is a fault, so `diagnose` must find no strong lead in them.
+ */
 async function commit(revision: number): Promise<void> {
   await home.type('kubectl apply -k acme');
+  const blamed = new Set<string>();
   const isReleased = async () => {
+    const { leads, examined }: DiagnosisView = JSON.parse((await home.attempt('mindmesh diagnose -A -o json')).stdout);
+    for (const { isStrong, title } of leads) if (isStrong) blamed.add(title);
+    assert.ok(examined.kinds.includes('helmreleases.helm.toolkit.fluxcd.io'));
     const { status } = JSON.parse(await home.type('kubectl get helmrelease/mindmesh -n mindmesh -ojson'));
     assert.partialDeepStrictEqual(
       status.history?.[0],
@@ -60,6 +68,7 @@ async function commit(revision: number): Promise<void> {
     return true;
   };
   await waitFor(`revision ${revision}`, isReleased, WAIT_MS);
+  assert.deepEqual([...blamed], []);
 }
 
 async function createPullSecret(site: Site, namespace: string): Promise<void> {

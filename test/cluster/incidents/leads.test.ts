@@ -9,6 +9,7 @@ import { after, before, describe, it } from 'node:test';
 import type { DiagnosisView } from '../../../protocols/api/diagnosis.ts';
 import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { kubectl } from '../kubectl.ts';
 import { type Namespace, openNamespace } from '../namespace.ts';
 import { loadNodeImage } from '../own-images.ts';
 import { PLANTED_FAULTS, plantNormalWork } from './planted-faults.ts';
@@ -17,11 +18,17 @@ import { openShop, SECRETS } from './shop.ts';
 
 const INNOCENT = /\/(storefront|legacy-admin|label-policy)$/;
 
+/** What GKE and AKS add to a healthy node is false, and what EKS and k3s add is true. */
+const NODE_CONDITIONS = {
+  False: ['SysctlChanged', 'CorruptDockerOverlay2', 'KernelDeadlock', 'VMEventScheduled', 'KubeletProblem'],
+  True: ['KernelReady', 'NetworkingReady', 'StorageReady', 'ContainerRuntimeReady', 'EtcdIsVoter'],
+};
+
 function isWrong({ isStrong, object }: DiagnosisView['leads'][number]): boolean {
   return isStrong && INNOCENT.test(object);
 }
 
-describe('mindmesh diagnose without a model, in a cluster with twelve faults at once', () => {
+describe('mindmesh diagnose without a model, in a cluster with thirteen faults at once', () => {
   const namespaces = new Map<string, Namespace>();
   let home: string;
   let daemon: Awaited<ReturnType<typeof releasedDaemon>>;
@@ -43,7 +50,10 @@ describe('mindmesh diagnose without a model, in a cluster with twelve faults at 
       }),
     );
     kubeconfigs = {
-      cluster: await writeReaderConfig(getNamespace('healthy'), join(home, 'cluster.json'), { kind: 'ClusterRole' }),
+      cluster: await writeReaderConfig(getNamespace('healthy'), join(home, 'cluster.json'), {
+        kind: 'ClusterRole',
+        apiGroups: ['vault.leads.test'],
+      }),
       namespace: await writeReaderConfig(getNamespace('init'), join(home, 'namespace.json')),
     };
   });
@@ -90,6 +100,23 @@ describe('mindmesh diagnose without a model, in a cluster with twelve faults at 
     const { code, out } = await diagnose(process.env.KUBECONFIG ?? '', '-n', namespace.name, '--as', 'viewer');
     assert.equal(code, 0, out);
     assert.match(out, /Not examined: .*nodes/s);
+  });
+
+  it('cluster / leads / the conditions of healthy nodes of managed clusters are no lead', async (t) => {
+    const node = (await kubectl(['get', 'nodes', '--output=name'])).split('\n')[0] ?? '';
+    const patch = (conditions: object[]) =>
+      kubectl(['patch', node, '--subresource=status', `--patch=${JSON.stringify({ status: { conditions } })}`]);
+    const conditions = Object.entries(NODE_CONDITIONS).flatMap(([status, types]) =>
+      types.map((type) => ({ type, status })),
+    );
+    await patch(conditions);
+    t.after(() => patch(conditions.map(({ type }) => ({ type, $patch: 'delete' }))));
+    const { leads } = await readLeads(kubeconfigs.cluster, node);
+    assert.match(leads[0]?.title ?? '', /^Node \S+ is ready\.$/);
+    assert.deepEqual(
+      leads.filter(({ isStrong }) => isStrong),
+      [],
+    );
   });
 
   it('cluster / leads / among the faults of all namespaces, no healthy workload is blamed', async () => {

@@ -1,6 +1,6 @@
 import { waitFor } from '../../support/wait-for.ts';
 import type { Manifest, Namespace } from '../namespace.ts';
-import { createBinding, createObject, RBAC_API } from './objects.ts';
+import { createBinding, createObject, defineKinds, RBAC_API } from './objects.ts';
 import {
   applyAll,
   awaitOutput,
@@ -193,7 +193,25 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
       await namespace.kubectl('patch', 'configmap/prices', '--patch={"data":{"currency":"marker-in-an-edit"}}');
       // A change of the Pod makes the kubelet update its volumes at once.
       await namespace.kubectl('annotate', 'pods', '--selector=app=cart', 'synced=now');
-      await awaitOutput(namespace, /(ERROR.*\n){5}/, 'logs', 'deployment/cart');
+      await awaitOutput(namespace, /(ERROR.*\n){8}/, 'logs', 'deployment/cart');
+    },
+  },
+  custom: {
+    fault: 'an object of a custom kind that fails to create the Secret of a Pod',
+    object: /^VaultItem \S+\/ledger$/,
+    evidence: [/permission denied/, /secret "ledger-login" not found/],
+    async plant(namespace) {
+      await defineKinds(namespace, [{ group: 'vault.leads.test', kind: 'VaultItem' }]);
+      const spec = { target: { name: 'ledger-login' }, path: 'marker-in-a-custom-kind' };
+      const status = {
+        conditions: [{ type: 'Ready', status: 'False', reason: 'SyncError', message: 'permission denied' }],
+      };
+      await applyAll(
+        namespace,
+        createObject('vault.leads.test/v1', 'VaultItem', 'ledger', { spec, status }),
+        createServer('ledger', { envFrom: [{ secretRef: { name: 'ledger-login' } }] }),
+      );
+      await awaitOutput(namespace, /secret "ledger-login" not found/, 'get', 'events');
     },
   },
   evicted: {

@@ -1,13 +1,14 @@
 import { readObject, readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { SERVER_ERROR } from '../../logs/last-errors.ts';
 import { formatWrite, type Write } from '../../managers.ts';
 import { formatSome } from '../../render.ts';
 import { type Draft, formatSubject } from '../draft.ts';
 import { formatAge } from '../format-age.ts';
 import { readWrites } from '../reading/reduce.ts';
 import type { Examined, Scene } from '../scene.ts';
-import type { Trouble } from '../trouble.ts';
+import { findMainError, type Trouble } from '../trouble.ts';
 import { type Use, Uses } from '../uses.ts';
 import { listRoutes } from './routes.ts';
 
@@ -66,7 +67,7 @@ function listCauses(workload: Examined, trouble: Trouble, isExplained: boolean, 
     return {
       subject: change.subject,
       // Of several changes, the trouble followed the last.
-      isStrong: isSerious && isClose && !isExplained && (at === 0 || isOwn),
+      isStrong: isSerious && isClose && isWorse(workload, now) && !isExplained && (at === 0 || isOwn),
       layer: !isSerious || isExplained ? 'recent' : isOwn ? 'program' : 'change',
       state: `${describe(change, now)}, ${before} ${isOwn ? 'it' : formatSubject(workload)} began to fail: it ${trouble.text}`,
       isAside: 'trouble' in change.subject && change.subject.trouble !== undefined,
@@ -79,6 +80,12 @@ function listCauses(workload: Examined, trouble: Trouble, isExplained: boolean, 
       affects: isOwn ? [] : [workload],
     };
   });
+}
+
+/** The log of a new Pod does not show whether the old one had the same errors, so requests or calls must fail. */
+function isWorse({ fault, log, calls, errors }: Examined, now: number): boolean {
+  if (fault !== undefined || findMainError(log, now)?.onset === 'new') return true;
+  return calls.some(({ error }) => error !== undefined) || errors.some((line) => SERVER_ERROR.test(line));
 }
 
 /** A wrong route or setting often fails no Pod, and logs nothing. */

@@ -134,7 +134,8 @@ function checkDeletion(subject: Subject, object: JsonObject, { inventory }: Scen
 
 /** Controllers of kinds without conditions report a failure only by a warning that repeats. */
 function checkWarnings(subject: Subject, object: JsonObject, scene: Scene): Draft | undefined {
-  const [warning] = listRecentWarnings(subject, scene);
+  // The lead of a workload says whether its Pods are still refused.
+  const warning = listRecentWarnings(subject, scene).find(({ reason }) => reason !== 'FailedCreate');
   const count = readNumber(warning, 'series.count') || readNumber(warning, 'count');
   if (warning === undefined || count < 2 || ('failure' in object && object.failure)) return undefined;
   const state = `has the warning ${warning.reason}: ${warning.message}`;

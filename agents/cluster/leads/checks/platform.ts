@@ -26,7 +26,7 @@ function checkNodes({ inventory, workloads, names, isWholeCluster }: Scene): Dra
   return inventory.list('nodes').flatMap((node): Draft | [] => {
     const subject = toSubject('Node', node);
     const [problems, isNamed] = [listProblems(node), names.includes(subject.name)];
-    if (problems.length === 0 && !isNamed && !isCordoned(node)) return [];
+    if (problems.length === 0 && !isNamed && !(isWholeCluster && isCordoned(node))) return [];
     const isOnNode = (pod: JsonObject) => readText(pod, 'spec.nodeName') === subject.name;
     const affects = workloads.filter(({ pods }) => pods.some(isOnNode));
     const suffering = affects.filter(({ failing }) => failing.some(isOnNode));

@@ -69,7 +69,9 @@ function judge(workload: Examined, { inventory }: Scene): Finding | undefined {
   const [warning] = listLastingWarnings(workload, inventory);
   const worst = trouble?.isSerious ? error : (use ?? (warning && `a Pod has the warning: ${warning.message}`));
   if (worst) return { isStrong: false, layer: 'program', state: `${state}, but ${worst}` };
-  if (error) return { isStrong: false, layer: rollout ? 'recent' : 'noise', state: `${state}, but ${error}` };
+  const isOver = main?.count === 1 && inventory.now - main.last > RECENT_WARNING_MS && !isNamed;
+  if (error && !isOver)
+    return { isStrong: false, layer: rollout ? 'recent' : 'noise', state: `${state}, but ${error}` };
   if (rollout || isNamed) return { isStrong: false, layer: 'recent', state };
   if (wrong.length > 0 && pods.length > 0 && !job)
     return { isStrong: false, layer: 'unused', state: 'has an address that matches no Service' };

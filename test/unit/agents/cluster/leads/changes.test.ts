@@ -17,7 +17,7 @@ const WEB = buildApp('web', { env: { API_URL: 'http://api' } });
 const ERRORS = buildLog('ERROR syntax error near WHERE', 8);
 
 test('leads / changes / a write that errors followed comes first, with its writer and keys but no value', async () => {
-  for (const logs of [{ api: ERRORS }, { web: ERRORS }]) {
+  for (const logs of ['api', 'web'].map((app) => ({ [app]: ERRORS }))) {
     const { leads, text } = await runLeads([...API, ...WEB, withWrite(SETTINGS, 9, 'data.mode')], { logs });
     assert.match(
       leads[0]?.title ?? '',
@@ -63,6 +63,17 @@ test('leads / changes / errors after a change of the workload itself are strong,
   const { leads, strong } = await runLeads(items, { logs: { api: ERRORS, web: buildLog('ERROR api said no', 8) } });
   assert.deepEqual(strong, ['Deployment shop/api']);
   assert.match(leads[0]?.title ?? '', /has 1 of 1 Pod ready, but logs: ERROR syntax error/);
+});
+
+test('leads / changes / a new Pod that has always logged an error is strong only if its requests fail', async () => {
+  const container = { state: { running: { startedAt: ago(8) } } };
+  const [deployment, ...rest] = buildApp('api', { container });
+  const items = [withWrite(deployment ?? assert.fail(), 8.1, 'spec.template'), ...rest];
+  const run = async (error: string) => (await runLeads(items, { logs: { api: buildLog(error, 8).slice(-49) } })).strong;
+  assert.deepEqual(
+    [await run('ERROR cannot export traces'), await run('GET /cart 500')],
+    [[], ['Deployment shop/api']],
+  );
 });
 
 test('leads / changes / a changed route is a weak lead without any trouble, but a new installation is none', async () => {
