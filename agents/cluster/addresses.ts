@@ -126,12 +126,15 @@ function listPorts(service: JsonObject): string[] {
   return readObjects(service, 'spec.ports').map((port) => readText(port, 'port'));
 }
 
-/** Shows a port only if the Service or a log has it: a Service named `admin` must not reveal `admin:12345`. */
-export function formatAddress(address: Address, maskedLogLines: readonly string[] = []): string {
+/**
+ * Shows a port only if the Service or a log has it: a Service named `admin` must not reveal `admin:12345`.
+ * @param isAllowed whether a rule allows the whole value
+ */
+export function formatAddress(address: Address, maskedLogLines: readonly string[] = [], isAllowed = false): string {
   const { container, variable, configMap, host, port, service, problem } = address;
   const text = port === undefined ? host : `${host}:${port}`;
   const pattern = new RegExp(`(?<![\\w.-])${text.replace(/\W/g, '\\$&')}(?![\\w@-])`, 'i');
-  const logged = maskedLogLines.some((line) => pattern.test(line)) ? ` (${text})` : '';
+  const logged = isAllowed || maskedLogLines.some((line) => pattern.test(line)) ? ` (${text})` : '';
   const subject = configMap
     ? `key ${variable}${logged} of ConfigMap ${configMap}`
     : `${variable ? `variable ${variable}` : 'an argument'}${logged} of container ${container}`;

@@ -56,6 +56,8 @@ export interface History {
   /** The newest revision, its ConfigMaps, and the syncs of Argo CD or Flux. */
   readonly latest: readonly string[];
   readonly older: readonly string[];
+  /** How the newest revision differs from the one before. */
+  readonly differences: readonly string[];
   readonly fields?: RolloutFields;
   readonly notes: readonly string[];
 }
@@ -89,6 +91,8 @@ export async function describeHistory(
   return {
     latest,
     older,
+    differences:
+      revisions[0] && revisions[1] ? compareObjects(revisions[1].template, revisions[0].template, policy) : [],
     fields: revisions.length === 0 ? undefined : { rollouts, syncs: { applied, pending } },
     notes: [
       ...restored.map(({ number }) => `The newest revision was aborted or has no Pods. Revision ${number} runs.`),

@@ -44,8 +44,9 @@ const MAX_PROSE_CHARS = 1_000;
 /** Annotations that quote the whole object, including the values that stay withheld. */
 const QUOTED_MANIFEST = /last-applied|\/applied$|\/original$/;
 
-/** A boolean, a port, a size or a duration. */
-const PLAIN_VALUE = /^(?:true|false|\d{1,5}(?:ms|[smhkKMG]|[KMG]i)?)$/;
+/** A boolean, a port, a size, a duration, the level of a log, or an address that every machine has. */
+const PLAIN_VALUE =
+  /^(?:true|false|\d{1,5}(?:ms|[smhkKMG]|[KMG]i)?|trace|debug|info|warn|error|localhost|127\.0\.0\.1|0\.0\.0\.0)$/;
 const TIME = /^\d{4}-\d\d-\d\dT[\d:.]{8,18}Z$/;
 const SECRET_WORD = /pass|pwd|secret|key|token|pin|auth|cred|code|salt/i;
 /** Custom resources such as ClusterSecret hold what a Secret does, under any key. */

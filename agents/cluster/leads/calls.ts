@@ -39,14 +39,16 @@ export class CallFinder {
   list({ addresses, namespace, services: own }: Workload, lines: readonly string[]): Call[] {
     const isForeign = ({ service }: Call) => !own.includes(service);
     const errors = lines.map((text) => ({ text, named: this.#listNamed(text, namespace).filter(isForeign) }));
+    const isFailedCall = (text: string) => NO_ANSWER.test(text) || FAILED_LOOKUP.test(text);
+    // In any other error, the name of a Service may as well be that of a table or a file.
+    const logged = errors.flatMap(({ text, named }) => named.filter(({ port }) => port || isFailedCall(text)));
     const configured = addresses.flatMap(({ service, port }) => (service ? [{ service, port }] : [])).filter(isForeign);
-    const all = Map.groupBy([...configured, ...errors.flatMap(({ named }) => named)], ({ service }) => service);
+    const all = Map.groupBy([...configured, ...logged], ({ service }) => service);
     return [...all].map(([service, uses]) => {
       const isConfigured = configured.some((each) => each.service === service);
       const fitting = errors.find(({ text, named }) => {
-        const isFailedCall = NO_ANSWER.test(text) || FAILED_LOOKUP.test(text);
-        if (named.some((each) => each.service === service)) return isFailedCall || isConfigured;
-        return isFailedCall && isConfigured && named.length === 0;
+        if (named.some((each) => each.service === service)) return isFailedCall(text) || isConfigured;
+        return isFailedCall(text) && isConfigured && named.length === 0;
       });
       return { service, port: uses.findLast(({ port }) => port)?.port, error: fitting?.text };
     });

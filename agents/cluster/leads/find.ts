@@ -1,4 +1,3 @@
-import { readText } from '#lib/fields.ts';
 import { plural } from '#lib/plural.ts';
 import type { ClusterKind, ClusterReader } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
@@ -16,6 +15,7 @@ import { Logs } from './reading/logs.ts';
 import { readOtherKinds, type Scope } from './reading/other-kinds.ts';
 import type { Survey } from './reading/survey.ts';
 import { type Examined, Scene } from './scene.ts';
+import { readCreation } from './workloads.ts';
 
 export interface Focus {
   /** Default: the whole cluster. */
@@ -61,7 +61,7 @@ const [MAX_GAPS, MAX_GAP_CHARS] = [4, 220];
 export async function findLeads(focus: Focus, reading: LeadReading): Promise<FoundLeads> {
   const { cluster, redact, signal, now, maxLeads = MAX_LEADS, maxLogs = MAX_LOGS } = reading;
   const { names = [], namespaces: wanted = [], kind } = focus;
-  const scope = { namespaces: wanted.slice(0, MAX_LEAD_NAMESPACES), names, kind };
+  const scope = { namespaces: wanted.slice(0, MAX_LEAD_NAMESPACES), names, kind, showValues: cluster.showValues };
   const [gaps, inventory, logs] = [new Gaps(signal), new Inventory(now), new Logs(reading.readsLogs ? maxLogs : 0)];
   for (const each of wanted.slice(MAX_LEAD_NAMESPACES)) gaps.add(each, 'too many namespaces were named');
   const until = (ms: number): Survey => ({
@@ -141,8 +141,7 @@ function listSuspects(scene: Scene, drafts: readonly Draft[]): Examined[] {
 
 /** By the time at which all their Pods were replaced. */
 function sortNewestFirst(workloads: readonly Examined[]): Examined[] {
-  const readStart = ({ pods }: Examined) => Date.parse(readText(pods.at(-1), 'metadata.creationTimestamp')) || 0;
-  return workloads.toSorted((a, b) => readStart(b) - readStart(a));
+  return workloads.toSorted((a, b) => readCreation(b.pods.at(-1)) - readCreation(a.pods.at(-1)));
 }
 
 function fitGaps(lines: readonly string[], redact: Redact): string[] {

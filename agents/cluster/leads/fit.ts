@@ -29,14 +29,16 @@ export function fitLeads(drafts: readonly Draft[], redact: Redact, maxLeads = MA
   return titled.map(({ draft, title }, at) => {
     const floor = Math.max(0, remaining - (at === 0 ? FIRST_CHARS : draft.isStrong ? STRONG_CHARS : WEAK_CHARS));
     const fitted = draft.evidence.flatMap((line) => (line ? fitLine(line, redact) : []));
-    const lines = new Set(fitted.filter((line) => !title.includes(line.replace(/^log of \S+: /, ''))));
+    const isRepeated = (line: string, at: number) =>
+      [title, ...fitted.slice(0, at)].some((earlier) => earlier.includes(line.replace(/^log of \S+: /, '')));
+    const lines = fitted.filter((line, at) => !isRepeated(line, at));
     const evidence: string[] = [];
     for (const line of lines) {
       if (remaining - line.length < floor) continue;
       remaining -= line.length;
       evidence.push(line);
     }
-    if (evidence.length < lines.size) evidence.push(`[${plural(lines.size - evidence.length, 'more line')}]`);
+    if (evidence.length < lines.length) evidence.push(`[${plural(lines.length - evidence.length, 'more line')}]`);
     const [object = '', command = ''] = [formatSubject(draft.subject), formatCommand(draft)].map((text) =>
       maskText(text, redact),
     );

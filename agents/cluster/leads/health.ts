@@ -1,6 +1,7 @@
 import { readNumber, readText } from '#lib/fields.ts';
 import { plural } from '#lib/plural.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
+import { readTime } from '../events.ts';
 import { formatReason } from '../summaries/summary.ts';
 import { isPodReady } from '../summaries/workloads.ts';
 import type { Inventory } from './inventory.ts';
@@ -19,7 +20,10 @@ export function assessHealth(workload: Workload, inventory: Inventory): Health {
       return fault ? [{ pod, fault }] : [];
     })
     .sort((a, b) => compareMildness(a.fault, b.fault));
-  const [failing, worst] = [faults.map(({ pod }) => pod), faults[0]?.fault];
+  const failing = faults.map(({ pod }) => pod);
+  const [worst] = [findEvictions(workload, inventory), faults[0]?.fault]
+    .filter((each) => each !== undefined)
+    .sort(compareMildness);
   if (job || workload.kind === 'CronJob') return assessJob(workload, { failing, fault: worst }, inventory);
 
   const active = pods.filter(
@@ -46,6 +50,17 @@ export function assessHealth(workload: Workload, inventory: Inventory): Health {
   return { state, isDown, failing, fault: fault && { ...fault, isMild, isPatient: isWaiting } };
 }
 
+/** An evicted Pod is replaced by a ready one, and may itself be gone or look finished. */
+function findEvictions(workload: Workload, inventory: Inventory): Fault | undefined {
+  const events = inventory.listEvictions(workload);
+  const [last, since] = [events[0], events.at(-1)].map((each) => each && Date.parse(readTime(each)));
+  if (last === undefined || inventory.now - last > RECENT_EVICTION_MS) return undefined;
+  const pods = new Set(events.map((each) => readText(each, 'involvedObject.name'))).size;
+  const text = `${plural(pods, 'Pod was', 'Pods were')} evicted: ${readText(events[0], 'message')}`;
+  return { stage: 'start', text, isMild: pods < 2, since };
+}
+
+const RECENT_EVICTION_MS = 10 * MINUTE_MS;
 /** That of a Deployment by default. Other kinds have none. */
 const DEFAULT_DEADLINE_MS = 10 * MINUTE_MS;
 const ENDED = ['Succeeded', 'Failed'];

@@ -27,6 +27,7 @@ export const KINDS = {
   resourcequotas: 'ResourceQuota',
   poddisruptionbudgets: 'PodDisruptionBudget',
   configmaps: 'ConfigMap',
+  endpointslices: 'EndpointSlice',
   roles: 'Role',
   rolebindings: 'RoleBinding',
   nodes: 'Node',
@@ -38,6 +39,9 @@ export const KINDS = {
   mutatingwebhookconfigurations: 'MutatingWebhookConfiguration',
 } as const;
 export type Resource = keyof typeof KINDS;
+
+/** Kubernetes adds an ordinal, or random characters without vowels, to the name of a workload. */
+const POD_SUFFIX = /^(?:-[b-df-hj-np-tv-z\d]+){1,2}$/;
 
 /** The objects that were read, of some namespaces or of the whole cluster. */
 export class Inventory {
@@ -51,6 +55,7 @@ export class Inventory {
   /** As `pods shop`. An empty namespace stands for all. */
   readonly #complete = new Set<string>();
   #warnings = new Map<string, JsonObject[]>();
+  #evictions: JsonObject[] = [];
 
   constructor(now: number) {
     this.now = now;
@@ -67,8 +72,9 @@ export class Inventory {
       ]);
     }
     if (completes !== undefined) this.#complete.add(`${resource} ${completes}`);
-    if (resource === 'events')
-      this.#warnings = Map.groupBy(this.list('events'), (event) => formatSubject(readSubject(event)));
+    if (resource !== 'events') return;
+    this.#warnings = Map.groupBy(this.list('events'), (event) => formatSubject(readSubject(event)));
+    this.#evictions = this.list('events').filter(({ reason }) => reason === 'Evicted');
   }
 
   addOthers(kind: ClusterKind, others: readonly Other[]): void {
@@ -106,6 +112,15 @@ export class Inventory {
     const events = [...new Set(subjects.map(formatSubject))].flatMap((key) => this.#warnings.get(key) ?? []);
     // A back-off only repeats that something else failed.
     return events.filter(({ reason }) => reason !== 'BackOff').sort((a, b) => compareText(readTime(b), readTime(a)));
+  }
+
+  /** Includes those of its Pods that are gone, which only their names connect to it. The newest first. */
+  listEvictions({ namespace, name }: Subject): JsonObject[] {
+    const own = this.#evictions.filter((event) => {
+      const pod = readSubject(event);
+      return pod.namespace === namespace && pod.name.startsWith(name) && POD_SUFFIX.test(pod.name.slice(name.length));
+    });
+    return own.sort((a, b) => compareText(readTime(b), readTime(a)));
   }
 
   /** Returns lines of evidence. */

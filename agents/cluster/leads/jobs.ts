@@ -25,6 +25,8 @@ export function assessJob(workload: Workload, pods: Pick<Health, 'failing' | 'fa
   if (refusal) return { state: 'cannot run', isDown: false, failing: [], fault: refusal };
   const overdue = failed || pods.fault ? undefined : findOverdue(workload, inventory);
   if (overdue) return { ...overdue, isDown: false, failing: workload.pods.slice(0, 1) };
+  if (kind === 'CronJob' && !failed && !pods.fault && readText(workload.object, 'spec.suspend') === 'true')
+    return { state: 'is suspended', isDown: false, failing: [] };
   if (complete) return { state: `succeeded${name}`, isDown: false, failing: [] };
   if (!failed) return { state: job ? `has not finished${name}` : 'has no Job', isDown: false, ...pods };
   const fault: Fault = pods.fault ?? { stage: 'run', text: formatReason(failed) };

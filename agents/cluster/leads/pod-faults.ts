@@ -45,6 +45,8 @@ const CRASH_LOOP_MS = 10 * MINUTE_MS;
 const BACK_OFF_MS = [5_000, 5 * MINUTE_MS] as const;
 /** Counted from the end of the grace period, which is what `deletionTimestamp` holds. */
 export const [SLOW_DELETION_MS, STUCK_DELETION_MS] = [MINUTE_MS, 5 * MINUTE_MS];
+/** A program that is told to stop ends with one of these. */
+const STOPPED_CODES = ['0', '137', '143'];
 const ROUTINE_WAITS = ['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'];
 
 /**
@@ -161,9 +163,12 @@ function findCrash(
   const restarts = readNumber(status, 'restartCount');
   const isOom = end.reason === 'OOMKilled';
   // The kubelet says why it stopped a container, or could not start it. A readiness probe stops none.
-  const warning = warnings.find(
-    (each) => readTime(each) >= readText(end, 'startedAt') && !readText(each, 'message').startsWith('Readiness'),
-  );
+  const stopping = warnings.filter((each) => !readText(each, 'message').startsWith('Readiness'));
+  // The kubelet holds back events that repeat often, so the probe that stopped the last run may have an older one.
+  const isStopped = STOPPED_CODES.includes(readText(end, 'exitCode'));
+  const warning =
+    stopping.find((each) => readTime(each) >= readText(end, 'startedAt')) ??
+    stopping.find(({ reason }) => isStopped && reason === 'Unhealthy');
   const why = isOom ? '' : readText(end, 'message') || readText(warning, 'message');
   const history = joinParts(
     [

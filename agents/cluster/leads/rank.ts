@@ -58,7 +58,7 @@ function merge(same: readonly Draft[]): Draft {
     ? (byWeight.find(({ isAside, layer }) => !isAside && layer !== 'unused') ?? gravest)
     : gravest;
   const rest = byWeight.filter((each) => each !== main);
-  const aside = rest.filter(({ isAside, layer, state }) => !isAside && layer !== 'unused' && state !== main.state);
+  const aside = rest.filter(({ isAside, layer, state }) => !isAside && !CALM.includes(layer) && state !== main.state);
   return {
     ...main,
     isStrong: gravest.isStrong,

@@ -1,5 +1,7 @@
 import type { JsonObject } from '#lib/json.ts';
+import { COMMON_KINDS } from '#roles/ports/node-tools.ts';
 import type { History } from '../rollouts.ts';
+import { createValuePolicy, type ValuePolicy } from '../withhold.ts';
 import { type Call, CallFinder, FAILED_LOOKUP } from './calls.ts';
 import { DNS_NAMESPACE, DNS_SERVICE, needsDns } from './causes.ts';
 import { formatSubject, type Subject, toSubject } from './draft.ts';
@@ -72,6 +74,10 @@ export class Scene {
       this.isNamed(subject) &&
       (this.#scope.kind !== undefined || !this.workloads.some(({ name }) => name === subject.name))
     );
+  }
+
+  createValuePolicy(resource: 'pods' | 'configmaps', namespace: string): ValuePolicy {
+    return createValuePolicy(this.#scope.showValues, COMMON_KINDS[resource], namespace);
   }
 
   listBehind(service: JsonObject): readonly Examined[] {

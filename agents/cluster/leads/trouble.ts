@@ -9,7 +9,7 @@ export interface PodLog extends LastErrors {
 
 /** What is wrong with a workload, for comparing it with the times of changes. */
 export interface Trouble {
-  /** Continues the name of the workload. */
+  /** `it logs: …` */
   readonly text: string;
   readonly since: number;
   /** Otherwise it began before `since`. */
@@ -46,9 +46,9 @@ function weighError(error: LoggedError, now: number): number {
 
 export function findTrouble(fault: Fault | undefined, log: LastErrors | undefined, now: number): Trouble | undefined {
   const error = findMainError(log, now);
-  const logged = error && `logs: ${formatError(error, now)}`;
+  const logged = error && `it logs: ${formatError(error, now)}`;
   if (fault && !fault.isPatient) {
-    const text = (fault.isSymptom && logged) || `fails: ${fault.text}`;
+    const text = (fault.isSymptom && logged) || fault.text || 'its Pods are not ready';
     const since = error?.onset === 'new' && !log?.previous ? error.first : fault.since;
     return { text, since: since ?? now, isStartKnown: since !== undefined, isSerious: !fault.isMild };
   }

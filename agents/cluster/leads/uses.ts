@@ -11,11 +11,16 @@ import { listApplying } from './network-policies.ts';
 import type { Other } from './reading/reduce.ts';
 import { listReferences, refersTo } from './references.ts';
 import type { Examined, Scene } from './scene.ts';
+import { formatLabels } from './workloads.ts';
 
 /** An object that a workload uses, calls or is reached through. */
 export interface Use {
   readonly subject: Subject;
   readonly object: JsonObject;
+  /** Set if it is one. */
+  readonly workload?: Examined;
+  /** How many workloads lie between it and its user. */
+  readonly distance?: number;
   /** `Deployment shop/web uses it` */
   readonly how: string;
   readonly summarize?: () => string;
@@ -23,6 +28,10 @@ export interface Use {
   readonly hasActiveMetadata?: boolean;
   /** Its creation takes nothing away. */
   readonly isHarmlessWhenNew?: boolean;
+  /** No later write to it matters. */
+  readonly isOnlyWhenNew?: boolean;
+  /** It only calls the workload, so its change is a less likely cause than one of what the workload needs. */
+  readonly isCaller?: boolean;
 }
 
 /** Finds the objects whose change can affect a workload. */
@@ -48,6 +57,7 @@ export class Uses {
     const { inventory } = this.#scene;
     const name = formatSubject(workload);
     const called = this.#scene.addDependencies([workload]).slice(1);
+    const callers = workload.services.flatMap((service) => this.#scene.listCallers(service));
     const dns = needsDns(workload)
       ? inventory.list('configmaps', DNS_NAMESPACE).filter((each) => /dns/.test(readName(each)))
       : [];
@@ -55,12 +65,19 @@ export class Uses {
     const uses = [
       ...this.listDirect(workload),
       ...workload.calls.map(({ service }) => this.#toUse('services', service, `${name} calls it`)),
-      ...called.flatMap((each) =>
+      ...called.flatMap((each, at) =>
         this.listDirect(each).map((use) => ({
           ...use,
+          distance: at + 1,
           how: use.subject === each ? `${name} depends on it` : `${use.how}, and ${name} depends on that`,
         })),
       ),
+      ...callers.flatMap((subject) =>
+        subject.object
+          ? { subject, workload: subject, distance: 1, object: subject.object, how: `it calls ${name}`, isCaller: true }
+          : [],
+      ),
+      ...this.#listAdmitting(workload),
       ...dns.map((each) =>
         this.#toUse('configmaps', each, `it configures the cluster's DNS, in which lookups of ${name} fail`),
       ),
@@ -71,6 +88,27 @@ export class Uses {
       ),
     ];
     return [...Map.groupBy(uses, ({ object }) => object).values()].flatMap((same) => same.slice(0, 1));
+  }
+
+  /** Some objects affect only the Pods that are created after their change, so the old ones go on working. */
+  #listAdmitting({ fault, failing, namespace, template, errors }: Examined): Use[] {
+    const { inventory } = this.#scene;
+    const own = fault?.stage === 'create' ? inventory.find('namespaces', '', namespace) : undefined;
+    const isAboutPort =
+      fault?.isSymptom === true && errors.some((line) => /(?<![a-z])port(?![a-z])|tcp:\/\//i.test(line));
+    const hasLinks = isAboutPort && readText(template, 'spec.enableServiceLinks') !== 'false';
+    const isLinked = (service: JsonObject) =>
+      readText(service, 'metadata.creationTimestamp') <= readText(failing[0], 'metadata.creationTimestamp');
+    return [
+      ...(own
+        ? [{ ...this.#toUse('namespaces', own, `it has the labels ${formatLabels(own)}`), hasActiveMetadata: true }]
+        : []),
+      ...(hasLinks ? inventory.list('services', namespace).filter(isLinked) : []).map((service) => {
+        const prefix = readName(service).toUpperCase().replaceAll('-', '_');
+        const how = `Kubernetes gives each new Pod of the namespace variables for it, such as ${prefix}_PORT=tcp://… (enableServiceLinks)`;
+        return { ...this.#toUse('services', service, how), isOnlyWhenNew: true };
+      }),
+    ];
   }
 
   listDirect(workload: Examined): Use[] {
@@ -88,7 +126,7 @@ export class Uses {
       references.some((reference) => reference.kind !== '' && refersTo(reference, namespace, workload));
     const routes = this.#routes.filter((route) => route.services.some((service) => services.includes(service)));
     return [
-      ...(object ? [{ subject: workload, object, how: '', isHarmlessWhenNew: true }] : []),
+      ...(object ? [{ subject: workload, workload, object, how: '', isHarmlessWhenNew: true }] : []),
       ...listConfigMaps(template)
         .map((each) => inventory.find('configmaps', namespace, each))
         .filter((each) => each !== undefined)

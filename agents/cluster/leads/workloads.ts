@@ -1,7 +1,7 @@
-import { readObject, readObjects, readText } from '#lib/fields.ts';
+import { readObject, readObjects, readText, readTexts } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
-import { compareText } from '#protocols/ids.ts';
 import { type Address, listAddresses } from '../addresses.ts';
+import { formatSome } from '../render.ts';
 import { selectObjects } from '../selectors.ts';
 import { readName } from '../summaries/summary.ts';
 import { formatSubject, removeHash, type Subject, toSubject } from './draft.ts';
@@ -75,7 +75,9 @@ function toWorkload(
     job,
     pods,
     template,
-    services: services.filter((service) => selectByService(service, [template]).length > 0),
+    services: services.filter(
+      (service) => selectByService(service, [template]).length > 0 || selectByHand(service, pods, inventory).length > 0,
+    ),
     addresses: inventory.isComplete('services', namespace)
       ? listAddresses(readObject(template, 'spec'), namespace, known, inventory.list('configmaps', namespace))
       : [],
@@ -89,6 +91,30 @@ export function selectByService(service: JsonObject, pods: readonly JsonObject[]
   return isExternal || Object.keys(matchLabels).length === 0 ? [] : selectObjects(pods, { matchLabels });
 }
 
+/** Returns the addresses that somebody wrote for a Service without a selector. */
+export function listEndpoints(service: JsonObject, inventory: Inventory): { slice: JsonObject; addresses: string[] }[] {
+  const isOwn = (slice: JsonObject) =>
+    readObject(slice, 'metadata.labels')['kubernetes.io/service-name'] === readName(service);
+  const slices = inventory.list('endpointslices', readNamespace(service)).filter(isOwn);
+  return slices.map((slice) => ({
+    slice,
+    addresses: readObjects(slice, 'endpoints').flatMap((each) => readTexts(each, 'addresses')),
+  }));
+}
+
+export function selectByHand(service: JsonObject, pods: readonly JsonObject[], inventory: Inventory): JsonObject[] {
+  const addresses = isManual(service) ? listEndpoints(service, inventory).flatMap((each) => each.addresses) : [];
+  return addresses.length === 0
+    ? []
+    : pods.filter((pod) => !readText(pod, 'spec.hostNetwork') && addresses.includes(readText(pod, 'status.podIP')));
+}
+
+export function isManual(service: JsonObject): boolean {
+  return (
+    readText(service, 'spec.type') !== 'ExternalName' && Object.keys(readObject(service, 'spec.selector')).length === 0
+  );
+}
+
 /** A ReplicaSet is named after its owner and the hash of its Pods, so the many old ones need not be listed. */
 function findOwner(object: JsonObject): Subject | undefined {
   const [owner] = readObjects(object, 'metadata.ownerReferences');
@@ -100,8 +126,7 @@ function findOwner(object: JsonObject): Subject | undefined {
 }
 
 function sortNewestFirst(objects: readonly JsonObject[]): JsonObject[] {
-  const readCreation = (object: JsonObject) => readText(object, 'metadata.creationTimestamp');
-  return objects.toSorted((a, b) => compareText(readCreation(b), readCreation(a)));
+  return objects.toSorted((a, b) => readCreation(b) - readCreation(a));
 }
 
 /** Returns the workloads that names of workloads, of their Services or of their Pods stand for, also of deleted Pods. */
@@ -114,4 +139,17 @@ export function findNamed(workloads: readonly Workload[], names: readonly string
     const prefixed = workloads.filter((each) => name.startsWith(`${each.name}-`));
     return prefixed.sort((a, b) => b.name.length - a.name.length).slice(0, 1);
   });
+}
+
+/** Leaves out the labels that only tell Pods apart. */
+export function formatLabels(pod: JsonObject): string {
+  const labels = Object.entries(readObject(pod, 'metadata.labels')).filter(
+    ([key]) => !/-hash$|pod-(?:name|index)$/.test(key),
+  );
+  return formatSome(labels.map(([key, value]) => `${key}=${value}`));
+}
+
+/** An unknown time is long ago. */
+export function readCreation(object: JsonObject | undefined): number {
+  return Date.parse(readText(object, 'metadata.creationTimestamp')) || 0;
 }

@@ -52,6 +52,12 @@ const ERROR =
 /** A response of a server that has failed, which access logs write at any level. */
 export const SERVER_ERROR =
   /(?:\bstatus(?:_?code)?\W{1,4}|HTTP\/[\d.]+"? |\b(?:GET|POST|PUT|PATCH|DELETE) \S+ (?:-> )?)5\d\d\b(?!\.)/i;
+const IDLE_KEY = '(?:@?time(?:stamp)?|ts|pid|hostname|(?:[a-z]{1,20}[._]){0,2}(?:req|request|trace|span)[._]?id)';
+/** The times and ids in a line say nothing about a cause, and would push its message out of a title. */
+const BOOKKEEPING = new RegExp(
+  String.raw`^\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]{8,18}(?:Z| UTC|[+-][\d:]{4,5})? |"${IDLE_KEY}": ?(?:"[^"]{0,80}"|[\d.]+),? ?|(?<=^| )${IDLE_KEY}=(?:"[^"]{0,80}"|\S{1,80}) `,
+  'gi',
+);
 /** A line of a low level is no error, whichever words it has. */
 const LOW_LEVEL =
   /^.{0,60}\b(?:INFO|DEBUG|TRACE|Note)\b|(?:level|severity|"s)"?[=:] ?"?(?:info|debug|trace|INFO|DEBUG|I")|^I\d{4} /;
@@ -131,5 +137,11 @@ function toLoggedError(
 }
 
 function fitText(text: string): string {
-  return truncateMiddle(text.trim(), LINE_CHARS);
+  return truncateMiddle(
+    text
+      .replace(BOOKKEEPING, '')
+      .replace(/,\s*\}$/, '}')
+      .trim(),
+    LINE_CHARS,
+  );
 }

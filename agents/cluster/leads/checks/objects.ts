@@ -153,12 +153,18 @@ function checkNamed(
     scene.isNamed(subject) && scene.workloads.some((each) => formatSubject(each) === formatSubject(subject));
   if (!scene.isAskedAbout(subject) || isWorkload || resource === 'nodes' || object.failure) return undefined;
   const evidence = [
-    resource && scene.inventory.summarize(resource, object).text,
+    resource ? scene.inventory.summarize(resource, object).text : readText(object, 'summary'),
     ...readWrites(object)
       .slice(0, 2)
       .map((each) => `written by ${formatWrite(each)}`),
   ];
-  return { subject, isStrong: false, layer: 'unused', state: 'reports no failure', evidence };
+  return {
+    subject,
+    isStrong: false,
+    layer: 'unused',
+    state: 'has no failure, or none that has lasted long enough to count',
+    evidence,
+  };
 }
 
 function listRecentWarnings(subject: Subject, { inventory }: Scene): JsonObject[] {

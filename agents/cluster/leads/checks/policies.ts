@@ -1,4 +1,4 @@
-import { readObject, readObjects, readText } from '#lib/fields.ts';
+import { readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { formatSome } from '../../render.ts';
 import { readName } from '../../summaries/summary.ts';
@@ -7,6 +7,7 @@ import { DNS_NAMESPACE, needsDns } from '../causes.ts';
 import { type Draft, formatSubject, toSubject } from '../draft.ts';
 import { type Connection, findBlocking } from '../network-policies.ts';
 import type { Examined, Scene } from '../scene.ts';
+import { formatLabels } from '../workloads.ts';
 import { quoteCall } from './services.ts';
 
 const DNS_PORT = { port: 53, protocol: 'UDP' } as const;
@@ -64,7 +65,7 @@ function checkLookups(caller: Examined, from: JsonObject, scene: Scene): Draft[]
   return toDrafts(
     policies,
     what,
-    { isStrong: true, evidence: [`${formatSubject(caller)} ${caller.trouble?.text}`], affects: [caller] },
+    { isStrong: true, evidence: [`log of ${caller.name}: ${caller.errors[0]}`], affects: [caller] },
     scene,
   );
 }
@@ -91,9 +92,4 @@ function toDrafts(
     evidence: [...summaries.slice(0, 3), ...evidence],
     affects,
   }));
-}
-
-function formatLabels(pod: JsonObject): string {
-  const labels = Object.entries(readObject(pod, 'metadata.labels')).filter(([key]) => !key.endsWith('-hash'));
-  return formatSome(labels.map(([key, value]) => `${key}=${value}`));
 }

@@ -83,7 +83,7 @@ function checkWebhooks(scene: Scene): Draft[] {
           state: `refuses requests, because ${formatSubject(target)} of its webhook ${webhook.name} ${problem}`,
           evidence: [
             refused.length > 0 && `it stops ${formatWorkloads(refused)}`,
-            refused[0] && `${formatSubject(refused[0])} ${refused[0].trouble?.text}`,
+            refused[0]?.trouble && `${formatSubject(refused[0])}: ${refused[0].trouble.text}`,
             ...(service ? scene.listBehind(service) : []).map((each) => `${formatSubject(each)} ${each.state}`),
           ],
           affects: refused,

@@ -6,7 +6,7 @@ import { readName } from '../../summaries/summary.ts';
 import { type Draft, formatSubject, formatWorkloads, type Subject, toSubject } from '../draft.ts';
 import type { Examined, Scene } from '../scene.ts';
 import { findMainError, formatError } from '../trouble.ts';
-import { selectByService } from '../workloads.ts';
+import { formatLabels, isManual, listEndpoints, selectByHand, selectByService } from '../workloads.ts';
 import { listRoutes } from './routes.ts';
 
 /** Finds Services that cannot reach a Pod. Most namespaces have an unused one, so a lead needs confirmation. */
@@ -15,7 +15,8 @@ export function checkServices(scene: Scene): Draft[] {
   const routes = listRoutes(scene);
   return inventory.list('services').flatMap((service): Draft | [] => {
     const subject = toSubject('Service', service);
-    const isSelecting = readPairs(service, 'spec.selector') !== '' && readText(service, 'spec.type') !== 'ExternalName';
+    if (isManual(service)) return checkEndpoints(service, scene) ?? [];
+    const isSelecting = readText(service, 'spec.type') !== 'ExternalName';
     if (!isSelecting || !inventory.isComplete('pods', subject.namespace)) return [];
     const [callers, behind] = [scene.listCallers(service), scene.listBehind(service)];
     const suffering = callers.filter(
@@ -39,6 +40,47 @@ export function checkServices(scene: Scene): Draft[] {
       affects: [...users, ...behind, ...(finding.affects ?? [])],
     };
   });
+}
+
+/** Nothing keeps the addresses of a Service without a selector up to date when Pods are replaced or change roles. */
+function checkEndpoints(service: JsonObject, scene: Scene): Draft | undefined {
+  const { inventory } = scene;
+  const subject = toSubject('Service', service);
+  const callers = scene.listCallers(service).filter(({ trouble }) => trouble?.isSerious);
+  const [caller] = callers;
+  if (caller === undefined || !inventory.isComplete('endpointslices', subject.namespace)) return undefined;
+  const endpoints = listEndpoints(service, inventory);
+  const addresses = endpoints.flatMap((each) => each.addresses);
+  const [reached, peers] = [
+    selectByHand(service, inventory.list('pods', subject.namespace), inventory),
+    scene.listBehind(service),
+  ];
+  const hasFailed = callers.some((each) => findCallError(each, service));
+  if (reached.length === 0 && !hasFailed) return undefined;
+  const describe = (pods: readonly JsonObject[]) =>
+    formatSome(
+      pods.map((pod) => `${readName(pod)} (${formatLabels(pod)})`),
+      2,
+    );
+  const others = peers.flatMap(({ pods }) => pods).filter((pod) => !reached.includes(pod));
+  const target =
+    reached.length > 0 ? `the Pod ${describe(reached)}` : `${formatSome(addresses, 3)}, which no Pod here has`;
+  const slices = formatSome(
+    endpoints.map(({ slice }) => readName(slice)),
+    2,
+  );
+  return {
+    subject,
+    isStrong: addresses.length === 0,
+    layer: 'routing',
+    state: `has no selector, and ${addresses.length === 0 ? 'no endpoints' : `its EndpointSlice ${slices} leads to ${target}`}`,
+    evidence: [
+      others.length > 0 && `it does not lead to the Pod ${describe(others)}`,
+      quoteCall(caller, service, inventory.now),
+    ],
+    affects: callers,
+    command: ['get', 'endpointslices', '-l', `kubernetes.io/service-name=${subject.name}`],
+  };
 }
 
 interface Use {

@@ -1,10 +1,9 @@
 import { readNumber, readObject, readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
-import { COMMON_KINDS } from '#roles/ports/node-tools.ts';
 import { joinParts } from '../../../context/tools/node-tool.ts';
 import { renderInline } from '../../render.ts';
 import { formatPods, readName } from '../../summaries/summary.ts';
-import { createValuePolicy, withholdValues } from '../../withhold.ts';
+import { withholdValues } from '../../withhold.ts';
 import { mentions } from '../calls.ts';
 import type { Fault } from '../pod-faults.ts';
 import type { Examined, Scene } from '../scene.ts';
@@ -18,7 +17,7 @@ export function describeSpec(
   scene: Scene,
 ): string[] {
   const { inventory } = scene;
-  const policy = createValuePolicy([], COMMON_KINDS.pods, namespace);
+  const policy = scene.createValuePolicy('pods', namespace);
   const spec = withholdValues(readObject(failing[0] ?? template, 'spec'), policy);
   const containers = [...readObjects(spec, 'containers'), ...readObjects(spec, 'initContainers')];
   const formatContainers = (selected: readonly JsonObject[], ...fields: string[]) =>

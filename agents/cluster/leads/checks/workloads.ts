@@ -1,8 +1,8 @@
 import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
-import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
+import { MINUTE_MS } from '#protocols/time.ts';
 import { joinParts } from '../../../context/tools/node-tool.ts';
-import { formatAddress } from '../../addresses.ts';
+import { type Address, formatAddress } from '../../addresses.ts';
 import { readTime } from '../../events.ts';
 import { formatSome } from '../../render.ts';
 import { listUnjudged, readName } from '../../summaries/summary.ts';
@@ -11,20 +11,17 @@ import { listNearLimits } from '../../usage.ts';
 import { mentions } from '../calls.ts';
 import { isRefusedByApi } from '../causes.ts';
 import { type Draft, toSubject } from '../draft.ts';
-import { formatAge } from '../format-age.ts';
 import { listApplying } from '../network-policies.ts';
 import { findCondition } from '../pod-faults.ts';
-import { listReferences } from '../references.ts';
 import { listOwners } from '../refusals.ts';
 import type { Examined, Scene } from '../scene.ts';
 import { findMainError, formatError } from '../trouble.ts';
+import { describeDrift, describeRecentRollout } from './revisions.ts';
+import { listSecrets, REJECTED_LOGIN } from './secrets.ts';
 import { describeSpec } from './spec.ts';
 
-const RECENT_ROLLOUT_MS = 3 * HOUR_MS;
 const RECENT_WARNING_MS = 5 * MINUTE_MS;
 const [MAX_LOG_LINES, MAX_ROLLOUT_LINES, MAX_RELATED] = [3, 8, 2];
-const REJECTED_LOGIN =
-  /authenticat|unauthori[sz]ed|\b40[13]\b|password|credential|token|certificate|signature|api.?key/i;
 
 /** Returns at most one lead for each workload, with all its evidence. */
 export function checkWorkloads(scene: Scene): Draft[] {
@@ -45,25 +42,28 @@ export function checkWorkloads(scene: Scene): Draft[] {
 
 type Finding = Pick<Draft, 'isStrong' | 'layer' | 'state'>;
 
-function judge(workload: Examined, { inventory }: Scene): Finding | undefined {
-  const { fault, isNamed, job, pods, errors, trouble, calls } = workload;
+function judge(workload: Examined, scene: Scene): Finding | undefined {
+  const { inventory } = scene;
+  const { fault, isNamed, job, pods, trouble } = workload;
   const rollout = describeRecentRollout(workload, inventory.now);
-  const state = joinParts([workload.state, rollout], ' ');
+  const state = joinParts([workload.state, rollout && `(${rollout})`], ' ');
   const wrong = workload.addresses.filter(({ problem }) => problem !== undefined);
-  // A log has the IP address of a Service that exists, and otherwise the name that was not found.
-  const confirmed = wrong.find(({ host, service }) =>
-    service ? calls.some((call) => call.service === service && call.error) : mentions(errors, host),
-  );
-  if (confirmed && (fault === undefined || fault.isSymptom))
-    return { isStrong: true, layer: 'routing', state: `${state}: ${formatAddress(confirmed, errors)}` };
+  const confirmed = wrong.find((address) => isConfirmed(address, workload));
+  if (confirmed && (fault === undefined || fault.isSymptom)) {
+    const text = joinParts([fault?.isPatient && fault.text, describeAddress(confirmed, workload, scene)], '; ');
+    return { isStrong: true, layer: 'routing', state: `${state}: ${text}` };
+  }
   const main = findMainError(workload.log, inventory.now);
   const error = main && `logs: ${formatError(main, inventory.now)}`;
   if (fault) {
     const layer = job ? 'job' : fault.stage === 'run' ? 'program' : 'pod';
-    const text = joinParts([fault.text, fault.isSymptom && error && `it ${error}`], '; ');
+    const text = joinParts(
+      [fault.text, fault.isSymptom && error && `it ${error}`, describeDrift(workload, scene)],
+      '; ',
+    );
     // An alert confirms that a Pod which looks new or finished is in trouble, but not one that has recovered.
-    const isConfirmed = isNamed && !fault.isPatient && !workload.failing.some(isPodReady);
-    return { isStrong: !fault.isMild || isConfirmed, layer, state: joinParts([state, text], ': ') };
+    const isAlerted = isNamed && !fault.isPatient && !workload.failing.some(isPodReady);
+    return { isStrong: !fault.isMild || isAlerted, layer, state: joinParts([state, text], ': ') };
   }
   const [use] = pods.flatMap((pod) => listNearLimits(pod, inventory.podUsage));
   const [warning] = listLastingWarnings(workload, inventory);
@@ -72,10 +72,24 @@ function judge(workload: Examined, { inventory }: Scene): Finding | undefined {
   const isOver = main?.count === 1 && inventory.now - main.last > RECENT_WARNING_MS && !isNamed;
   if (error && !isOver)
     return { isStrong: false, layer: rollout ? 'recent' : 'noise', state: `${state}, but ${error}` };
-  if (rollout || isNamed) return { isStrong: false, layer: 'recent', state };
-  if (wrong.length > 0 && pods.length > 0 && !job)
-    return { isStrong: false, layer: 'unused', state: 'has an address that matches no Service' };
-  return undefined;
+  const hasWrong = wrong.length > 0 && pods.length > 0 && !job;
+  const text = hasWrong ? `${state}, but an address that matches no Service` : state;
+  if (rollout || isNamed) return { isStrong: false, layer: 'recent', state: text };
+  return hasWrong ? { isStrong: false, layer: 'unused', state: text } : undefined;
+}
+
+/** A log has the IP address of a Service that exists, and otherwise the name that was not found. */
+function isConfirmed({ host, service, container }: Address, { calls, errors, fault, failing, log }: Examined): boolean {
+  // An init container that waits for an address often does not say for which.
+  const isPreparing =
+    fault?.isSymptom && readText(failing[0], 'status.phase') === 'Pending' && container === log?.container;
+  if (isPreparing && errors.some((line) => /wait/i.test(line))) return true;
+  return service ? calls.some((call) => call.service === service && call.error) : mentions(errors, host);
+}
+
+function describeAddress(address: Address, { namespace, errors }: Examined, scene: Scene): string {
+  const policy = scene.createValuePolicy(address.configMap ? 'configmaps' : 'pods', namespace);
+  return formatAddress(address, errors, policy(address.variable || 'args'));
 }
 
 /** A probe that fails now and then, or a volume that no longer updates, leaves its Pod ready. */
@@ -88,24 +102,22 @@ function listLastingWarnings({ pods }: Examined, inventory: Scene['inventory']):
   });
 }
 
-function describeRecentRollout({ rollout }: Examined, now: number): string | undefined {
-  const age = now - Date.parse(rollout?.created ?? '');
-  const isRecent = rollout !== undefined && rollout.revisions > 1 && age < RECENT_ROLLOUT_MS;
-  return isRecent ? `(rolled out ${formatAge(age)} ago)` : undefined;
-}
-
-function listEvidence(workload: Examined, { layer, state }: Finding, scene: Scene): Draft['evidence'] {
+function listEvidence(workload: Examined, { state }: Finding, scene: Scene): Draft['evidence'] {
   const { inventory } = scene;
   const { fault, log, rollout, addresses, isNamed, errors } = workload;
   const [pod] = workload.failing;
   const subjects = [...(pod ? [toSubject('Pod', pod)] : []), ...listOwners(workload)];
-  const lines = errors.map((text) => {
+  const lines = errors.flatMap((text, at) => {
     const error = log?.errors.find((each) => each.text === text);
-    return error ? formatError(error, inventory.now) : text;
+    if (error === undefined) return text;
+    return error.isResponse && at > 0 ? [] : formatError(error, inventory.now);
   });
-  const isWanted = rollout && (rollout.revisions > 1 || (rollout.latest.length > 1 && (fault || isNamed)));
-  const changes = isWanted ? rollout.latest : [];
-  const wrong = errors.length > 0 || layer === 'unused' ? addresses.filter(({ problem }) => problem) : [];
+  // A ConfigMap that has changed gets a lead of its own.
+  const latest =
+    rollout?.latest.filter((line, at, all) => !/^ConfigMap \S+ \(created/.test(line) || all[at + 1]?.startsWith(' ')) ??
+    [];
+  const changes = (rollout?.revisions ?? 0) > 1 || (latest.length > 1 && (fault || isNamed)) ? latest : [];
+  const wrong = errors.length > 0 || fault === undefined ? addresses.filter(({ problem }) => problem) : [];
   const node = inventory.find('nodes', '', readText(pod, 'spec.nodeName'));
   const conditions = node ? listUnjudged(node).filter((text) => text.includes('=True')) : [];
   return [
@@ -114,7 +126,7 @@ function listEvidence(workload: Examined, { layer, state }: Finding, scene: Scen
     ...changes.slice(0, MAX_ROLLOUT_LINES).map((line, at) => (at === 0 ? `last rollout: ${line}` : line)),
     changes.length > MAX_ROLLOUT_LINES && ` and ${changes.length - MAX_ROLLOUT_LINES} more lines`,
     ...(fault ? describeSpec(workload, fault, scene) : []),
-    ...wrong.map((address) => formatAddress(address, errors)).filter((line) => !state.includes(line)),
+    ...wrong.map((address) => describeAddress(address, workload, scene)).filter((line) => !state.includes(line)),
     ...(errors.length > 0 && !fault?.isPatient ? describeSurroundings(workload, scene) : []),
     ...(pod ? listNearLimits(pod, inventory.podUsage) : []),
     pod && joinParts([`Pod ${readName(pod)}`, readText(pod, 'spec.nodeName')], ' on '),
@@ -123,7 +135,8 @@ function listEvidence(workload: Examined, { layer, state }: Finding, scene: Scen
 }
 
 /** Shows the objects that the errors point to. */
-function describeSurroundings(workload: Examined, { inventory }: Scene): Draft['evidence'] {
+function describeSurroundings(workload: Examined, scene: Scene): Draft['evidence'] {
+  const { inventory } = scene;
   const { namespace, template, calls, errors } = workload;
   const failed = calls.filter(({ error }) => error).map(({ service }) => service);
   const bindings = isRefusedByApi(workload) ? inventory.list('rolebindings', namespace) : [];
@@ -138,19 +151,23 @@ function describeSurroundings(workload: Examined, { inventory }: Scene): Draft['
     objects
       .slice(0, MAX_RELATED)
       .map((each) => `${kind} ${readName(each)} ${inventory.summarize(resource, each).text}`);
-  const secrets = errors.some((line) => REJECTED_LOGIN.test(line)) ? listSecrets(template) : [];
+  const parties = errors.some((line) => REJECTED_LOGIN.test(line))
+    ? [workload, ...calls.flatMap(({ service }) => scene.listBehind(service))]
+    : [];
+  const users = Map.groupBy(
+    parties.flatMap((each) => listSecrets(each).map((secret) => ({ secret, name: each.name }))),
+    ({ secret }) => secret,
+  );
+  const secrets = [...users].map(
+    ([secret, each]) => `${secret} (used by ${formatSome([...new Set(each.map(({ name }) => name))])})`,
+  );
   return [
     ...describe('Service', 'services', failed),
     ...describe('NetworkPolicy', 'networkpolicies', listApplying(template, inventory, namespace)),
     ...describe('RoleBinding', 'rolebindings', bindings),
     ...describe('Role', 'roles', roles),
-    secrets.length > 0 && `it uses the Secret ${formatSome(secrets, 3)}, whose values and changes are never read`,
+    secrets.length > 0 && `Secrets are never read, so a change of ${formatSome(secrets, 3)} would not show`,
   ];
-}
-
-function listSecrets(template: JsonObject): string[] {
-  const references = listReferences(template.spec).filter(({ kind }) => kind === 'Secret');
-  return [...new Set(references.map(({ name }) => name))];
 }
 
 function chooseCommand({ failing, log, fault }: Examined): readonly string[] | undefined {

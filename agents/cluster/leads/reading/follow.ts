@@ -6,7 +6,9 @@ import { describeHistory } from '../../rollouts.ts';
 import { formatSelector } from '../../selectors.ts';
 import { listHosts } from '../calls.ts';
 import { DNS_NAMESPACE, isRefusedByApi, needsDns } from '../causes.ts';
+import { type Resource, readNamespace } from '../inventory.ts';
 import type { Examined, Scene } from '../scene.ts';
+import { isManual } from '../workloads.ts';
 import { readCalledNamespace, readKind } from './known-kinds.ts';
 import type { Survey } from './survey.ts';
 
@@ -38,7 +40,8 @@ export async function followTrouble(scene: Scene, suspects: readonly Examined[],
   const dns = troubled.some(needsDns) ? [DNS_NAMESPACE] : [];
   const own = scene.addDependencies(troubled).map(({ namespace }) => namespace);
   const refused = troubled.filter(isRefusedByApi).map(({ namespace }) => namespace);
-  const readIn = (resource: 'configmaps' | 'roles' | 'rolebindings', namespaces: readonly string[]) =>
+  const manual = troubled.flatMap(({ calls }) => calls.map(({ service }) => service)).filter(isManual);
+  const readIn = (resource: Resource, namespaces: readonly string[]) =>
     [...new Set(namespaces)].slice(0, MAX_TROUBLED_NAMESPACES).map((namespace) => {
       const read = { namespace, subject: `${resource} of ${namespace}`, isOptional: true };
       return readKind(resource, read, survey);
@@ -46,6 +49,7 @@ export async function followTrouble(scene: Scene, suspects: readonly Examined[],
   await Promise.all([
     ...called.slice(0, MAX_CALLED_NAMESPACES).map((namespace) => readCalledNamespace(namespace, survey)),
     ...readIn('configmaps', scene.isWholeCluster ? [...dns, ...own] : []),
+    ...readIn('endpointslices', manual.map(readNamespace)),
     ...readIn('roles', refused),
     ...readIn('rolebindings', refused),
   ]);

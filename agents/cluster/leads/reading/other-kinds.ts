@@ -1,5 +1,6 @@
-import { type ClusterKind, COMMON_KINDS, formatKind } from '#roles/ports/node-tools.ts';
+import { type ClusterKind, COMMON_KINDS, formatKind, type ValueRule } from '#roles/ports/node-tools.ts';
 import { CACHE_MS, isBuiltInGroup } from '../../kinds.ts';
+import { summarizeUnknownKind } from '../../summaries/unknown-kind.ts';
 import { formatSubject } from '../draft.ts';
 import { KINDS, type Resource, readNamespace } from '../inventory.ts';
 import { getOtherReducer, type Other } from './reduce.ts';
@@ -21,6 +22,7 @@ export interface Scope {
   readonly namespaces: readonly string[];
   readonly names: readonly string[];
   readonly kind?: ClusterKind;
+  readonly showValues: readonly ValueRule[];
 }
 
 /** Reads every custom kind of the scope, the named objects of any kind, and what failing objects refer to. */
@@ -35,7 +37,9 @@ export async function readOtherKinds(scope: Scope, survey: Survey): Promise<void
   );
   for (const { group } of others) gaps.add(group, 'not in tools.kubernetes.apiGroups', false);
   const listed = granted.filter(({ isNamespaced }) => isNamespaced || scope.namespaces.length === 0);
-  await Promise.all([listKinds(listed, scope, survey), getNamed(scope, survey)]);
+  const [named] = await Promise.all([getNamed(scope, survey), listKinds(listed, scope, survey)]);
+  // A list knows less of these.
+  if (scope.kind) for (const other of named) survey.inventory.addOthers(scope.kind, [other]);
   await followReferences(granted, scope, survey);
 }
 
@@ -65,10 +69,11 @@ async function listKinds(kinds: readonly ClusterKind[], { namespaces }: Scope, s
 }
 
 /** A list may be forbidden or cut, or not be read at all for this kind. */
-async function getNamed({ namespaces, names, kind }: Scope, survey: Survey): Promise<void> {
+async function getNamed({ namespaces, names, kind }: Scope, survey: Survey): Promise<Other[]> {
   const known = (Object.keys(KINDS) as Resource[]).map((resource) => formatKind(COMMON_KINDS[resource]));
-  if (kind === undefined || known.includes(formatKind(kind))) return;
-  await Promise.all(names.map((name) => getOther(kind, namespaces[0], name, survey)));
+  if (kind === undefined || known.includes(formatKind(kind))) return [];
+  const found = await Promise.all(names.map((name) => getOther(kind, namespaces[0], name, survey)));
+  return found.filter((each) => each !== undefined);
 }
 
 /** A failing object may depend on one of the whole cluster or of another namespace, and that on a further one. */
@@ -82,14 +87,20 @@ async function followReferences(kinds: readonly ClusterKind[], { namespaces }: S
       const key = formatSubject({ ...reference, namespace, name });
       if (kind === undefined || namespaces.includes(namespace) || seen.has(key) || seen.size >= MAX_FOLLOWED) continue;
       seen.add(key);
-      await getOther(kind, namespace, name, survey);
+      const found = await getOther(kind, namespace, name, survey);
+      if (found) survey.inventory.addOthers(kind, [found]);
     }
 }
 
-async function getOther(kind: ClusterKind, namespace: string | undefined, name: string, survey: Survey): Promise<void> {
+async function getOther(
+  kind: ClusterKind,
+  namespace: string | undefined,
+  name: string,
+  survey: Survey,
+): Promise<Other | undefined> {
   const { cluster, inventory, gaps, signal } = survey;
   const attempt = { subject: `${formatKind(kind)} ${name}`, deadline: signal, isOptional: true };
   const object = await gaps.read(attempt, cluster.get({ resource: kind, namespace, name }, signal));
   gaps.need(attempt.subject);
-  if (object) inventory.addOthers(kind, [getOtherReducer(inventory.now)(object)]);
+  return object && { ...getOtherReducer(inventory.now)(object), summary: summarizeUnknownKind(object).text };
 }

@@ -12,6 +12,8 @@ export type Other = {
   readonly kind: string;
   readonly metadata: JsonObject;
   readonly failure?: Failure;
+  /** Only of an object that was read by its name. */
+  readonly summary?: string;
   readonly references: readonly Reference[];
   /** The labels of the Pods that it applies to. */
   readonly selects?: JsonObject;

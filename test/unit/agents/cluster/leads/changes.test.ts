@@ -4,9 +4,11 @@ import { runLeads } from '../../../../support/node-tools/leads-cluster.ts';
 import {
   ago,
   buildApp,
+  buildCrash,
   buildCustom,
   buildItem,
   buildLog,
+  type Item,
   moveTo,
   withWrite,
 } from '../../../../support/node-tools/leads-objects.ts';
@@ -102,7 +104,10 @@ test('leads / changes / a changed route is a weak lead without any trouble, but 
 test('leads / changes / Pods that keep the old values of a ConfigMap are named', async () => {
   const containers = [{ name: 'app', envFrom: [{ configMapRef: { name: 'settings' } }] }];
   const { text } = await runLeads([...buildApp('api', { spec: { containers } }), withWrite(SETTINGS, 3, 'data.mode')]);
-  assert.match(text, /ConfigMap shop\/settings was changed 3 min ago, but Pods of Deployment shop\/api started before/);
+  assert.match(
+    text,
+    /ConfigMap shop\/settings was changed 3 min ago and older Pods of Deployment shop\/api keep its old values/,
+  );
 });
 
 test('leads / changes / failed lookups lead to the DNS of the cluster, unless no Service has the name', async () => {
@@ -118,4 +123,90 @@ test('leads / changes / failed lookups lead to the DNS of the cluster, unless no
   assert.deepEqual((await runLeads([...WEB, ...API, ...stopped], { logs })).strong, [
     'Deployment kube-system/kube-dns',
   ]);
+});
+
+/** Returns the objects, with these fields added to a part of those of one kind. */
+function edit(items: readonly Item[], kind: string, part: string, fields: object, from = 0): Item[] {
+  const chosen = items.filter(([resource]) => resource === kind).slice(from);
+  return items.map((item) =>
+    chosen.includes(item) ? [kind, { ...item[1], [part]: { ...Object(item[1][part]), ...fields } }] : item,
+  );
+}
+
+const startPods = (items: readonly Item[], minutes: number, from = 0) =>
+  edit(items, 'pods', 'metadata', { creationTimestamp: ago(minutes) }, from);
+const writeDeployment = (items: readonly Item[], minutes: number) =>
+  items.map((item) => (item[0] === 'deployments' ? withWrite(item, minutes, 'spec.template') : item));
+
+test('leads / changes / what a caller did just before is a cause: more Pods, a new Job, a suspended schedule', async () => {
+  const scaled = startPods(buildApp('web', { replicas: 3, env: { API_HOST: 'api' } }), 8.5, 1);
+  const template = { spec: { containers: [{ env: [{ name: 'TARGET', value: 'http://api' }] }] } };
+  const buildJob = (minutes: number) =>
+    withWrite(
+      buildItem('jobs', 'migrate', { metadata: { creationTimestamp: ago(minutes) }, spec: { template } }),
+      minutes,
+      'spec.template',
+    );
+  const suspended = buildItem('cronjobs', 'import', { spec: { suspend: true, jobTemplate: { spec: { template } } } });
+  const run = async (...items: Item[]) => (await runLeads([...API, ...items], { logs: { api: ERRORS } })).text;
+  assert.match(
+    await run(...scaled),
+    /^1\. Deployment shop\/web got 2 new Pods 9 min ago \(it now has 3\), 30 s before/,
+  );
+  assert.match(await run(buildJob(8.5)), /^1\. Job shop\/migrate was created/);
+  assert.match(
+    await run(withWrite(suspended, 9, 'spec.suspend')),
+    /^1\. CronJob shop\/import was changed 9 min ago and is suspended/,
+  );
+  assert.doesNotMatch(await run(buildJob(12)), /migrate/);
+});
+
+test('leads / changes / a change that did not reach its Pods comes before a later one', async () => {
+  const paused = edit(edit(API, 'deployments', 'spec', { paused: true }), 'deployments', 'status', { replicas: 1 });
+  const { text } = await runLeads([...writeDeployment(paused, 10), ...writeDeployment(WEB, 9)], {
+    logs: { web: ERRORS },
+  });
+  assert.match(
+    text,
+    /^1\. Deployment shop\/api was changed 10 min ago and is paused, so Pods still run its old template/,
+  );
+});
+
+test('leads / changes / a limit that admission has overwritten is told from that of the template', async () => {
+  const limit = (memory: string) => [{ name: 'app', resources: { limits: { memory } } }];
+  const app = writeDeployment(
+    buildApp('api', { container: buildCrash('OOMKilled'), spec: { containers: limit('1Gi') } }),
+    700,
+  );
+  const run = async (memory: string) => (await runLeads(edit(app, 'pods', 'spec', { containers: limit(memory) }))).text;
+  assert.match(await run('96Mi'), /changed at admission, and has resources\.limits\.memory 96Mi instead of 1Gi/);
+  assert.doesNotMatch(await run('1024Mi'), /admission/);
+});
+
+test('leads / changes / the side of a shared Secret that did not restart is blamed for rejected logins', async () => {
+  const env = [
+    { name: 'LOGIN', valueFrom: { secretKeyRef: { name: 'login' } } },
+    { name: 'DB_HOST', value: 'db' },
+  ];
+  const spec = { containers: [{ name: 'app', env }] };
+  const db = startPods(buildApp('db', { spec }), 8.5);
+  const run = async (error: string) =>
+    (await runLeads([...buildApp('api', { spec }), ...db], { logs: { api: buildLog(error, 8) } })).text;
+  assert.match(
+    await run('ERROR password authentication failed'),
+    /^1\. Deployment shop\/api may have an old value of the Secret login/,
+  );
+  assert.match(await run('ERROR disk is full'), /^No strong lead/);
+});
+
+test('leads / changes / a new Service is blamed for a crash only if the error is about a port', async () => {
+  const crashed = startPods(buildApp('cart', { container: buildCrash() }), 3);
+  const redis = withWrite(
+    buildItem('services', 'redis', { metadata: { creationTimestamp: ago(4) }, spec: { type: 'ExternalName' } }),
+    4,
+    'spec.ports',
+  );
+  const run = async (cart: string) => (await runLeads([...crashed, redis], { logs: { cart } })).text;
+  assert.match(await run('FATAL invalid port'), /^1\. Service shop\/redis was created .*REDIS_PORT=tcp/s);
+  assert.doesNotMatch(await run('FATAL no price list'), /redis/);
 });

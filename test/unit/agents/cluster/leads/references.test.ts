@@ -145,3 +145,30 @@ test('leads / references / a word of failure is weak, and strong if a recent war
     'Queue shop/orders',
   ]);
 });
+
+test('leads / references / a Service without a selector is followed to the Pod that it leads to', async () => {
+  const buildDb = (name: string, role: string, podIP: string) =>
+    buildItem('pods', name, {
+      metadata: { labels: { role }, ownerReferences: [{ kind: 'Cluster', name: 'pg' }] },
+      status: { phase: 'Running', podIP },
+    });
+  const slice = {
+    metadata: { labels: { 'kubernetes.io/service-name': 'db' } },
+    endpoints: [{ addresses: ['10.0.0.1'] }],
+  };
+  const items = [
+    ...buildApp('api', { env: { DB_HOST: 'db' } }),
+    buildItem('services', 'db'),
+    buildDb('pg-0', 'replica', '10.0.0.1'),
+    buildDb('pg-1', 'primary', '10.0.0.2'),
+  ];
+  const logs = { api: buildLog('ERROR read-only transaction', 8) };
+  const { text } = await runLeads([...items, buildItem('endpointslices', 'db-1', slice)], { logs });
+  assert.match(
+    text,
+    /1\. \(weak\) Service shop\/db has no selector, .* the Pod pg-0 \(role=replica\)\.\n.*pg-1 \(role=primary\)/,
+  );
+  assert.deepEqual((await runLeads(items, { logs: { api: buildLog('ERROR db: refused', 8) } })).strong, [
+    'Service shop/db',
+  ]);
+});

@@ -201,3 +201,22 @@ test('leads / for 1 000 Pods with 300 failing, the text stays short and only pag
   assert.equal(large.omitted, 142);
   assert.equal(large.firstPages, small.firstPages);
 });
+
+test('leads / evictions count although their Pods are gone, and are strong if they repeat', async () => {
+  const evict = (pod: string) => buildWarning('Pod', pod, 'Evicted', 'the volume logs is full');
+  const items = [...buildApp('web'), evict('web-6c698f987b-5tn6p'), evict('web-admin-6c698f987b-lrbnv')];
+  assert.match(
+    (await runLeads(items)).text,
+    /\(weak\) Deployment shop\/web .* 1 Pod was evicted: the volume logs is full/,
+  );
+  assert.deepEqual((await runLeads([...items, evict('web-6c698f987b-mdn7m')])).strong, ['Deployment shop/web']);
+});
+
+test('leads / a title quotes the message of an error, without its times and ids, and not the line of the request', async () => {
+  const lines = [
+    '{"time":1799425709007,"pid":1,"level":"error","err":"no price list","req_id":"a0085"}',
+    'time=2026-01-02T02:59:00Z level=info path=/cart status=500',
+  ];
+  const { leads } = await runLeads(buildApp('web'), { logs: { web: lines.map((line) => [line, 1] as const) } });
+  assert.match(leads[0]?.title ?? '', /logs: \{"level":"error","err":"no price list"\} \(once/);
+});
