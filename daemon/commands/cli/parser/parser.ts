@@ -1,6 +1,7 @@
 import { errorMessage, MeshError } from '#protocols/errors.ts';
 import { type Args, getList, getString, usageError } from '../args.ts';
 import type { Command, Operand, Option } from '../command.ts';
+import { splitAttachedValues } from './attached-values.ts';
 import { findNode, loadOptions } from './command-tree.ts';
 import { createParser, OPTIONS_FIRST } from './grammar.ts';
 import { describeFailure, describeMissingCommand } from './messages.ts';
@@ -37,7 +38,7 @@ export async function parse(argv: readonly string[], { version, width }: ParserO
   }, true);
   let args: Args;
   try {
-    args = parser.parseSync(escapeKeys(argv, options));
+    args = parser.parseSync(splitAttachedValues(escapeKeys(argv, options), options, node.path === 'join'));
   } catch (error) {
     if (error instanceof MeshError) throw error;
     throw usageError(describeFailure(errorMessage(error), node, options), { cause: error });
