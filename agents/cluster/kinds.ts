@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { findNearest } from '#protocols/settings/nearest.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import {
   type ClusterKind,
@@ -67,13 +68,15 @@ function describeMiss(name: string, { kinds, unavailableGroups }: Discovery): st
   const similar = kinds.filter(
     (kind) => formatKind(kind).includes(first) || (rest.length > 0 && kind.group === rest.join('.')),
   );
+  const names = [...Object.values(COMMON_KINDS), ...kinds].flatMap(({ plural, aliases }) => [...aliases, plural]);
+  const nearest = findNearest(first, names);
   const groups = [...new Set(kinds.map(({ group }) => group).filter((group) => !isBuiltInGroup(group)))];
   return joinParts(
     [
       'The cluster has no such kind.',
-      similar.length > 0
-        ? `It has ${formatSome(similar.map(formatKind), MAX_SUGGESTIONS)}.`
-        : groups.length > 0 && `Pass a group as the kind to get its kinds: ${formatSome(groups, MAX_SUGGESTIONS)}.`,
+      (similar.length > 0 && `It has ${formatSome(similar.map(formatKind), MAX_SUGGESTIONS)}.`) ||
+        (nearest !== undefined && `Did you mean ${nearest}?`) ||
+        (groups.length > 0 && `Pass a group as the kind to get its kinds: ${formatSome(groups, MAX_SUGGESTIONS)}.`),
       unavailableGroups.length > 0 && `Discovery failed for ${formatSome(unavailableGroups)}.`,
     ],
     ' ',
