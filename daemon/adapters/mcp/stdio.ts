@@ -10,9 +10,9 @@ interface LocalTools {
   readonly diagnose?: Diagnoser;
 }
 
-/** Serves the parent process over stdio. */
+/** Serves the parent process over stdio. Without a backend, only the local tools are offered. */
 export function serveMcpOnStdio(
-  backend: McpBackend,
+  backend: McpBackend | undefined,
   { review, diagnose }: LocalTools,
   version: string,
 ): { close(): Promise<void> } {

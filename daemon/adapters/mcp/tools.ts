@@ -57,9 +57,10 @@ const pageShape = {
   cursor: pageFields().cursor.describe('Cursor from the previous page, to get the next one.'),
 };
 
-/** Creates a server for one connection, with the tools that a project manager's agent needs. */
-export function createMcpServer(backend: McpBackend, version: string): McpServer {
+/** Creates a server for one connection, with the tools that a project manager's agent needs, if there is a node. */
+export function createMcpServer(backend: McpBackend | undefined, version: string): McpServer {
   const server = new McpServer({ name: 'mindmesh', version }, { capabilities: { tools: {} } });
+  if (backend === undefined) return server;
   const readOnly = { readOnlyHint: true };
   server.registerTool(
     'peers',
