@@ -2,13 +2,14 @@ import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import { defineNodeTool, NOT_SERVED, type NodeToolOptions } from '../context/tools/node-tool.ts';
 import type { Tool } from '../context/tools/tool.ts';
+import { WITHHELD_NOTE } from './withhold.ts';
 
 /** Defines a tool that reads Kubernetes. Its results and failures name the cluster, which may not be the alert's. */
 export function defineKubeTool<A>({ run, ...spec }: NodeToolOptions<A, { readonly cluster: ClusterReader }>): Tool {
   return defineNodeTool({
     ...spec,
     run: async (args, context) => {
-      const { cluster, by } = context;
+      const { cluster, by, withheldNote = WITHHELD_NOTE } = context;
       if (cluster === undefined) return NOT_SERVED;
       const report = await run(args, { ...context, cluster }).catch((error: unknown) => {
         const name = nameCluster(cluster, by.cluster);
@@ -17,8 +18,9 @@ export function defineKubeTool<A>({ run, ...spec }: NodeToolOptions<A, { readonl
         throw new MeshError('tool-failed', { service, key, problem: `${problem} (cluster: ${name})` });
       });
       const name = nameCluster(cluster, by.cluster);
-      if (name === undefined || 'refusal' in report) return report;
-      return { ...report, notes: [...(report.notes ?? []), `Cluster: ${name}.`] };
+      if ('refusal' in report) return report;
+      const notes = (report.notes ?? []).map((note) => (note === WITHHELD_NOTE ? withheldNote : note));
+      return { ...report, notes: name === undefined ? notes : [...notes, `Cluster: ${name}.`] };
     },
   });
 }

@@ -78,6 +78,12 @@ async function readLeads(
     labels.get(parts.alerts.clusterLabel ?? DEFAULT_CLUSTER_LABEL)?.includes(cluster) ?? true;
   const alerts = (await loadTaskAlerts(context, parts)).filter(({ labels }) => isHere(labels));
   if (alerts.length === 0) return undefined;
+  const addOrigin = (fields: z.infer<typeof LeadFieldsSchema>): FirstLeads => ({
+    ...fields,
+    origin: `cluster ${cluster} at ${formatTime(parts.runtime.wall())}`,
+    examined: [...new Set(alerts.map(({ eventId }) => eventId))],
+  });
+  if (parts.foundLeads) return { leads: addOrigin(parts.foundLeads), actions: [] };
   const focus = toFocus(alerts.map(({ labels }) => labels));
   const calls = [{ id: 'leads', name: 'kube_leads', arguments: JSON.stringify(focus) }];
   const asking = appendMessages(EMPTY_TRANSCRIPT, { role: 'assistant', text: '', calls });
@@ -89,8 +95,7 @@ async function readLeads(
   if (!acted || isWait(acted)) return undefined;
   const fields = LeadFieldsSchema.safeParse(acted.results[0]?.fields).data;
   if (fields === undefined) return undefined;
-  const origin = `cluster ${cluster} at ${formatTime(parts.runtime.wall())}`;
-  const leads = { ...fields, origin, examined: [...new Set(alerts.map(({ eventId }) => eventId))] };
+  const leads = addOrigin(fields);
   return { leads, actions: [...acted.actions, ...(parts.model ? [toInterimAction(leads, context, cluster)] : [])] };
 }
 

@@ -1,4 +1,5 @@
 import type { Platforms } from '#roles/ports/forge/platform.ts';
+import type { FoundLeads } from '../cluster/leads/find.ts';
 import type { AgentParts } from '../context/task/agent-parts.ts';
 import type { CodeSources } from './code/sources.ts';
 
@@ -6,6 +7,8 @@ export interface InvestigatorParts extends AgentParts {
   readonly alerts: AlertSettings;
   /** Absent: no code is read. */
   readonly sources?: Pick<CodeSources, 'read'>;
+  /** The leads that a person has just seen. Absent: the investigation reads them. */
+  readonly foundLeads?: FoundLeads;
   /** Absent: no runbook is read. */
   readonly parseFileUrl?: Platforms['parseFileUrl'];
 }

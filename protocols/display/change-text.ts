@@ -4,19 +4,19 @@ import { describeDismissal } from './dismissal-text.ts';
 
 /** Shared by diagnoses, notices and issues. Loads no schema, and escapes nothing. */
 
-const HEADLINES: Readonly<Record<ChangeVerdict['verdict'], string>> = {
+const listHeadlines = (subject: string): Readonly<Record<ChangeVerdict['verdict'], string>> => ({
   suspect: 'Suspect',
   unconfirmed: 'No confirmed suspect',
-  configuration: 'A change of configuration explains the alert',
-  rollout: 'A rollout explains the alert',
-  none: 'No change explains the alert',
+  configuration: `A change of configuration explains ${subject}`,
+  rollout: `A rollout explains ${subject}`,
+  none: `No change explains ${subject}`,
   unexamined: 'Changes were not examined',
-};
+});
 
 /** One short line without any text of a model: `Suspect: pull request acme/shop#1 “Cache prices” by alice`. */
-export function formatChangeHeadline({ verdict, suspect }: ChangeVerdict): string {
+export function formatChangeHeadline({ verdict, suspect }: ChangeVerdict, subject = 'the alert'): string {
   const remarks = [suspect?.isRolledBack && 'rolled back after the alert began', suspect?.caveat].filter(Boolean);
-  const headline = `${HEADLINES[verdict]}${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
+  const headline = `${listHeadlines(subject)[verdict]}${remarks.length > 0 ? ` (${remarks.join('; ')})` : ''}`;
   return suspect ? `${headline}: ${nameChange(suspect)} “${suspect.title}” by ${suspect.author}` : headline;
 }
 

@@ -9,6 +9,8 @@ import type { LogReader } from './pod-logs.ts';
  */
 export interface NodeTools {
   readonly cluster?: ClusterReader;
+  /** Tells a model how withheld values can be shown. Default: by the configuration of a node. */
+  readonly withheldNote?: string;
   readonly prometheus?: PrometheusReader;
   readonly mcp?: readonly McpConnection[];
 }
