@@ -12,6 +12,8 @@ interface Question extends Target {
   readonly symptom?: string;
 }
 
+const NO_ALERT = 'No monitor fired, so do not mention an alert.';
+
 /** An investigation takes its focus from the labels of alerts, so each name gets one. */
 export function createAlert(question: Question, org: string, runtime: Runtime): MeshEvent {
   const { namespace, kind, names } = question;
@@ -29,6 +31,6 @@ function formatQuestion({ scope, kind, names, symptom }: Question): string {
   const objects = names.map((name) => (kind ? `${formatKind(kind)}/${name}` : name));
   const subject = objects.length > 0 ? `${formatSome(objects)} in ${scope}` : scope;
   return symptom === undefined
-    ? `No monitor fired: a person asks what is wrong with ${subject}. If nothing is, say so.`
-    : `A person reports this symptom of ${subject}, and asks for its cause:\n${symptom}`;
+    ? `${NO_ALERT} A person asks what is wrong with ${subject}. If nothing is, say so.`
+    : `${NO_ALERT} A person reports this symptom of ${subject}, and asks for its cause:\n${symptom}`;
 }

@@ -13,6 +13,7 @@ import { aimCommand, withOwnFix } from './fixes.ts';
 import type { Inquiry } from './investigate.ts';
 import { parseOperands } from './operands.ts';
 import { checkNamespace, findTarget, type TargetParts } from './target.ts';
+import { OPTION_TERMS, TOOL_TERMS } from './terms.ts';
 
 export interface DiagnoseRequest extends ConnectRequest {
   /** `web`, `deployment/web` or `deploy`, `web` */
@@ -27,7 +28,7 @@ export interface DiagnoseOptions {
   readonly settings: Config['tools']['kubernetes'];
   /** Absent: no model is asked. */
   readonly inquiry?: Inquiry;
-  /** The leads are for the user's own agent, so there are only as many as suit a prompt. */
+  /** The leads are for the user's own agent, so there are only as many as suit a prompt. Errors name its arguments. */
   readonly isForAgent?: boolean;
   readonly signal: AbortSignal;
   readonly onProgress: (line: string) => void;
@@ -45,11 +46,12 @@ const CONNECT_TIMEOUT_MS = 15_000;
  */
 export async function diagnose(request: DiagnoseRequest, options: DiagnoseOptions): Promise<DiagnosisView> {
   const { settings, inquiry, onProgress } = options;
-  if (request.isAllNamespaces && request.namespace !== undefined)
-    throw new MeshError('usage', { problem: '-A cannot be combined with -n' });
-  const operands = parseOperands(request.operands, request.selector);
-  if (request.isAllNamespaces && operands.names.length > 0)
-    throw new MeshError('usage', { problem: '-A cannot be combined with a name' }, { fix: 'Pass -n instead of -A.' });
+  const terms = options.isForAgent ? TOOL_TERMS : OPTION_TERMS;
+  if (request.isAllNamespaces && request.namespace !== undefined) {
+    const problem = `${terms.allNamespaces} cannot be combined with ${terms.namespace}`;
+    throw new MeshError('usage', { problem }, { fix: 'Omit one of them.' });
+  }
+  const operands = parseOperands(request.operands, request.selector, terms);
   const ended = new AbortController();
   using stack = new DisposableStack();
   stack.use(keepAlive());
@@ -63,10 +65,10 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   const late = (problem: string) => new MeshError('cluster-unavailable', { request: 'GET pods', problem });
   const check = <T>(work: (parts: TargetParts) => Promise<T>) =>
     runWithTimeout(
-      (signal) => work({ client, cluster, signal, onNote: onProgress }),
+      (signal) => work({ client, cluster, signal, terms, onNote: onProgress }),
       { ms: CONNECT_TIMEOUT_MS, signal, late },
       SYSTEM_TIMERS,
-    ).catch((error: unknown) => Promise.reject(withOwnFix(error, request, redact)));
+    ).catch((error: unknown) => Promise.reject(withOwnFix(error, request, redact, terms)));
   const allowed = settings.namespaces;
   const target = await check((parts) => findTarget({ ...operands, namespace, allowed }, parts));
 
@@ -87,7 +89,7 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   if (found.isBlind) {
     // The leads have only a text for the failure, but the exit code depends on its status.
     await check((parts) => checkNamespace({ namespace: target.namespace, allowed }, parts));
-    throw withOwnFix(late(found.unread.join('; ')), request, redact);
+    throw withOwnFix(late(found.unread.join('; ')), request, redact, terms);
   }
   const unread = [...target.unread.map(redact), ...found.unread];
   const leads = found.leads.map(({ isStrong, object, title, evidence, command }) => {
@@ -99,7 +101,8 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   await options.onLeads?.(view);
   if (inquiry === undefined) return view;
   const { investigate } = await import('./investigate.ts');
-  const { diagnosis, ...rest } = await investigate(view, target, inquiry, { cluster, redact, signal, onProgress });
+  const parts = { found: { ...found, unread }, cluster, redact, signal, onProgress };
+  const { diagnosis, ...rest } = await investigate(view, target, inquiry, parts);
   const recommendations = diagnosis?.recommendations.map((text) => aimCommand(text, request)) ?? [];
   return { ...view, ...rest, diagnosis: diagnosis && { ...diagnosis, recommendations } };
 }

@@ -4,6 +4,7 @@ import { joinShellWords } from '#lib/shell-words.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { ConnectRequest } from './connect.ts';
+import type { Terms } from './terms.ts';
 
 /** A pasted command must reach the cluster that was read, as the same user. */
 export function aimCommand(command: string, { kubeconfig, context, as, asGroups = [] }: ConnectRequest): string {
@@ -21,7 +22,7 @@ export function findClusterError(error: unknown): MeshError | undefined {
 }
 
 /** The default fixes are for the operator of a node. The words of a server or a credential plugin are masked. */
-export function withOwnFix(thrown: unknown, connection: ConnectRequest, redact: Redact): unknown {
+export function withOwnFix(thrown: unknown, connection: ConnectRequest, redact: Redact, terms: Terms): unknown {
   if (hasCode(thrown, 'not-found')) {
     const { what = '', id = '' } = thrown.facts;
     return new MeshError('not-found', { what, id }, { cause: thrown, fix: aimCommand(thrown.fix, connection) });
@@ -41,7 +42,7 @@ export function withOwnFix(thrown: unknown, connection: ConnectRequest, redact: 
   }
   const fix =
     status === 403
-      ? 'Pass a namespace that you may read with -n, or ask an administrator for the role `view` there.'
+      ? `Pass a namespace that you may read with ${terms.namespace}, or ask an administrator for the role \`view\` there.`
       : `${check}, or renew the credentials in the kubeconfig.`;
   return new MeshError('cluster-refused', { request, status, problem, fix }, { cause: error });
 }

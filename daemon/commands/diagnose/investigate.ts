@@ -1,9 +1,13 @@
+import type { FoundLeads } from '#agents/cluster/leads/find.ts';
 import { createDefaultParts } from '#agents/handlers.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
+import { formatChangeHeadline } from '#protocols/display/change-text.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { isCodeTool } from '#protocols/manifest.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { AssumedContext } from '#protocols/work/context-window.ts';
+import type { Result } from '#protocols/work/result.ts';
 import type { ClusterReader } from '#roles/ports/node-tools.ts';
 import { type Redact, redactJson } from '#roles/text/secrets/redact.ts';
 import { buildProviderUrl } from '../../adapters/model/addresses.ts';
@@ -18,9 +22,11 @@ import { MemoryLog } from '../review/memory-log.ts';
 import { formatAssumedNote, MODEL_FIX, sumUsage, toGeneralReview } from '../review/report.ts';
 import { PEER, SILENT_LOG, SILENT_METER } from '../review/standalone.ts';
 import { createAlert } from './alert.ts';
+import { fitForPrompt } from './prompt-leads.ts';
 import type { Target } from './target.ts';
 
 const GENERAL = 'triage-general';
+const WITHHELD_NOTE = `${WITHHELD} replaces a value that may be secret. The person can show it with the option --show-values KEY.`;
 
 /** What a model is asked with. */
 export interface Inquiry {
@@ -31,6 +37,8 @@ export interface Inquiry {
 }
 
 interface InvestigationParts {
+  /** The model starts from the leads that the person saw, and the cluster is not read twice. */
+  readonly found: FoundLeads;
   readonly cluster: ClusterReader;
   readonly redact: Redact;
   readonly signal: AbortSignal;
@@ -45,7 +53,7 @@ export async function investigate(
   { context, scope }: DiagnosisView,
   target: Target,
   { config, symptom, prometheus: metrics }: Inquiry,
-  { cluster, redact, signal, onProgress }: InvestigationParts,
+  { found, cluster, redact, signal, onProgress }: InvestigationParts,
 ): Promise<Partial<DiagnosisView>> {
   const providers = listConfiguredProviders(config.model);
   const recipients = listRecipients(config, providers);
@@ -72,7 +80,8 @@ export async function investigate(
     ...loaded,
     manifests: new Map([[GENERAL, manifest]]),
     model,
-    nodeTools: { cluster, prometheus },
+    nodeTools: { cluster, prometheus, withheldNote: WITHHELD_NOTE },
+    foundLeads: fitForPrompt(found),
     reviewDefaults: () => [],
   };
   const data = url === undefined ? 'cluster data' : `cluster data and metrics of Prometheus at ${new URL(url).host}`;
@@ -87,10 +96,17 @@ export async function investigate(
   if (outcome === undefined || signal.aborted)
     return { state: 'partial', problem: 'the command was interrupted', usage };
   const { problem, fix } = toGeneralReview(outcome, model.getFailure(GENERAL));
-  const { summary, findings, recommendations, confidence } = outcome.result.answer;
+  const summary = formatSummary(outcome.result);
+  const { findings, recommendations, confidence } = outcome.result.answer;
   const diagnosis = getAnswerer(outcome.result).judges ? { summary, findings, recommendations, confidence } : undefined;
   const texts = redactJson({ diagnosis, problem, fix }, redact) as Partial<DiagnosisView>;
   return { ...texts, ...((problem !== undefined || diagnosis === undefined) && { state: 'partial' }), usage };
+}
+
+/** The summary includes the verdict on changes, which a node words for an alert. */
+function formatSummary({ answer: { summary }, change }: Result): string {
+  if (change === undefined) return summary;
+  return summary.replaceAll(formatChangeHeadline(change), () => formatChangeHeadline(change, 'the problem'));
 }
 
 /** Includes the models that are asked if the first fails or is unsure. */

@@ -2,6 +2,7 @@ import { ObjectNameSchema } from '#agents/cluster/arguments.ts';
 import { KindSchema } from '#agents/cluster/kinds.ts';
 import { MeshError } from '#protocols/errors.ts';
 import { namesSecrets } from '#roles/ports/node-tools.ts';
+import type { Terms } from './terms.ts';
 
 /** The objects that a person has named, before the cluster is asked. */
 export interface Operands {
@@ -11,22 +12,25 @@ export interface Operands {
   readonly selector?: string;
 }
 
-const FORMS = 'Pass NAME, KIND/NAME, KIND NAME…, or [KIND] -l SELECTOR.';
-
 /**
  * Takes the forms of `kubectl get`, and also a name without a kind.
  * @throws MeshError `usage`
  */
-export function parseOperands(words: readonly string[], selector?: string): Operands {
-  const refuse = (problem: string, fix = FORMS) => new MeshError('usage', { problem }, { fix });
+export function parseOperands(words: readonly string[], selector: string | undefined, terms: Terms): Operands {
+  const forms = `Pass NAME, KIND/NAME or KIND NAME…; with ${terms.selector}, pass at most a KIND.`;
+  const refuse = (problem: string) => new MeshError('usage', { problem }, { fix: forms });
   const { kind, names } = splitWords(words, selector !== undefined);
-  if (kind !== undefined && namesSecrets(kind))
-    throw refuse('Secrets are never read', 'Name the workload that uses the Secret.');
+  if (kind !== undefined && namesSecrets(kind)) throw refuseSecrets();
   const isValid =
     KindSchema.optional().safeParse(kind).success && names.every((name) => ObjectNameSchema.safeParse(name).success);
   if (!isValid) throw refuse(`"${words.join(' ')}" does not name objects of one kind`);
   if (selector !== undefined && names.length > 0) throw refuse('a selector cannot be combined with a name');
   return { kind, names: [...new Set(names)], selector };
+}
+
+export function refuseSecrets(): MeshError {
+  const fix = 'Name the workload that uses the Secret.';
+  return new MeshError('usage', { problem: 'Secrets are never read' }, { fix });
 }
 
 function splitWords(words: readonly string[], hasSelector: boolean): Pick<Operands, 'kind' | 'names'> {

@@ -1,5 +1,6 @@
 import { NamespaceSchema } from '#agents/cluster/arguments.ts';
 import { resolveKind } from '#agents/cluster/kinds.ts';
+import { ignoreError } from '#lib/ignore-error.ts';
 import { asList, asObject } from '#lib/json.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import {
@@ -8,11 +9,13 @@ import {
   COMMON_KINDS,
   formatKind,
   isForbidden,
+  namesSecrets,
 } from '#roles/ports/node-tools.ts';
 import type { KubeClient } from '../../adapters/kube/client.ts';
 import { findClusterError } from './fixes.ts';
-import type { Operands } from './operands.ts';
+import { type Operands, refuseSecrets } from './operands.ts';
 import { selectNames } from './select.ts';
+import type { Terms } from './terms.ts';
 
 /** What a name without a kind may stand for. The first kind that has it counts. */
 const DEFAULT_KINDS = (
@@ -29,6 +32,9 @@ const DEFAULT_KINDS = (
   ] as const
 ).map((resource) => COMMON_KINDS[resource]);
 
+/** A group of the API that hangs must not delay the error for a misspelt name. */
+const KIND_HINT_MS = 2_000;
+
 export interface TargetRequest extends Operands {
   /** Absent: all namespaces. */
   readonly namespace?: string;
@@ -40,6 +46,7 @@ export interface TargetParts {
   readonly client: KubeClient;
   readonly cluster: ClusterReader;
   readonly signal: AbortSignal;
+  readonly terms: Terms;
   readonly onNote: (line: string) => void;
 }
 
@@ -56,14 +63,20 @@ export interface Target {
 /**
  * Confirms that the objects exist, because a misspelt name would look healthy. An object proves its namespace, so that
  * is checked only if there is none.
- * @throws MeshError `usage`, `not-found`, or the error of a request
+ * @throws MeshError `usage`, `not-found`, `not-allowed`, or the error of a request
  */
 export async function findTarget(request: TargetRequest, parts: TargetParts): Promise<Target> {
   const { names, selector, allowed } = request;
+  if (request.namespace === undefined && names.length > 0) {
+    await checkNoKind(request, parts);
+    const { allNamespaces, namespace } = parts.terms;
+    const fix = `Pass ${namespace} instead of ${allNamespaces}.`;
+    throw new MeshError('usage', { problem: `${allNamespaces} cannot be combined with a name` }, { fix });
+  }
   const kind = request.kind === undefined ? undefined : await findKind(request.kind, parts);
   const scoped = { ...request, namespace: chooseNamespace(request, kind) };
   const { namespace } = scoped;
-  if (namespace !== undefined) checkName(namespace, allowed);
+  if (namespace !== undefined) checkName(namespace, allowed, parts.terms);
   if (selector !== undefined) return await findSelected(scoped, selector, kind, parts);
   if (names.length === 0) return { namespace, names, unread: await checkNamespace(scoped, parts) };
   const [found] = await Promise.all(names.map((name) => findObject(scoped, name, kind, parts)));
@@ -83,7 +96,7 @@ export async function checkNamespace(
   const state = await lookUp(COMMON_KINDS.namespaces, undefined, namespace, parts);
   if (state === 'forbidden') return [`the namespace ${namespace}, which has no Pods and may not exist`];
   if (state === 'found') return [];
-  const fix = 'List the namespaces with `kubectl get namespaces`, and pass one with -n.';
+  const fix = `List the namespaces with \`kubectl get namespaces\`, and pass one with ${parts.terms.namespace}.`;
   throw new MeshError('not-found', { what: 'namespace', id: namespace }, { fix });
 }
 
@@ -97,18 +110,45 @@ async function findKind(given: string, { cluster, signal, onNote }: TargetParts)
   return resolved.kind;
 }
 
+/** `kubectl get pods` takes a kind alone, but here a single word is a name. Call this if no object has that name. */
+async function checkNoKind({ kind, names: [word], namespace }: TargetRequest, parts: TargetParts): Promise<void> {
+  if (kind !== undefined || word === undefined) return;
+  if (namesSecrets(word)) throw refuseSecrets();
+  const { cluster, signal, terms } = parts;
+  const resolving = resolveKind(word, cluster, cluster.withDeadline(signal, KIND_HINT_MS));
+  const resolved = await ignoreError(resolving, () => !signal.aborted);
+  if (resolved === undefined || 'refusal' in resolved) return;
+  const absence = namespace === undefined ? '' : `, and no workload in the namespace ${namespace} has that name`;
+  const fix = `Omit "${word}" to examine everything. To rank some objects first, pass ${word}/NAME, or add ${terms.selector}.`;
+  throw new MeshError('usage', { problem: `"${word}" is a kind without a name${absence}` }, { fix });
+}
+
+/** The role `view` includes few custom kinds, so the fix for a forbidden namespace does not apply. */
+function refuseKind(kind: ClusterKind, namespace: string | undefined): MeshError {
+  const scope = namespace === undefined ? '' : ` in the namespace ${namespace}`;
+  const action = `read ${formatKind(kind)}${scope} (forbidden)`;
+  const fix = `Ask an administrator to let you get and list ${formatKind(kind)}, or omit the object to examine what you may read.`;
+  return new MeshError('not-allowed', { who: 'your Kubernetes user', action }, { fix });
+}
+
 /** As in kubectl, the namespace does not apply to a kind that has none. */
 function chooseNamespace({ namespace, names }: TargetRequest, kind: ClusterKind | undefined): string | undefined {
   if (kind === COMMON_KINDS.namespaces && names.length === 1) return names[0];
   return kind?.isNamespaced === false ? undefined : namespace;
 }
 
-function checkName(namespace: string, allowed: readonly string[]): void {
-  if (!NamespaceSchema.safeParse(namespace).success)
-    throw new MeshError('usage', { problem: `"${namespace}" is not a valid name of a namespace` });
+function checkName(namespace: string, allowed: readonly string[], terms: Terms): void {
+  if (!NamespaceSchema.safeParse(namespace).success) {
+    const fix = `Set ${terms.namespace} to a name that \`kubectl get namespaces\` lists.`;
+    throw new MeshError('usage', { problem: `"${namespace}" is not a valid name of a namespace` }, { fix });
+  }
   if (allowed.length === 0 || allowed.includes(namespace)) return;
   const problem = `tools.kubernetes.namespaces does not list the namespace ${namespace}`;
-  throw new MeshError('usage', { problem }, { fix: `Add it there, or set -n to one of: ${allowed.join(', ')}.` });
+  throw new MeshError(
+    'usage',
+    { problem },
+    { fix: `Add it there, or set ${terms.namespace} to one of: ${allowed.join(', ')}.` },
+  );
 }
 
 async function findSelected(
@@ -119,10 +159,14 @@ async function findSelected(
 ): Promise<Target> {
   const { namespace } = request;
   const { names, unread } = await selectNames({ selector, kind, namespace }, parts.cluster, parts.signal).catch(
-    (error: unknown) => {
+    async (error: unknown) => {
+      if (kind !== undefined && isForbidden(error)) {
+        if (kind.isNamespaced) await checkNamespace(request, parts);
+        throw refuseKind(kind, namespace);
+      }
       const { status, problem } = findClusterError(error)?.facts ?? {};
       if (status !== 400) throw error;
-      const fix = 'Write it as for kubectl, such as -l app=web or -l "tier in (web,api)".';
+      const fix = 'Write it as for kubectl, such as app=web or "tier in (web,api)".';
       throw new MeshError('usage', { problem: `the selector is invalid: ${problem}` }, { cause: error, fix });
     },
   );
@@ -147,13 +191,15 @@ async function findObject(
   const results = await Promise.all((given ? [given] : DEFAULT_KINDS).map(look));
   const found = results.find(({ state }) => state === 'found');
   if (found !== undefined) return found.kind;
+  await checkNoKind(request, parts);
   const isNamespaced = given?.isNamespaced ?? true;
   if (isNamespaced) await checkNamespace(request, parts);
   const forbidden = results.flatMap(({ kind, state }) => (state === 'forbidden' ? formatKind(kind) : []));
+  if (given !== undefined && forbidden.length > 0) throw refuseKind(given, namespace);
   const what = `${forbidden.length > 0 ? 'readable ' : ''}${given?.aliases[0] ?? 'workload'}`;
   const fix = [
     `Check the name with \`kubectl get ${given ? formatKind(given) : 'all'}${formatScope(given, namespace)}\``,
-    isNamespaced ? ', or pass another namespace with -n.' : '.',
+    isNamespaced ? `, or pass another namespace with ${parts.terms.namespace}.` : '.',
     given ? '' : ' For another kind, pass KIND/NAME.',
     forbidden.length > 0 ? ` You may not read ${forbidden.join(', ')}.` : '',
   ].join('');

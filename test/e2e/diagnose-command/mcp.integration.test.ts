@@ -26,6 +26,33 @@ test('diagnose / mcp --diagnose returns masked and fenced leads, without a node 
   assert.deepEqual([rig.model.requests, rig.api.requests.filter((each) => !each.startsWith('GET '))], [[], []]);
 });
 
+test('diagnose / mcp --diagnose offers the tools of a node only if there is one', async (t) => {
+  const rig = await startRig(t);
+  const listTools = async (...flags: string[]) =>
+    (await (await rig.startMcp('--diagnose', ...flags)).listTools()).tools.map(({ name }) => name);
+  assert.deepEqual(await listTools(), ['review', 'diagnose']);
+  assert.ok((await listTools('--socket', 'stopped.sock')).includes('peers'));
+});
+
+test('diagnose / an error of the tool names its arguments, and no option', async (t) => {
+  const rig = await startRig(t, { reject: (path) => (path.includes('/private/') ? 403 : undefined) });
+  const client = await rig.startMcp('--diagnose');
+  for (const args of [
+    { namespace: 'shopp' },
+    { namespace: 'private' },
+    { namespace: 'Shop' },
+    { object: 'wbe' },
+    { object: 'pods' },
+    { object: 'web', selector: 'app=web', allNamespaces: true, namespace: 'shop' },
+    { object: 'web', allNamespaces: true },
+    { object: 'deploy/web svc/web' },
+  ]) {
+    const { text } = await callDiagnose(client, args);
+    assert.match(text, /`(namespace|selector)`/);
+    assert.doesNotMatch(text.replaceAll(/`kubectl .*?`/g, ''), / -[nAl]\b|--help/);
+  }
+});
+
 test('diagnose / mcp --diagnose reads only the namespaces of the configuration', async (t) => {
   const rig = await startRig(t);
   rig.write('mindmesh.yaml', 'tools: { kubernetes: { namespaces: [empty] } }\n');

@@ -24,6 +24,22 @@ test('diagnose / the model gets the symptom and the selected workloads, but only
   assert.doesNotMatch(prompt, /hunter2/);
 });
 
+test('diagnose / the model gets the leads that the person saw, and the diagnosis names no alert', async (t) => {
+  const value = { ...ANSWER, change: { cause: 'configuration', reason: 'The host was changed.' } };
+  const rig = await startRig(t, { pods: 60, failing: 60, mind: () => ({ value }) });
+  const { leads } = await rig.json('deploy/web');
+  const requests = rig.api.requests.length;
+  const { out } = await rig.diagnose('deploy/web', '--explain');
+  assert.match(out, /configuration explains the problem\./);
+  assert.doesNotMatch(out, /alert/);
+  assert.equal(rig.api.requests.length, 2 * requests);
+  const titles = rig.asked[0]?.text.match(/(?<=^\d\. )Deployment \S+/gm);
+  assert.deepEqual(
+    titles,
+    leads.slice(0, 8).map(({ object }) => object),
+  );
+});
+
 test('diagnose / --show-values shows what its rules allow, and no password', async (t) => {
   const data = { QUEUE_HOST: 'queue.internal', MODE: 'legacy-cart', DB_PASSWORD: 'marmalade' };
   const configmaps = [{ metadata: { name: 'flags', namespace: 'shop' }, data, binaryData: { store: 'marmalade' } }];
@@ -39,8 +55,16 @@ test('diagnose / --show-values shows what its rules allow, and no password', asy
     'legacy-cart',
   ]);
   assert.deepEqual(await listShown(), []);
+  assert.match(rig.asked.at(-1)?.text ?? '', /can show it with the option --show-values/);
+  assert.doesNotMatch(rig.asked.at(-1)?.text ?? '', /showValues/);
   for (const rule of ['name=flags', 'A,B', 'key='])
     assertFails(await rig.diagnose('--show-values', rule), 2, /not a rule for --show-values\nfix: Pass a key/);
+});
+
+test('diagnose / the output names --show-values once, if a lead has a withheld value', async (t) => {
+  const countHints = async (log: string) =>
+    (await (await startRig(t, { failing: 10, log })).diagnose()).out.match(/--show-values/g)?.length;
+  assert.deepEqual([await countHints('error: bad MODE [withheld]'), await countHints('error: bad')], [1, undefined]);
 });
 
 test('diagnose / the model queries the Prometheus of a file that is passed with --config', async (t) => {

@@ -25,6 +25,21 @@ test('diagnose / an operand has any kind, in each form of kubectl', async (t) =>
   assert.doesNotMatch(rig.api.requests.join('\n'), /secrets/);
 });
 
+test('diagnose / an error names a kind that is alone, misspelt or forbidden', async (t) => {
+  const reject = (path: string) => (/\/(widgets|nodes)\b/.test(path) ? 403 : undefined);
+  const rig = await startRig(t, { customKinds: ['Widget'], reject });
+  const cases = [
+    ['pods', 2, /"pods" is a kind without a name.*\nfix: Omit "pods".* pods\/NAME/],
+    ['widgets -A', 2, /"widgets" is a kind without a name\n/],
+    ['deplyo/web', 2, /no such kind\. Did you mean deploy\?/],
+    ['widget/blue', 4, /not allowed to read widgets\.example\.org in the namespace shop.*\nfix: Ask an admin/],
+    ['widget -l app=web', 4, /not allowed to read widgets/],
+    ['node/worker', 4, /not allowed to read nodes/],
+    ['wbe', 3, /no readable workload wbe/],
+  ] as const;
+  for (const [form, exit, text] of cases) assertFails(await rig.diagnose(...form.split(' ')), exit, text);
+});
+
 test("diagnose / the operand's kind decides the scope, whatever the namespace of the context is", async (t) => {
   const rig = await startRig(t);
   rig.write('kubeconfig', formatKubeconfig({ prod: rig.api.url }).replace('"shop"', '"deleted"'));

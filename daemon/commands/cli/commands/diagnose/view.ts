@@ -1,6 +1,7 @@
 import { formatCoverage } from '#agents/cluster/leads/lead.ts';
 import { plural } from '#lib/plural.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
+import { WITHHELD } from '#protocols/secrets/secret-patterns.ts';
 import type { Display, Rendering } from '../../output/rendering.ts';
 import { sanitize } from '../../output/sanitize.ts';
 import { renderParagraph, textWidth } from '../../output/wrap.ts';
@@ -8,6 +9,7 @@ import { formatCost } from '../../views/review.ts';
 import { answerLines } from '../../views/task.ts';
 
 const HINT = 'No model was asked. To send cluster data to your model for a diagnosis, add --explain.';
+const WITHHELD_HINT = `To see a ${WITHHELD} value, add --show-values KEY.`;
 
 export const leadsRendering: Rendering<DiagnosisView> = {
   names: ({ leads }) => [...new Set(leads.map(({ object }) => object))],
@@ -28,9 +30,11 @@ export const leadsRendering: Rendering<DiagnosisView> = {
 /** Its table follows that of the leads. */
 export const diagnosisRendering: Rendering<DiagnosisView> = {
   names: leadsRendering.names,
-  table: ({ diagnosis, problem, fix, usage }, display) => {
+  table: ({ leads, diagnosis, problem, fix, usage }, display) => {
     const { paint } = display;
-    if (usage === undefined) return renderParagraph(paint.dim(HINT), display);
+    const withholds = leads.some(({ title, evidence }) => [title, ...evidence].some((line) => line.includes(WITHHELD)));
+    const hint = withholds ? renderParagraph(paint.dim(WITHHELD_HINT), display) : '';
+    if (usage === undefined) return renderParagraph(paint.dim(HINT), display) + hint;
     const answer = diagnosis ? answerLines(diagnosis, display, textWidth(display), true) : [];
     const gap = `${diagnosis ? 'The diagnosis is incomplete' : 'There is no diagnosis'}: ${problem}`;
     return [
@@ -38,6 +42,7 @@ export const diagnosisRendering: Rendering<DiagnosisView> = {
       ...(problem ? [renderParagraph(paint.yellow(sanitize(gap)), display)] : []),
       ...(fix ? [renderParagraph(`fix: ${sanitize(fix)}`, display)] : []),
       `${paint.dim(`Cost: ${formatCost(usage)}`)}\n`,
+      hint,
     ].join('');
   },
 };
