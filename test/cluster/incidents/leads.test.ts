@@ -8,6 +8,8 @@ import { text } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import type { DiagnosisView } from '../../../protocols/api/diagnosis.ts';
 import { releasedDaemon } from '../../../scripts/build/released-daemon.ts';
+import { blocksOf, missingLines } from '../../host/readme-text.ts';
+import { readPage } from '../../journeys/manual.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { kubectl } from '../kubectl.ts';
 import { type Namespace, openNamespace } from '../namespace.ts';
@@ -87,6 +89,16 @@ describe('mindmesh diagnose without a model, in a cluster with thirteen faults a
       assert.deepEqual([leads.filter(isWrong), unread], [[], []]);
     });
   }
+
+  it('cluster / leads / it prints what the README shows', async () => {
+    const { name } = getNamespace('port');
+    const { out } = await diagnose(process.env.KUBECONFIG ?? '', '-n', name);
+    const transcript = blocksOf(readPage('README.md')).transcripts.find((each) => each.includes('mindmesh diagnose'));
+    assert.deepEqual(
+      missingLines(transcript?.replace(/^\$ .*/, '') ?? 'no transcript', out.replaceAll(name, 'shop')),
+      [],
+    );
+  });
 
   it('cluster / leads / a healthy namespace has no strong lead', async () => {
     const { code, state, leads } = await readLeads(kubeconfigs.cluster, '-n', getNamespace('healthy').name);

@@ -1,15 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { blocksOf, missingLines } from '../../host/readme-text.ts';
-import { readPage } from '../../journeys/manual.ts';
 import { ANSWER, startRig } from './rig.ts';
 
-test('diagnose / it prints what the README shows, only reads, and asks no model although a key is set', async (t) => {
+test('diagnose / it prints a lead, only reads, and asks no model although a key is set', async (t) => {
   const rig = await startRig(t);
   const { code, out } = await rig.diagnose('-n', 'shop');
-  const transcript = blocksOf(readPage('README.md')).transcripts.find((each) => each.includes('mindmesh diagnose'));
   assert.match(out, /^strong .*orders/m);
-  assert.deepEqual(missingLines(transcript?.replace(/^\$ .*/, '') ?? 'no transcript', out), []);
   assert.deepEqual(
     [code, rig.model.requests, rig.api.requests.filter((each) => !each.startsWith('GET '))],
     [1, [], []],

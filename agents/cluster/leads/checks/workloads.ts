@@ -73,7 +73,7 @@ function judge(workload: Examined, scene: Scene): Finding | undefined {
   if (error && !isOver)
     return { isStrong: false, layer: rollout ? 'recent' : 'noise', state: `${state}, but ${error}` };
   const hasWrong = wrong.length > 0 && pods.length > 0 && !job;
-  const text = hasWrong ? `${state}, but an address that matches no Service` : state;
+  const text = hasWrong ? `${state}, but has an address that matches no Service` : state;
   if (rollout || isNamed) return { isStrong: false, layer: 'recent', state: text };
   return hasWrong ? { isStrong: false, layer: 'unused', state: text } : undefined;
 }
