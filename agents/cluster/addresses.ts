@@ -25,6 +25,8 @@ const MAX_ADDRESS_CHARS = 2_000;
 /** No `@` may follow the host, because the apparent host would then be part of the credentials. */
 const ADDRESS = /^(?:([a-z][a-z\d+:]*):\/{2,3}(?:[^/?#]*@)?)?([a-z][a-z\d.-]*)(?::(\d{2,5}))?([/?#;][^@]*)?$/i;
 const BARE_HOST = /^[a-z][a-z\d.-]{0,252}$/;
+/** SHIPPING_SERVICE holds no PIN, and AUTH_URL no password that would be shown. */
+const ADDRESS_KEY = /(?:ur[li]|addr(?:ess)?|host|endpoint|service)$/i;
 const HOST_KEY = /host|addr|server/i;
 const MAX_TEXT_CHARS = 100_000;
 const MAX_TEXT_ADDRESSES = 20;
@@ -46,8 +48,8 @@ export function listAddresses(
   const aliases = readObjects(podSpec, 'hostAliases').flatMap((alias) => readTexts(alias, 'hostnames'));
   return [...readObjects(podSpec, 'initContainers'), ...readObjects(podSpec, 'containers')].flatMap((container) =>
     listSettings(container, podSpec, configMaps).flatMap(({ value, ...place }): Address | [] => {
-      // SHIPPING_ADDR holds no PIN.
-      const parsed = suggestsSecret(place.variable.replace(/ping/gi, '_')) ? undefined : parse(place.variable, value);
+      const isSecret = suggestsSecret(place.variable) && !ADDRESS_KEY.test(place.variable);
+      const parsed = isSecret ? undefined : parse(place.variable, value);
       if (parsed === undefined || ['localhost', ...aliases].includes(parsed.host)) return [];
       const found = findService(parsed.host, namespace, services);
       if (found === undefined || (parsed.port === undefined && found.service === undefined)) return [];
@@ -116,7 +118,7 @@ function findService(
 }
 
 /** A Service without a cluster IP is only a name in DNS, so every port works. */
-function acceptsPort(service: JsonObject, port: number | undefined): boolean {
+export function acceptsPort(service: JsonObject, port: number | undefined): boolean {
   const isOnlyName =
     readText(service, 'spec.clusterIP') === 'None' || readText(service, 'spec.type') === 'ExternalName';
   return isOnlyName || port === undefined || listPorts(service).includes(String(port));

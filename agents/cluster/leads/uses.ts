@@ -1,8 +1,9 @@
 import { readObjects, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
+import { joinParts } from '../../context/tools/node-tool.ts';
 import { listConfigMaps } from '../rollouts/config-maps.ts';
 import { selectObjects } from '../selectors.ts';
-import { readName } from '../summaries/summary.ts';
+import { formatFields, readName } from '../summaries/summary.ts';
 import { DNS_NAMESPACE, isRefusedByApi, needsDns } from './causes.ts';
 import type { Route } from './checks/routes.ts';
 import { formatSubject, type Subject, toSubject } from './draft.ts';
@@ -34,6 +35,9 @@ export interface Use {
   readonly isCaller?: boolean;
 }
 
+/** The summary of a Service leaves these out, because they are rarely set. */
+const SERVICE_MODES = ['sessionAffinity', 'internalTrafficPolicy', 'externalTrafficPolicy'];
+
 /** Finds the objects whose change can affect a workload. */
 export class Uses {
   readonly #scene: Scene;
@@ -57,7 +61,6 @@ export class Uses {
     const { inventory } = this.#scene;
     const name = formatSubject(workload);
     const called = this.#scene.addDependencies([workload]).slice(1);
-    const callers = workload.services.flatMap((service) => this.#scene.listCallers(service));
     const dns = needsDns(workload)
       ? inventory.list('configmaps', DNS_NAMESPACE).filter((each) => /dns/.test(readName(each)))
       : [];
@@ -72,11 +75,7 @@ export class Uses {
           how: use.subject === each ? `${name} depends on it` : `${use.how}, and ${name} depends on that`,
         })),
       ),
-      ...callers.flatMap((subject) =>
-        subject.object
-          ? { subject, workload: subject, distance: 1, object: subject.object, how: `it calls ${name}`, isCaller: true }
-          : [],
-      ),
+      ...this.#listCallers(workload),
       ...this.#listAdmitting(workload),
       ...dns.map((each) =>
         this.#toUse('configmaps', each, `it configures the cluster's DNS, in which lookups of ${name} fail`),
@@ -88,6 +87,26 @@ export class Uses {
       ),
     ];
     return [...Map.groupBy(uses, ({ object }) => object).values()].flatMap((same) => same.slice(0, 1));
+  }
+
+  /** Another caller can use up what a workload offers, or what that workload needs of a third. */
+  #listCallers(workload: Examined): Use[] {
+    const name = formatSubject(workload);
+    const targets = [
+      ...workload.services.map((service) => ({ service, how: `it calls ${name}` })),
+      ...workload.calls.map(({ service }) => ({
+        service,
+        how: `it calls the Service ${readName(service)}, as ${name} does`,
+      })),
+    ];
+    return targets.flatMap(({ service, how }) =>
+      this.#scene.listCallers(service).flatMap((caller): Use | [] => {
+        const { object } = caller;
+        return object && caller !== workload
+          ? { subject: caller, workload: caller, object, how, distance: 1, isCaller: true }
+          : [];
+      }),
+    );
   }
 
   /** Some objects affect only the Pods that are created after their change, so the old ones go on working. */
@@ -154,7 +173,14 @@ export class Uses {
       subject: toSubject(KINDS[resource], object),
       object,
       how,
-      summarize: resource === 'configmaps' ? undefined : () => this.#scene.inventory.summarize(resource, object).text,
+      summarize:
+        resource === 'configmaps'
+          ? undefined
+          : () =>
+              joinParts([
+                this.#scene.inventory.summarize(resource, object).text,
+                formatFields(object, 'spec', ...SERVICE_MODES),
+              ]),
       hasActiveMetadata: resource === 'ingresses' || readText(object, 'spec.type') === 'LoadBalancer',
       isHarmlessWhenNew: resource === 'configmaps',
     };

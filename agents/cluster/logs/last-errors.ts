@@ -38,7 +38,8 @@ export interface LastErrors {
 export const READ_LINES = 600;
 /** Of a healthy container, older errors are over. It is read from further back, to find when the others began. */
 const [RECENT_MS, READ_MS] = [15 * MINUTE_MS, 3 * HOUR_MS];
-const MIN_CALM_MS = 20_000;
+/** An error that comes at random is absent for eight times its usual pause only once in 3 000 cases. */
+const [MIN_CALM_MS, CALM_PAUSES] = [20_000, 8];
 const MAX_ERRORS = 5;
 const LAST_LINES = 3;
 const LINE_CHARS = 300;
@@ -123,7 +124,7 @@ function toLoggedError(
 ): LoggedError {
   const { example, count } = shape;
   const [first, last] = [(matches[shape.first]?.line.time ?? 0) / 1000, (matches[shape.last]?.last ?? 0) / 1000];
-  const wasCalm = first - start > Math.max(MIN_CALM_MS, (3 * (last - first)) / Math.max(1, count - 1));
+  const wasCalm = first - start > Math.max(MIN_CALM_MS, (CALM_PAUSES * (last - first)) / Math.max(1, count - 1));
   const share = count / sumBy(matches.slice(shape.first), (each) => each.count);
   return {
     text: fitText(example.text),

@@ -7,13 +7,15 @@ import { formatAge } from '../format-age.ts';
 import type { Examined, Scene } from '../scene.ts';
 import { findMainError, type Trouble } from '../trouble.ts';
 import { Uses } from '../uses.ts';
-import { type Change, findChange, SKEW_MS } from './find-change.ts';
+import { type Change, findChange } from './find-change.ts';
 import { listRoutes } from './routes.ts';
 
 /** A change is listed if it came at most this long before the trouble, and is strong within the shorter time. */
 const [LISTED_MS, CLOSE_MS] = [HOUR_MS, 5 * MINUTE_MS];
 /** What a caller does takes effect at once. */
 const CALLER_MS = 2 * MINUTE_MS;
+/** The clocks of a node and of the API server differ a little. */
+const SKEW_MS = 1_000;
 const MAX_TROUBLED = 50;
 
 /**
@@ -25,7 +27,7 @@ export function checkChanges(scene: Scene, found: readonly Draft[]): Draft[] {
   const uses = new Uses(scene, listRoutes(scene));
   const proofs = found.filter(({ isStrong, layer }) => isStrong && layer !== 'status');
   const troubled = scene.workloads
-    .filter(({ trouble }) => trouble)
+    .filter(({ trouble, fault }) => trouble && (trouble.isSerious || fault))
     .sort((a, b) => Number(b.isNamed) - Number(a.isNamed));
   const causes = troubled.slice(0, MAX_TROUBLED).flatMap((workload) => {
     const { trouble, fault } = workload;

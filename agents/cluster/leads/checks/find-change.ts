@@ -10,8 +10,8 @@ import type { Use } from '../uses.ts';
 import { readCreation } from '../workloads.ts';
 import { describeDifferences, describeHold } from './revisions.ts';
 
-/** Kubernetes records whole seconds, and the clocks of a node and the API server differ. */
-export const SKEW_MS = 5_000;
+/** What happens within this time counts as one step. */
+const STEP_MS = 5_000;
 /** The objects of one installation are created within this time of each other. */
 const INSTALL_MS = 30_000;
 
@@ -45,9 +45,9 @@ function listWritten(use: Use, user: Examined): Change[] {
     .filter(matters)
     .flatMap((write): Change | [] => {
       const time = Date.parse(write.time);
-      const isCreation = time - readCreation(object) < SKEW_MS;
+      const isCreation = time - readCreation(object) < STEP_MS;
       if (isCreation ? use.isHarmlessWhenNew : use.isOnlyWhenNew) return [];
-      const isRolledOut = Math.abs(Date.parse(workload?.rollout?.created ?? '') - time) < SKEW_MS;
+      const isRolledOut = Math.abs(Date.parse(workload?.rollout?.created ?? '') - time) < STEP_MS;
       return {
         ...use,
         time,
@@ -65,7 +65,7 @@ function listWritten(use: Use, user: Examined): Change[] {
 function listScaled(use: Use): Change[] {
   const { pods = [], job } = use.workload ?? {};
   const time = readCreation(pods[0]);
-  const added = pods.filter((pod) => time - readCreation(pod) < SKEW_MS).length;
+  const added = pods.filter((pod) => time - readCreation(pod) < STEP_MS).length;
   const revisions = new Set(pods.map((pod) => readObjects(pod, 'metadata.ownerReferences')[0]?.name));
   if (job || added === pods.length || revisions.size > 1) return [];
   return [{ ...use, time, verb: `got ${plural(added, 'new Pod')}`, detail: `it now has ${pods.length}` }];

@@ -11,6 +11,7 @@ import { readName } from '../../summaries/summary.ts';
 import { formatAge } from '../format-age.ts';
 import { readWrites } from '../reading/reduce.ts';
 import type { Examined, Scene } from '../scene.ts';
+import { listSecrets } from './secrets.ts';
 
 /** Compares what a workload runs with what it ran before, and with what it should run. */
 
@@ -26,11 +27,14 @@ export function describeRecentRollout(workload: Examined, now: number): string |
 }
 
 /** Returns the start of what the last rollout changed. Values that can be shown say more, and come first. */
-export function describeDifferences({ rollout }: Examined): string {
-  const texts = (rollout?.differences ?? [])
+export function describeDifferences(workload: Examined): string {
+  const differences = workload.rollout?.differences ?? [];
+  const texts = differences
     .filter((line) => line.startsWith(' spec.'))
     .sort((a, b) => Number(a.includes(WITHHELD)) - Number(b.includes(WITHHELD)))
     .map((line) => truncateMiddle(line.replace(/^ spec\.(?:containers\[[^\]]*\]\.)?/, ''), MAX_DIFFERENCE_CHARS));
+  const secrets = texts.length === 0 && differences.length > 0 ? listSecrets(workload) : [];
+  if (secrets.length > 0) return `only its metadata, but the new Pods have reread the Secret ${formatSome(secrets, 3)}`;
   return joinParts([texts[0], texts.length > 1 && plural(texts.length - 1, 'more change')], '; ');
 }
 

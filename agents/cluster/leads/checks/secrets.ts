@@ -6,7 +6,7 @@ import type { Examined, Scene } from '../scene.ts';
 import { readCreation } from '../workloads.ts';
 
 export const REJECTED_LOGIN =
-  /authenticat|unauthori[sz]ed|\b40[13]\b|password|credential|token|certificate|signature|api.?key/i;
+  /authenticat|authori[sz]|\b40[13]\b|password|credential|token|certificate|signature|api.?key/i;
 /** The other side of a call may restart this long before its callers are rejected, or a moment after. */
 const [BEFORE_MS, AFTER_MS] = [5 * MINUTE_MS, 10_000];
 

@@ -100,8 +100,12 @@ function judge(service: JsonObject, use: Use, scene: Scene): Finding | undefined
   // A workload that cannot create its Pods has a lead of its own.
   if (behind.some(({ fault }) => fault !== undefined)) return undefined;
   const idle = behind.find(({ object, job }) => object && !job && readNumber(object, 'spec.replicas') === 0);
-  if (idle)
-    return { subject: idle, isStrong: use.isConfirmed, state: `is scaled to 0, so the Service ${name} has no Pod` };
+  if (idle) {
+    const isMissed =
+      use.isConfirmed || use.routed.length > 0 || scene.listCallers(service).some(({ trouble }) => trouble?.isSerious);
+    const state = `is scaled to 0, so the Service ${name} has no Pod`;
+    return { subject: idle, isStrong: use.isConfirmed, layer: isMissed ? 'routing' : 'unused', state };
+  }
   const isStrong = use.isConfirmed || use.routed.length > 0;
   const state = `selects no Pod with ${readPairs(service, 'spec.selector')}`;
   const likely = findUnserved(

@@ -2,7 +2,7 @@ import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import { joinParts } from '../../../context/tools/node-tool.ts';
-import { type Address, formatAddress } from '../../addresses.ts';
+import { type Address, acceptsPort, formatAddress } from '../../addresses.ts';
 import { readTime } from '../../events.ts';
 import { formatSome } from '../../render.ts';
 import { listUnjudged, readName } from '../../summaries/summary.ts';
@@ -51,6 +51,12 @@ function judge(workload: Examined, scene: Scene): Finding | undefined {
   const confirmed = wrong.find((address) => isConfirmed(address, workload));
   if (confirmed && (fault === undefined || fault.isSymptom)) {
     const text = joinParts([fault?.isPatient && fault.text, describeAddress(confirmed, workload, scene)], '; ');
+    return { isStrong: true, layer: 'routing', state: `${state}: ${text}` };
+  }
+  // The host and the port may be two settings, which only the error puts together.
+  const missed = workload.calls.find(({ service, port, error }) => error && !acceptsPort(service, port));
+  if (missed && trouble?.isSerious && (fault === undefined || fault.isSymptom)) {
+    const text = `it calls the Service ${readName(missed.service)} on a port that this does not have; ${trouble.text}`;
     return { isStrong: true, layer: 'routing', state: `${state}: ${text}` };
   }
   const main = findMainError(workload.log, inventory.now);

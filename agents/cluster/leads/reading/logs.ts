@@ -14,6 +14,8 @@ const LOG_MS = 5_000;
 /** Further containers and Pods of a workload are read only up to this total, which the reader sends without waiting. */
 const MAX_WITH_FURTHER_LOGS = 50;
 
+const GONE = /^pods "[^"]*" not found/;
+
 interface Source {
   readonly workload: Examined;
   readonly pod: JsonObject;
@@ -81,7 +83,8 @@ export class Logs {
     if (log === undefined && signal.aborted) return;
     this.#tried.add(key);
     if (log === undefined) return;
-    if (log.problem) gaps.add(subject, log.problem);
+    // A rollout may have replaced the Pod since it was listed.
+    if (log.problem) gaps.add(subject, log.problem, workload.fault !== undefined || !GONE.test(log.problem));
     else this.#count += 1;
     const [found, name] = [{ ...log, pod: readName(pod) }, formatSubject(workload)];
     const known = this.best.get(name);
@@ -95,7 +98,9 @@ function listSources(workload: Examined, now: number): Source[] {
   const { failing, fault, pods } = workload;
   if (fault && !['run', 'memory'].includes(fault.stage) && !fault.isMild) return [];
   const isFailing = fault !== undefined && ['run', 'memory'].includes(fault.stage) && failing.length > 0;
-  const running = pods.filter((pod) => readText(pod, 'status.phase') === 'Running');
+  const running = pods.filter(
+    (pod) => readText(pod, 'status.phase') === 'Running' && !readText(pod, 'metadata.deletionTimestamp'),
+  );
   return (isFailing ? failing.slice(0, 1) : running).flatMap((pod) => {
     const chosen = chooseContainer(pod, false, now);
     const others = isFailing

@@ -119,7 +119,7 @@ test('leads / changes / failed lookups lead to the DNS of the cluster, unless no
     ]);
     assert.deepEqual((await runLeads([...WEB, ...dns], { logs, namespaces })).strong, ['Deployment shop/web']);
   }
-  const stopped = moveTo('kube-system', buildApp('kube-dns', { replicas: 0 }));
+  const stopped = moveTo('kube-system', buildApp('kube-dns', { replicas: 0, service: { ports: [{ port: 53 }] } }));
   assert.deepEqual((await runLeads([...WEB, ...API, ...stopped], { logs })).strong, [
     'Deployment kube-system/kube-dns',
   ]);
@@ -209,4 +209,14 @@ test('leads / changes / a new Service is blamed for a crash only if the error is
   const run = async (cart: string) => (await runLeads([...crashed, redis], { logs: { cart } })).text;
   assert.match(await run('FATAL invalid port'), /^1\. Service shop\/redis was created .*REDIS_PORT=tcp/s);
   assert.doesNotMatch(await run('FATAL no price list'), /redis/);
+});
+
+test('leads / changes / another caller of the same Service is a cause, but not of an error that comes at random', async () => {
+  const batch = writeDeployment(buildApp('batch', { env: { API_URL: 'http://api' } }), 9);
+  const run = (web: [string, number][]) => runLeads([...API, ...WEB, ...batch], { logs: { web } });
+  assert.deepEqual((await run(buildLog('ERROR status 429', 8))).strong, ['Deployment shop/batch']);
+  const rare = buildLog('ERROR invalid request', 8)
+    .slice(-90)
+    .map(([text, age], at): [string, number] => [at % 12 === 5 ? text : 'INFO served', age]);
+  assert.doesNotMatch((await run(rare)).text, /began to fail/);
 });

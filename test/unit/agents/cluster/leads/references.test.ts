@@ -80,7 +80,8 @@ test('leads / references / a Service that also selects Pods without its port nam
 
 test('leads / references / an error that is no failed call does not blame an idle workload', async () => {
   const items = [...buildApp('web', { env: { API_URL: 'http://api' } }), ...buildApp('api', { replicas: 0 })];
-  assert.deepEqual((await runLeads(items, { logs: { web: 'ERROR broken pipe' } })).strong, []);
+  const { strong, leads } = await runLeads(items, { logs: { web: 'ERROR broken pipe' } });
+  assert.deepEqual([strong, leads[0]?.object], [[], 'Deployment shop/web']);
 });
 
 test('leads / references / an Ingress is strong if its Service is missing, or its class and its address', async () => {
@@ -171,4 +172,17 @@ test('leads / references / a Service without a selector is followed to the Pod t
   assert.deepEqual((await runLeads(items, { logs: { api: buildLog('ERROR db: refused', 8) } })).strong, [
     'Service shop/db',
   ]);
+});
+
+test('leads / references / a call is known by a name such as AUTH_HOST, and its port by the error', async () => {
+  const items = [
+    ...buildApp('web', { env: { AUTH_HOST: 'auth' } }),
+    ...buildApp('auth', { service: { clusterIP: '10.96.0.7' } }),
+  ];
+  const run = async (error: string) => (await runLeads(items, { logs: { web: buildLog(error, 8) } })).text;
+  assert.match(
+    await run('ERROR 10.96.0.7:81 refused'),
+    /^1\. Deployment shop\/web .* calls the Service auth on a port that this does not/,
+  );
+  assert.match(await run('ERROR timed out'), /^No strong lead.*Service auth ports 80/s);
 });
