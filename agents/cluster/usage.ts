@@ -44,9 +44,13 @@ export async function loadUsage(
   }
 }
 
-function findMetrics(object: JsonObject, { items }: Usage): JsonObject | undefined {
-  const [name, namespace] = [readName(object), readText(object, 'metadata.namespace')];
-  return items.find((item) => readName(item) === name && readText(item, 'metadata.namespace') === namespace);
+/** The leads look up every Pod of a cluster, several times. */
+const INDEXES = new WeakMap<Usage, Map<string, JsonObject>>();
+
+function findMetrics(object: JsonObject, usage: Usage): JsonObject | undefined {
+  const toKey = (each: JsonObject) => `${readText(each, 'metadata.namespace')}/${readName(each)}`;
+  const index = INDEXES.getOrInsertComputed(usage, () => new Map(usage.items.map((item) => [toKey(item), item])));
+  return index.get(toKey(object));
 }
 
 /** What is missing is 0. */

@@ -178,7 +178,7 @@ export function diagnoseSection({ runs, nodeMs, levels }: DiagnoseReport): strin
   const rows = levels.map(({ pods, failing, requests, ms, byNode }) =>
     [pods, failing, requests, ms, byNode].map(number),
   );
-  return `the whole process \`mindmesh diagnose\` of the released bundle, with a warm code cache. A stand-in API server on the same machine responds without TLS; a real one adds its latency. Medians of ${runs} runs. Node alone starts and exits in ${number(nodeMs)} ms.
+  return `the whole process \`mindmesh diagnose\` of the released bundle, with a warm code cache. A stand-in API server on the same machine responds without TLS; a real one adds its latency. The large run mostly waits for the limit on requests, because it reads the log of each of its 200 workloads. Medians of ${runs} runs. Node alone starts and exits in ${number(nodeMs)} ms.
 
 ${table(['Pods', 'failing', 'requests', 'ms', '÷ start of Node'], rows)}`;
 }
