@@ -88,8 +88,7 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
   else gaps.add('logs', 'this general may not read them', false);
 
   const leads = fitLeads(drafts, redact, maxLeads);
-  const first = suspects.find(({ rollout }) => rollout !== undefined);
-  const isFirst = first && [drafts[0]?.subject, ...(drafts[0]?.affects ?? [])].includes(first);
+  const first = suspects.find((each) => formatSubject(each) === leads[0]?.object);
   return {
     scope: describeScope(scope),
     leads,
@@ -98,8 +97,8 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
     unread: fitGaps(gaps.list(true), redact),
     skipped: fitGaps(gaps.list(false), redact),
     isBlind: !inventory.hasRead('pods'),
-    rollouts: isFirst ? first.rollout?.fields : undefined,
-    rolledOut: isFirst ? first.name : undefined,
+    rollouts: first?.rollout?.fields,
+    rolledOut: first?.rollout && first.name,
   };
 }
 

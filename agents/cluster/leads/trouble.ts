@@ -34,6 +34,9 @@ export function findMainError(log: LastErrors | undefined, now: number): LoggedE
   return log?.previous ? errors.at(-1) : errors.toSorted((a, b) => weighError(a, now) - weighError(b, now)).at(-1);
 }
 
+/** Between the weights of harmless and of serious errors. */
+export const FAILED_WEIGHT = 2.5;
+
 export function weighLog(log: LastErrors | undefined, now: number): number {
   const error = findMainError(log, now);
   return error ? 1 + weighError(error, now) : 0;
@@ -47,7 +50,8 @@ function weighError(error: LoggedError, now: number): number {
 export function findTrouble(fault: Fault | undefined, log: LastErrors | undefined, now: number): Trouble | undefined {
   const error = findMainError(log, now);
   const logged = error && `it logs: ${formatError(error, now)}`;
-  if (fault && !fault.isPatient) {
+  const isOutweighed = fault?.isMild && error !== undefined && !log?.previous && isSerious(error, now);
+  if (fault && !fault.isPatient && !isOutweighed) {
     const text = (fault.isSymptom && logged) || fault.text || 'its Pods are not ready';
     const since = error?.onset === 'new' && !log?.previous ? error.first : fault.since;
     return { text, since: since ?? now, isStartKnown: since !== undefined, isSerious: !fault.isMild };

@@ -14,7 +14,7 @@ type Line = readonly [text: string, minutesAgo: number];
 export type Mishap = 'fail' | 'hang' | 'end';
 
 interface RunOptions extends Focus {
-  /** By the name of an app, or of a Pod. */
+  /** By the name of an app or of a Pod, or `previous` for every run that has ended. */
   readonly logs?: Readonly<Record<string, string | readonly Line[]>>;
   readonly readsLogs?: boolean;
   readonly maxLogs?: number;
@@ -95,7 +95,11 @@ export async function runLeads(items: readonly Item[], options: RunOptions = {})
   async function* stream(request: KubeRequest): AsyncGenerator<Uint8Array> {
     const { name = '' } = request;
     if ((await admit('logs', request)) === 'end') throw new Error('the connection was reset');
-    const log = logs[name] ?? logs[name.split('-')[0] ?? ''] ?? 'listening';
+    const log =
+      (request.query?.previous === 'true' ? logs.previous : undefined) ??
+      logs[name] ??
+      logs[name.split('-')[0] ?? ''] ??
+      'listening';
     const lines: readonly Line[] = typeof log === 'string' ? [[log, 1]] : log;
     yield Buffer.from(lines.map(([text, minutes]) => `${ago(minutes)} ${text}\n`).join(''));
   }

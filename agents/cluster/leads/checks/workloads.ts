@@ -64,7 +64,11 @@ function judge(workload: Examined, scene: Scene): Finding | undefined {
   if (fault) {
     const layer = job ? 'job' : fault.stage === 'run' ? 'program' : 'pod';
     const text = joinParts(
-      [fault.text, fault.isSymptom && error && `it ${error}`, describeDrift(workload, scene)],
+      [
+        fault.text,
+        (fault.isSymptom || (fault.isMild && trouble?.isSerious)) && error && `it ${error}`,
+        describeDrift(workload, scene),
+      ],
       '; ',
     );
     // An alert confirms that a Pod which looks new or finished is in trouble, but not one that has recovered.

@@ -1,12 +1,12 @@
-import { readText } from '#lib/fields.ts';
+import { readObject, readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { plural } from '#lib/plural.ts';
-import { type Container, chooseContainer, hasLog, listContainers } from '../../logs/containers.ts';
+import { type Container, chooseContainer, hasFailedRecently, hasLog, listContainers } from '../../logs/containers.ts';
 import { readLastErrors } from '../../logs/last-errors.ts';
 import { readName } from '../../summaries/summary.ts';
 import { formatSubject } from '../draft.ts';
 import type { Examined } from '../scene.ts';
-import { type PodLog, weighLog } from '../trouble.ts';
+import { FAILED_WEIGHT, type PodLog, weighLog } from '../trouble.ts';
 import { readEach, type Survey } from './survey.ts';
 
 /** A kubelet that hangs must leave time for the others. */
@@ -21,12 +21,15 @@ interface Source {
   readonly pod: JsonObject;
   readonly container: Container;
   readonly key: string;
+  readonly hasFailed?: boolean;
 }
+
+type RankedLog = PodLog & { readonly hasFailed: boolean };
 
 /** Reads logs within a budget, and keeps the most telling one of each workload. */
 export class Logs {
   /** By the subjects of the workloads. */
-  readonly best = new Map<string, PodLog>();
+  readonly best = new Map<string, RankedLog>();
   readonly #max: number;
   readonly #tried = new Set<string>();
   #count = 0;
@@ -71,7 +74,7 @@ export class Logs {
     if (further > 0) gaps.add(`the logs of ${plural(further, 'further container')}`, reason, false);
   }
 
-  async #read({ workload, pod, container, key }: Source, survey: Survey): Promise<void> {
+  async #read({ workload, pod, container, key, hasFailed = false }: Source, survey: Survey): Promise<void> {
     const { cluster, redact, gaps, signal } = survey;
     const [subject, deadline] = [`the log of ${workload.name}`, cluster.withDeadline(signal, LOG_MS)];
     const reading = readLastErrors(pod, { cluster, redact, signal: deadline, now: survey.inventory.now }, container);
@@ -86,35 +89,37 @@ export class Logs {
     // A rollout may have replaced the Pod since it was listed.
     if (log.problem) gaps.add(subject, log.problem, workload.fault !== undefined || !GONE.test(log.problem));
     else this.#count += 1;
-    const [found, name] = [{ ...log, pod: readName(pod) }, formatSubject(workload)];
+    const [found, name] = [{ ...log, pod: readName(pod), hasFailed }, formatSubject(workload)];
     const known = this.best.get(name);
-    if (known === undefined || weighLog(found, survey.inventory.now) > weighLog(known, survey.inventory.now))
-      this.best.set(name, found);
+    // Only a serious error says more than the log of the container that failed.
+    const weigh = (each: RankedLog) =>
+      Math.max(weighLog(each, survey.inventory.now), each.hasFailed ? FAILED_WEIGHT : 0);
+    if (known === undefined || weigh(found) > weigh(known)) this.best.set(name, found);
   }
 }
 
-/** A workload that fails has one log that matters. A Pod that was evicted or has not started has none. */
+/** A program that fails has one log that matters. If it has recovered or only waits, those of the running ones follow. */
 function listSources(workload: Examined, now: number): Source[] {
   const { failing, fault, pods } = workload;
-  if (fault && !['run', 'memory'].includes(fault.stage) && !fault.isMild) return [];
-  const isFailing = fault !== undefined && ['run', 'memory'].includes(fault.stage) && failing.length > 0;
-  const running = pods.filter(
-    (pod) => readText(pod, 'status.phase') === 'Running' && !readText(pod, 'metadata.deletionTimestamp'),
-  );
-  return (isFailing ? failing.slice(0, 1) : running).flatMap((pod) => {
-    const chosen = chooseContainer(pod, false, now);
-    const others = isFailing
-      ? []
-      : listContainers(pod).filter(
-          ({ name, status }) => name !== chosen?.name && readText(status, 'state.running.startedAt'),
-        );
-    return [...(chosen ? [chosen] : []), ...others]
-      .filter((container) => container.status !== undefined && hasLog(container, false))
-      .map((container) => ({
-        workload,
-        pod,
-        container,
-        key: `${workload.namespace}/${container.pod}/${container.name}`,
-      }));
-  });
+  const toSource = (pod: JsonObject, container: Container | undefined): Source | [] => {
+    if (container?.status === undefined || !hasLog(container, false)) return [];
+    const run = hasFailedRecently(container, now) ? 'failed' : 'current';
+    return { workload, pod, container, key: `${workload.namespace}/${container.pod}/${container.name}/${run}` };
+  };
+  // A Pod that was evicted or has not started has no log.
+  const failed = fault && ['run', 'memory'].includes(fault.stage) ? failing.slice(0, 1) : [];
+  const first = failed
+    .flatMap((pod) => toSource(pod, chooseContainer(pod, false, now)))
+    .map((source) => ({ ...source, hasFailed: true }));
+  if (first.length > 0 && !fault?.isMild) return first;
+  const running = pods
+    .filter((pod) => !readText(pod, 'metadata.deletionTimestamp'))
+    .flatMap((pod) => {
+      const main = chooseContainer(pod, false, now)?.name;
+      return listContainers(pod)
+        .filter(({ status }) => 'running' in readObject(status, 'state'))
+        .sort((a, b) => Number(b.name === main) - Number(a.name === main))
+        .flatMap((container) => toSource(pod, { ...container, failedAt: 0 }));
+    });
+  return [...first, ...running.filter(({ key }) => key !== first[0]?.key)];
 }

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { seeded } from '../../../../fakes/manual-runtime.ts';
 import { runLeads } from '../../../../support/node-tools/leads-cluster.ts';
 import {
+  ago,
   buildApp,
   buildCrash,
   buildCustom,
@@ -34,6 +35,15 @@ test('leads / coverage / one bad replica is found, and an unrelated failure hide
   const items = [...buildApp('preview', { container: buildCrash() }), ...buildApp('api', { replicas: 3 })];
   const { leads } = await runLeads(items, { logs: { 'api-x-2': buildLog('"GET /cart HTTP/1.1" 500 12', 5) } });
   assert.deepEqual(leads.map(({ command }) => command).slice(1), ['kubectl -n shop logs api-x-2 -c app']);
+});
+
+test('leads / coverage / an earlier restart does not hide what a container logs now', async () => {
+  const lastState = { terminated: { reason: 'Error', exitCode: 1, finishedAt: ago(40) } };
+  const items = buildApp('api', { container: { restartCount: 1, lastState } });
+  const run = async (api: string | [string, number][]) =>
+    (await runLeads(items, { logs: { api, previous: 'FATAL no disk' } })).text;
+  assert.match(await run(buildLog('ERROR the pool is empty', 8)), /restarted 1 time; it logs: ERROR the pool is empty/);
+  assert.match(await run('ERROR a client hung up'), /restarted 1 time; it logs: FATAL no disk/);
 });
 
 test('leads / coverage / the failing Pods are read even if the list of Pods ends before them', async () => {
