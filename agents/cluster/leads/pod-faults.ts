@@ -38,6 +38,8 @@ export interface Health {
 }
 
 const SCHEDULING_MS = 10_000;
+/** The volumes and the settings of a new Pod may still be on their way. */
+const NEW_MS = MINUTE_MS;
 const STARTING_MS = 2 * MINUTE_MS;
 /** After this long without a crash, the kubelet forgets a crash loop. */
 const CRASH_LOOP_MS = 10 * MINUTE_MS;
@@ -77,16 +79,21 @@ function findStage(pod: JsonObject, isOfJob: boolean, deadlineMs: number, invent
   }
   if (phase === 'Succeeded') return undefined;
   const statuses = listContainerStatuses(pod);
-  const warnings = inventory.listWarnings([toSubject('Pod', pod)]);
+  const isPlaced = readText(pod, 'spec.nodeName') !== '';
+  const warnings = inventory
+    .listWarnings([toSubject('Pod', pod)])
+    .filter(({ reason }) => !isPlaced || reason !== 'FailedScheduling');
   const [crash] = statuses.flatMap((status) => findCrash(pod, status, warnings, now) ?? []).sort(compareMildness);
   if (phase === 'Failed') return describeEnd(pod, crash, isOfJob ? 0 : getEndAge(pod, now));
   if (isPodReady(pod)) return crash;
   const [age, warning] = [getAge(pod, 'metadata.creationTimestamp', now), readText(warnings[0], 'message')];
-  if (readText(pod, 'spec.nodeName') === '' && statuses.length === 0) {
+  if (!isPlaced && statuses.length === 0) {
     const message = readText(findCondition(pod, 'PodScheduled', 'False'), 'message') || warning;
     if (message)
       return {
         stage: 'schedule',
+        isMild: age < NEW_MS,
+        isPatient: age < NEW_MS,
         text: `a Pod is not scheduled: ${message.replace(/ (?:no new claims to deallocate, )?preemption: .*/s, '')}`,
       };
     return age < SCHEDULING_MS ? undefined : { stage: 'ignored', text: 'no scheduler has processed a Pod' };
@@ -96,8 +103,12 @@ function findStage(pod: JsonObject, isOfJob: boolean, deadlineMs: number, invent
   if (waiting) return { stage: 'start', text: `${nameContainer(pod, waiting)} waits with ${reason}` };
   if (crash) return { ...crash, isMild: false };
   const running = statuses.filter((status) => 'running' in readObject(status, 'state'));
-  if (running.length === 0)
-    return { stage: 'start', text: warning, isMild: age < STARTING_MS, isPatient: warning === '' && age < STARTING_MS };
+  if (running.length === 0) {
+    // Without a warning, the kubelet is at work, such as pulling a large image.
+    const isPatient = age < (warning === '' ? deadlineMs : NEW_MS);
+    const text = warning || `a Pod has not started for ${formatAge(age)}`;
+    return { stage: 'start', text, isMild: isPatient || age < STARTING_MS, isPatient };
+  }
   // A Job need not be ready to do its work.
   if (isOfJob) return undefined;
   const preparing = phase === 'Pending' ? running.at(-1) : undefined;

@@ -189,7 +189,8 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
         createServer('cart', container, { volumes: [{ name: 'prices', configMap: { name: 'prices' } }] }),
       );
       await awaitRollout(namespace, 'cart');
-      await awaitOutput(namespace, /(INFO.*\n){6}/, 'logs', 'deployment/cart');
+      // An error counts as new only after a calm.
+      await awaitOutput(namespace, /(INFO.*\n){25}/, 'logs', 'deployment/cart');
       await namespace.kubectl('patch', 'configmap/prices', '--patch={"data":{"currency":"marker-in-an-edit"}}');
       // A change of the Pod makes the kubelet update its volumes at once.
       await namespace.kubectl('annotate', 'pods', '--selector=app=cart', 'synced=now');

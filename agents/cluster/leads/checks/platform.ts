@@ -96,7 +96,7 @@ function checkClaims({ inventory, workloads, names }: Scene): Draft[] {
     const classes = inventory.list('storageclasses').map(readName);
     return {
       subject,
-      isStrong: blocked.length > 0 || names.includes(subject.name),
+      isStrong: blocked.some(({ fault }) => !fault?.isPatient || warnings.length > 0) || names.includes(subject.name),
       layer: blocked.length > 0 || warnings.length > 0 ? 'storage' : 'unused',
       state: `is not bound${blocked.length > 0 ? `, which blocks ${formatSome(blocked.map(formatSubject), 2)}` : ''}: ${text}`,
       evidence: [

@@ -16,6 +16,23 @@ test('leads / waits / a Pod that starts is judged by its own probes, even if som
   }
 });
 
+test('leads / waits / a new Pod gets a minute for its volume', async () => {
+  const conditions = [{ type: 'PodScheduled', status: 'False', message: 'pod has unbound PersistentVolumeClaims' }];
+  const spec = { nodeName: undefined, volumes: [{ persistentVolumeClaim: { claimName: 'data' } }] };
+  const items = [
+    ...buildApp('db', { spec, status: { phase: 'Pending', conditions } }),
+    buildItem('persistentvolumeclaims', 'data'),
+  ];
+  const run = (minutes: number) =>
+    runLeads(
+      items.map(([kind, each]) => [
+        kind,
+        { ...each, metadata: { ...Object(each.metadata), creationTimestamp: ago(minutes) } },
+      ]),
+    );
+  assert.deepEqual([(await run(0.5)).strong, (await run(2)).strong], [[], ['PersistentVolumeClaim shop/data']]);
+});
+
 function buildRun(minutes: number, status: object, owner?: string, took?: number): Item[] {
   const name = `run-${minutes}`;
   const ownedBy = (kind: string, name?: string) => ({
