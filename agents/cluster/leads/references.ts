@@ -1,12 +1,13 @@
 import { readText } from '#lib/fields.ts';
 import { isObject } from '#lib/json.ts';
 import { NameSchema, NamespaceSchema } from '../arguments.ts';
+import { namesObject } from '../reference-fields.ts';
 import type { Subject } from './draft.ts';
 
 /** The kind and the namespace are empty where the object leaves them out. */
 export interface Reference extends Subject {
-  /** The value only looks like the name of a Service, so it is compared, but never shown. */
-  readonly isGuess?: boolean;
+  /** The tools withhold this field, so it is compared with names, but never shown. */
+  readonly isWithheld: boolean;
 }
 
 const MAX_DEPTH = 8;
@@ -19,13 +20,13 @@ const HOST = /^([a-z][a-z\d-]*)(?:\.([a-z\d-]+)(?:\.svc(?:\..*)?)?)?$/;
 
 /** Returns what the specification of an object of any kind refers to. */
 export function listReferences(spec: unknown): Reference[] {
-  const fields = [{ key: '', value: spec, depth: 0 }];
-  for (const { value, depth } of fields)
-    for (const [key, child] of isObject(value) && depth < MAX_DEPTH ? Object.entries(value) : [])
+  const fields = [{ path: [] as readonly string[], value: spec }];
+  for (const { path, value } of fields)
+    for (const [key, child] of isObject(value) && path.length < MAX_DEPTH ? Object.entries(value) : [])
       for (const each of [child].flat().slice(0, MAX_FIELDS - fields.length))
-        fields.push({ key, value: each, depth: depth + 1 });
+        fields.push({ path: [...path, key], value: each });
   return fields
-    .flatMap(({ key, value }) => toReference(key, value) ?? [])
+    .flatMap(({ path, value }) => toReference(path, value) ?? [])
     .filter(({ name, namespace }) => NameSchema.safeParse(name).success && isNamespace(namespace))
     .slice(0, MAX_REFERENCES);
 }
@@ -34,24 +35,23 @@ function isNamespace(name: string): boolean {
   return name === '' || NamespaceSchema.safeParse(name).success;
 }
 
-function toReference(key: string, value: unknown): Reference | undefined {
+function toReference(path: readonly string[], value: unknown): Reference | undefined {
+  const key = path.at(-1) ?? '';
   if (isObject(value) && REFERRING.test(key)) {
     const kind = /^[A-Z]\w{0,62}$/.exec(readText(value, 'kind'))?.[0] ?? guessKind(key);
-    return { kind, namespace: readText(value, 'namespace'), name: readText(value, 'name') };
+    const name = readText(value, 'name');
+    return { kind, namespace: readText(value, 'namespace'), name, isWithheld: !namesObject([...path, 'name'], name) };
   }
   if (typeof value !== 'string') return undefined;
   const kind = NAMING.exec(key)?.[1]?.replace(/^./, (letter) => letter.toUpperCase());
-  if (kind) return { kind, namespace: '', name: value };
+  if (kind) return { kind, namespace: '', name: value, isWithheld: !namesObject(path, value) };
   const [, name, namespace = ''] = (key === 'host' && HOST.exec(value)) || [];
-  return name === undefined ? undefined : { kind: 'Service', namespace, name, isGuess: true };
+  return name === undefined ? undefined : { kind: 'Service', namespace, name, isWithheld: true };
 }
 
 function guessKind(key: string): string {
-  return /^(?:service|backend)/.test(key)
-    ? 'Service'
-    : /^secret|Secret(?:Key)?Ref$/.test(key) && !/store/i.test(key)
-      ? 'Secret'
-      : '';
+  if (/^(?:service|backend)/.test(key)) return 'Service';
+  return /^secret|Secret(?:Key)?Ref$/.test(key) && !/store/i.test(key) ? 'Secret' : '';
 }
 
 /** @param from the namespace of the object that has the reference */

@@ -73,7 +73,7 @@ function describeFailure(subject: Subject, other: Other, dependents: readonly Su
     ({ namespace, fault }) =>
       namespace === subject.namespace && fault && names.some((name) => fault.text.includes(`"${name}" not found`)),
   );
-  const shown = references.filter(({ isGuess }) => !isGuess).map((each) => formatSubject(each).trim());
+  const shown = references.filter(({ isWithheld }) => !isWithheld).map((each) => formatSubject(each).trim());
   return {
     subject,
     isStrong: failure?.isProven === true || listRecentWarnings(subject, scene).length > 0 || waiting.length > 0,

@@ -81,7 +81,9 @@ async function followReferences(kinds: readonly ClusterKind[], { namespaces }: S
   const seen = new Set<string>();
   // The loop also visits what it adds.
   for (const other of namespaces.length > 0 ? survey.inventory.others.values() : [])
-    for (const { name, ...reference } of other.failure ? other.references : []) {
+    for (const { name, ...reference } of other.failure
+      ? other.references.filter(({ isWithheld }) => !isWithheld)
+      : []) {
       const kind = kinds.find(({ aliases }) => aliases[0] === reference.kind.toLowerCase());
       const namespace = kind?.isNamespaced ? reference.namespace || readNamespace(other) : '';
       const key = formatSubject({ ...reference, namespace, name });

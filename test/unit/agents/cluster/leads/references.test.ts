@@ -122,7 +122,7 @@ test('leads / references / failing objects of any kind are followed to the last 
     target: { name: 'db' },
     storeRef: { kind: 'Store', name: 'vault' },
     host: 'marmalade',
-    value: 'quince',
+    values: { service: { name: 'quince' } },
   };
   const { strong, text } = await runLeads([
     ...buildApp('api', { container: { ready: false, state: { waiting } } }),
