@@ -105,7 +105,8 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
       /^Cluster\s+eu\s+Namespace\s+shop\s+Workload\s+orders\s+Pod\s+orders-.*Diagnosis without a model.*shop\/orders.*Next step.*kubectl/s,
     );
     const lines = await page.locator('.evidence .prose').allInnerTexts();
-    assert.ok(lines.length > 1 && lines.some((line) => line.includes(CRASH_LINE)), lines.join('\n'));
+    assert.ok(lines.length > 1 && lines.some((line) => line.includes('last rollout')), lines.join('\n'));
+    assert.ok((await top.innerText()).includes(CRASH_LINE));
     assert.equal(await top.getByRole('button', { name: 'Investigate again' }).count(), 0);
     await view.checkLooks('incident-leads');
     const states = (await client.subjects({ type: 'alert' })).map(({ state }) => state);
