@@ -37,6 +37,7 @@ export function Routes() {
               <Section title="Your routes" routes={file} />
               <Section title="Applied routes" routes={applied} />
               <Section title="Built-in routes" routes={builtIn.filter((each) => !unused.includes(each))} />
+              {unused.length > 0 && unused.length === routes.length && <h2>Built-in routes</h2>}
               {unused.length > 0 && (
                 <details open={unused.length === routes.length}>
                   <summary>{count(unused.length, 'built-in route')} matched no event</summary>
