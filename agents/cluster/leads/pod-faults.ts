@@ -38,7 +38,7 @@ export interface Health {
 }
 
 const SCHEDULING_MS = 10_000;
-/** The volumes and the settings of a new Pod may still be on their way. */
+/** A new Pod may still wait for its volumes and its settings. */
 const NEW_MS = MINUTE_MS;
 const STARTING_MS = 2 * MINUTE_MS;
 /** After this long without a crash, the kubelet forgets a crash loop. */
@@ -47,7 +47,7 @@ const CRASH_LOOP_MS = 10 * MINUTE_MS;
 const BACK_OFF_MS = [5_000, 5 * MINUTE_MS] as const;
 /** Counted from the end of the grace period, which is what `deletionTimestamp` holds. */
 export const [SLOW_DELETION_MS, STUCK_DELETION_MS] = [MINUTE_MS, 5 * MINUTE_MS];
-/** A program that is told to stop ends with one of these. */
+/** A program that the kubelet stops ends with one of these. */
 const STOPPED_CODES = ['0', '137', '143'];
 const ROUTINE_WAITS = ['', 'ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'];
 
