@@ -27,6 +27,8 @@ export class Gaps {
   }
 
   add(subject: string, problem: string, isNeeded = true): void {
+    // Several Pods or namespaces can share a subject, and a harmless refusal must not hide a failure.
+    if (!isNeeded && this.#gaps.get(subject)?.isNeeded) return;
     // A refusal repeats the kind, and would get a line for each.
     const user = /is forbidden: User "([^"]*)" cannot/.exec(problem)?.[1];
     this.#gaps.set(subject, { reason: user === undefined ? problem : `forbidden for ${user}`, isNeeded });

@@ -124,3 +124,12 @@ test('leads / coverage / whichever read fails, hangs or ends early, the result h
     }
   }
 });
+
+test('leads / coverage / a kind that fails in one namespace stays a gap although another forbids it', async () => {
+  const { unread } = await runLeads([buildCustom('Queue', 'orders')], {
+    namespaces: ['shop', 'closed'],
+    forbidden: ['queues'],
+    meddle: (resource, { namespace }) => (resource === 'queues' && namespace === 'shop' ? 'fail' : undefined),
+  });
+  assert.match(unread.join(), /^queues\.acme\.example \(.*etcd has no leader/);
+});
