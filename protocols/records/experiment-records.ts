@@ -71,6 +71,3 @@ export const ExposureSchema = z.object({
   end: ExposureEndSchema.optional(),
 });
 export type Exposure = z.infer<typeof ExposureSchema>;
-
-/** Leaves five kilobytes for each exposure. */
-export const MAX_EXPOSURES_PER_RECORD = 50;

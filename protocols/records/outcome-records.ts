@@ -70,8 +70,9 @@ export const OutcomesRecordSchema = z.object({
 });
 export type OutcomesRecord = z.infer<typeof OutcomesRecordSchema>;
 
-/** Leaves a kilobyte for each remark. */
-export const MAX_REMARKS_PER_RECORD = 200;
+/** The lists of that record, which carry the rows that outlive the retention. */
+export type OutcomeField = 'remarks' | 'trials' | 'decisions' | 'endings' | 'actions';
+export type OutcomeItem<F extends OutcomeField> = NonNullable<OutcomesRecord[F]>[number];
 
 export const OutcomeCountsSchema = z.record(z.enum(REMARK_OUTCOMES), z.int().nonnegative());
 export type OutcomeCounts = z.infer<typeof OutcomeCountsSchema>;

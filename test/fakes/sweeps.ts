@@ -47,6 +47,11 @@ export class Sweeps {
     return retention;
   }
 
+  /** Sweeps one node as if its clock showed this time. */
+  async sweepAt(node: SimReplica, wall: number): Promise<void> {
+    await this.of({ ...node, runtime: { ...node.runtime, wall: () => wall } }).sweep();
+  }
+
   members(): readonly Member[] {
     return this.#sim.names.map((name) => {
       const presence = { definitions: this.definitions.get(this.#sim.node(name))?.report() };

@@ -4,7 +4,6 @@ import { loadExperimentsView } from '../../operator/experiments/experiments-view
 import { SlotIdSchema } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
 import { DAY_MS } from '../../protocols/time.ts';
-import { retainExposures } from '../../roles/replica/retention/retain-exposures.ts';
 import { usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { variantOf } from '../fakes/exposures.ts';
@@ -49,8 +48,7 @@ test('sim / exposures / outlive their events, reach new nodes, and go with the u
   sim.connectAll();
   await sim.clock.advance(10_000);
   for (const node of sim.nodes) assert.deepEqual(await loadLine(node), expected);
-  const runtime = { wall: () => AT + 402 * DAY_MS };
-  await retainExposures({ cutoff: runtime.wall() }, { replica: late.replica, tables: late.replica.tables, runtime });
+  await sweeps.sweepAt(late, AT + 402 * DAY_MS);
   assert.deepEqual(await late.replica.tables.range('trials'), []);
 });
 

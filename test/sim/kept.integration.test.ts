@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { buildForgetRecord, loadLessons } from '../../agents/repository/lessons/queries.ts';
 import { listOverrides } from '../../agents/review/overrides/overrides.ts';
-import { expireOutcomes } from '../../agents/review/tables/retain-outcomes.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
 import { loadOutcomesView } from '../../operator/views/outcomes-view.ts';
 import { loadUsageView } from '../../operator/views/usage-view.ts';
@@ -336,12 +335,7 @@ describe('sim / what outlives the retention', () => {
     const d = await join(sim, 'd');
     await sim.append('d', outcomesRecord());
     assert.deepEqual(await countAt(d), [2, 1, 1, 1]);
-    await expireOutcomes({
-      cutoff: Number.POSITIVE_INFINITY,
-      now: records.AT + 402 * DAY_MS,
-      tables: d.disk,
-      replica: d.replica,
-    });
+    await sweeps.sweepAt(d, records.AT + 402 * DAY_MS);
     assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks'), d.disk.rows('proved_remarks')], [[], [], []]);
   });
 

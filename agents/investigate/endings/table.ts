@@ -2,9 +2,8 @@ import { compareText } from '#protocols/ids.ts';
 import { ENDING_LIMITS, type KeptEnding } from '#protocols/records/alert-ending.ts';
 import { DAY_MS } from '#protocols/time.ts';
 import { sortable, type Tables, tableKey } from '#roles/ports/store/tables.ts';
-import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { isValidTime } from '#roles/replica/tables/nodes.ts';
-import { byType, type Projection, put, remove, type Sweep } from '#roles/replica/tables/projection.ts';
+import { byType, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 
 /** How alerts have ended. Of several records with one start, that with the latest end counts, as after a flap. */
@@ -12,9 +11,19 @@ export const ALERT_ENDINGS: Projection = {
   name: 'alert-endings',
   version: 1,
   tables: ['alert_endings'],
-  // They outlive their records. `retainEndings` removes them.
   keeps: () => true,
-  expire: retainEndings,
+  lasting: {
+    field: 'endings',
+    async *iterate({ now, tables }) {
+      const rows = await rangeRows(tables, 'alert_endings');
+      const kept = selectKeptOfAllAlerts(
+        rows.map(([, { ending }]) => ending),
+        now,
+      );
+      for (const [key, { ending, at }] of rows)
+        yield kept.has(ending) ? { item: ending, recordedAt: at } : { deletions: [remove('alert_endings', key)] };
+    },
+  },
   project: byType({
     outcomes: ({ record: { endings = [], at } }, rows) =>
       endings.flatMap((ending) => {
@@ -51,17 +60,8 @@ function selectKept(endings: readonly KeptEnding[], now: number): KeptEnding[] {
     .slice(0, ENDING_LIMITS.perAlert);
 }
 
-/** Deletes the endings beyond the limits, and records the others again when their records are old (L10). */
-async function retainEndings({ cutoff, now, tables, replica, journal }: Sweep): Promise<void> {
-  const rows = await rangeRows(tables, 'alert_endings');
-  const byAlert = Map.groupBy(
-    rows.map(([, { ending }]) => ending),
-    ({ alert }) => alert,
-  );
+function selectKeptOfAllAlerts(endings: readonly KeptEnding[], now: number): ReadonlySet<KeptEnding> {
+  const byAlert = Map.groupBy(endings, ({ alert }) => alert);
   const newest = [...byAlert.values()].flatMap((each) => selectKept(each, now)).sort((a, b) => b.endedAt - a.endedAt);
-  const kept = new Set(newest.slice(0, ENDING_LIMITS.total));
-  const expired = rows.filter(([, { ending }]) => !kept.has(ending));
-  if (expired.length > 0) await replica.note(expired.map(([key]) => remove('alert_endings', key)));
-  const due = rows.flatMap(([, { ending, at }]) => (at <= cutoff && kept.has(ending) ? [ending] : []));
-  if (journal !== undefined) await appendOutcomeItems('endings', due, now, journal);
+  return new Set(newest.slice(0, ENDING_LIMITS.total));
 }

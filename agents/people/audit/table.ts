@@ -2,11 +2,11 @@ import { compareText } from '#protocols/ids.ts';
 import type { AuditLine } from '#protocols/records/audit-line.ts';
 import { sortable, type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { isValidTime } from '#roles/replica/tables/nodes.ts';
-import { byType, type Projection, put, type RowReader } from '#roles/replica/tables/projection.ts';
+import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
+import { toUtcDay } from '#roles/replica/tables/usage.ts';
 import { buildAuditRecord } from '../override-lookups.ts';
 import { isPersonsDecision, toApprovalLine, toAuditLine } from './lines.ts';
-import { retainDecisions } from './retain.ts';
 
 /**
  * The lines of the audit that say what a person decided. They are kept as long as outcomes, in a table of their own,
@@ -16,9 +16,16 @@ export const PEOPLE_DECISIONS: Projection = {
   name: 'people-decisions',
   version: 1,
   tables: ['people_decisions'],
-  // They outlive their records. `retainDecisions` removes them.
   keeps: () => true,
-  expire: retainDecisions,
+  lasting: {
+    field: 'decisions',
+    async *iterate({ firstKeptDay, tables }) {
+      for await (const [key, { line, at }] of eachRow(tables, 'people_decisions')) {
+        if (toUtcDay(line.at) >= firstKeptDay) yield { item: line, recordedAt: at };
+        else yield { deletions: [remove('people_decisions', key)] };
+      }
+    },
+  },
   project: byType({
     action: ({ record }, rows) => (isPersonsDecision(record) ? putLine(toAuditLine(record), record.at, rows) : []),
     approval: ({ record }, rows) => putLine(toApprovalLine(record), record.at, rows),

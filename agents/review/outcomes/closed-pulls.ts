@@ -7,6 +7,7 @@ import type { ReviewThreads } from '#roles/ports/forge/review-threads.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import type { CommittedRecord } from '#roles/ports/store/journal.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { unlessRefused } from '../../context/task/unless-refused.ts';
@@ -14,7 +15,6 @@ import { recordThreadChanges } from '../dismissals/resolved-threads.ts';
 import { rankReviewWriters } from '../publishing/writers.ts';
 import { loadPullRecords } from '../pull-records.ts';
 import { collectAllRemarks } from '../remarks/restore-remarks.ts';
-import { appendOutcomes } from '../tables/append-outcomes.ts';
 import { loadRemarkOutcomes } from '../tables/outcomes.ts';
 import { getSubjectNumber } from '../tables/pulls.ts';
 import { addOutcomes, listFeedback } from './count-outcomes.ts';
@@ -120,6 +120,6 @@ export class ClosedPullReader {
       const thread = threads.find(({ remark }) => remark === known.id);
       return { ...addOutcomes(known, listFeedback(thread)), closedAt: at };
     });
-    await appendOutcomes(read, timestamp(runtime), journal);
+    await appendOutcomeItems('remarks', read, timestamp(runtime), journal);
   }
 }

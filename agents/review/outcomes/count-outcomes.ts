@@ -4,10 +4,10 @@ import { timestamp } from '#protocols/time.ts';
 import type { ReviewThread } from '#roles/ports/forge/review-threads.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
+import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { detectLanguage } from '#roles/text/diff/language.ts';
 import type { RemarkAtForge } from '../publishing/plan.ts';
 import { hasId, type Remark, type Review } from '../remarks/remarks.ts';
-import { appendOutcomes } from '../tables/append-outcomes.ts';
 import { loadRemarkOutcomes } from '../tables/outcomes.ts';
 
 export interface OutcomeParts extends EventHistoryParts {
@@ -45,7 +45,7 @@ export async function countOutcomes(facts: PullFacts, written: readonly Remark[]
     const united = addOutcomes(known, isPosted ? listPostedOutcomes(remark, thread) : listUnpostedOutcomes(remark));
     return united.outcomes.length > known.outcomes.length ? [united] : [];
   });
-  await appendOutcomes(changed, now, parts.journal);
+  await appendOutcomeItems('remarks', changed, now, parts.journal);
 }
 
 /**
@@ -64,7 +64,7 @@ export async function countObjection(
   if (known === undefined) return;
   const united = addOutcomes(known, isWithdrawn ? WITHDRAWAL : ['objected']);
   if (united.outcomes.length > known.outcomes.length)
-    await appendOutcomes([united], timestamp(parts.runtime), parts.journal);
+    await appendOutcomeItems('remarks', [united], timestamp(parts.runtime), parts.journal);
 }
 
 export function addOutcomes(known: RemarkOutcomes, outcomes: readonly Outcome[]): RemarkOutcomes {

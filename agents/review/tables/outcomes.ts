@@ -11,7 +11,7 @@ import { type TableOp, type Tables, tableKey } from '#roles/ports/store/tables.t
 import { byType, type Projection, put, type RowReader, remove } from '#roles/replica/tables/projection.ts';
 import { type Row, rangeRows } from '#roles/replica/tables/rows.ts';
 import { toUtcDay } from '#roles/replica/tables/usage.ts';
-import { expireOutcomes, renewOutcomes } from './retain-outcomes.ts';
+import { LASTING_REMARKS } from './lasting-remarks.ts';
 
 /**
  * Outcomes of remarks: `remarks` has them per remark, and `outcomes` has the sums. A record changes a sum only by what
@@ -21,9 +21,8 @@ export const OUTCOMES: Projection = {
   name: 'outcomes',
   version: 1,
   tables: ['outcomes', 'remarks'],
-  // They outlive their records. `expireOutcomes` removes them.
   keeps: () => true,
-  expire: (sweep) => expireOutcomes(sweep).then(() => renewOutcomes(sweep)),
+  lasting: LASTING_REMARKS,
   project: byType({ outcomes: ({ record }, rows) => projectOutcomes(record, rows) }),
 };
 

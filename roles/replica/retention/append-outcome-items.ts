@@ -1,28 +1,31 @@
 import { hasCode } from '#protocols/errors.ts';
 import { LIMITS } from '#protocols/names.ts';
-import type { OutcomesRecord } from '#protocols/records/outcome-records.ts';
+import type { OutcomeField, OutcomeItem } from '#protocols/records/outcome-records.ts';
 import type { Journal } from '../../ports/store/journal.ts';
 
-/** Appends as many records as these items need. */
-export async function appendOutcomeItems<F extends 'decisions' | 'endings' | 'actions'>(
+type Items<T> = Iterable<T> | AsyncIterable<T>;
+
+/** Appends as many records as these items need, and holds only one of them in memory. */
+export async function appendOutcomeItems<F extends OutcomeField>(
   field: F,
-  items: readonly NonNullable<OutcomesRecord[F]>[number][],
+  items: Items<OutcomeItem<F>>,
   at: number,
   journal: Pick<Journal, 'append'>,
 ): Promise<void> {
-  try {
-    for (const part of splitIntoRecords(items))
+  for await (const part of splitIntoRecords(items)) {
+    try {
       await journal.append({ type: 'outcomes', at, remarks: [], [field]: part });
-  } catch (error) {
-    // This node has no valid credential, which is reported as a separate concern.
-    if (!hasCode(error, 'record-refused')) throw error;
+    } catch (error) {
+      // This node has no valid credential, which is reported as a separate concern.
+      if (!hasCode(error, 'record-refused')) throw error;
+    }
   }
 }
 
-function* splitIntoRecords<T>(items: readonly T[]): Generator<T[]> {
+async function* splitIntoRecords<T>(items: Items<T>): AsyncGenerator<T[]> {
   const part: T[] = [];
   let bytes = 0;
-  for (const item of items) {
+  for await (const item of items) {
     part.push(item);
     bytes += Buffer.byteLength(JSON.stringify(item));
     // The other half leaves room for the item that crossed the mark.

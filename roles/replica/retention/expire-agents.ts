@@ -1,51 +1,25 @@
 import type { Position } from '#protocols/ids.ts';
 import { KEY_SEPARATOR, sortable, type TableOp, type Tables, tableKey } from '../../ports/store/tables.ts';
-import { buildSubjectKeys } from '../tables/agents.ts';
 import type { ExpireParts } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { eachPage, getRow, rangeRows } from '../tables/rows.ts';
-import { getJudgedSubject, markSubjects } from '../tables/summaries.ts';
 import { hasOpenConversation } from './in-force.ts';
-import { getRenewalTime } from './renew-actions.ts';
 
 /** Rows read at a time. */
 const PAGE_SIZE = 512;
 
 /**
- * Expires agents' actions from before the cutoff, conversations completed by then together with their results, and
- * verdicts on texts that nothing open refers to. Whatever is open stays, regardless of its age.
- * @param retained ids of actions that stay
+ * Expires conversations completed before the cutoff together with their results, and verdicts on texts that nothing open
+ * refers to. Whatever is open stays, regardless of its age.
  */
-export async function expireAgents(cutoff: number, retained: ReadonlySet<string>, parts: ExpireParts): Promise<void> {
+export async function expireAgents(cutoff: number, parts: ExpireParts): Promise<void> {
   const isCut = (row: Position | undefined) => row === undefined || row.seq < (parts.replica.floorOf(row)?.length ?? 0);
-  await dropActions(cutoff, retained, parts);
   await dropConversations(cutoff, isCut, parts);
   await dropGenerations(cutoff, isCut, parts);
   await dropApprovals(cutoff, isCut, parts);
 }
 
 type CutPredicate = (row: Position | undefined) => boolean;
-
-async function dropActions(
-  cutoff: number,
-  retained: ReadonlySet<string>,
-  { tables, replica }: ExpireParts,
-): Promise<void> {
-  for await (const old of iterateExpiredIds('agent_actions_created_at', cutoff, tables)) {
-    // A node that has just joined may have a renewed action, but not yet its pull request.
-    const ids = old.filter(({ id }) => !retained.has(id) && (getRenewalTime(id, tables) ?? cutoff) <= cutoff);
-    if (ids.length === 0) continue;
-    await replica.note(
-      ids.flatMap(({ key, id }) => [
-        remove('agent_actions_created_at', key),
-        ...buildSubjectKeys(getRow(tables, 'agent_actions', id)).map((each) => remove('agent_actions_subject', each)),
-        remove('agent_actions', id),
-        remove('agent_rows', tableKey('agent_actions', id)),
-      ]),
-      markSubjects(ids.flatMap(({ id }) => getJudgedSubject(getRow(tables, 'agent_actions', id)) ?? [])),
-    );
-  }
-}
 
 async function dropConversations(cutoff: number, isCut: CutPredicate, { tables, replica }: ExpireParts): Promise<void> {
   for await (const ids of iterateExpiredIds('conversations_created_at', cutoff, tables)) {
@@ -98,7 +72,7 @@ async function dropApprovals(cutoff: number, isCut: CutPredicate, { tables, repl
 }
 
 /** Yields the ids of a time index up to the cutoff, page by page. Each page is read before it is changed. */
-async function* iterateExpiredIds(
+export async function* iterateExpiredIds(
   table: 'agent_actions_created_at' | 'conversations_created_at' | 'code_generations_created_at',
   cutoff: number,
   tables: Tables,

@@ -15,9 +15,8 @@ export function computeFirstKeptDay(cutoff: number, now: number): string {
   return toUtcDay(Math.max(0, Math.min(cutoff, now - USAGE_TTL_MS)));
 }
 
-/** Expires the model usage of old days. @param cutoff wall-clock milliseconds before which events are old */
-export async function expireUsage(cutoff: number, now: number, { tables, replica }: ExpireParts): Promise<void> {
-  const first = computeFirstKeptDay(cutoff, now);
+/** Expires the model usage of the days before `first`. */
+export async function expireUsage(first: string, { tables, replica }: ExpireParts): Promise<void> {
   for (const table of ['usage', 'usage_totals', 'spent'] as const) {
     for (const section of [...USAGE_SECTIONS, USAGE_BY_CHANGE, USAGE_RECORDED]) {
       for (let hasMore = true; hasMore;) {

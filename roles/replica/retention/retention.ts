@@ -24,19 +24,18 @@ import type { Replica } from '../replica.ts';
 import { type ClosedParts, isBelowFloor, isEventClosed, isEventKnown, loadActiveEventIds } from '../tables/closed.ts';
 import { expireDecisions, expireEvents, expireStaleSubjects } from '../tables/expire-events.ts';
 import { cutCredentials, retireCredentials } from '../tables/floor-credentials.ts';
-import type { ExpireParts, Sweep } from '../tables/projection.ts';
+import type { ExpireParts, LastingSweep } from '../tables/projection.ts';
 import { remove } from '../tables/projection.ts';
 import { getRow, rangeRows } from '../tables/rows.ts';
 import { type ClassifiedRecord, copyNeededRecords } from './copy-needed.ts';
 import { CutRows } from './cut-rows.ts';
 import { expireAgents } from './expire-agents.ts';
 import { expireNodes } from './expire-nodes.ts';
-import { expireUsage } from './expire-usage.ts';
+import { computeFirstKeptDay, expireUsage } from './expire-usage.ts';
 import { findCopyBlocker, isOrchestrator, type MeshState, type RetentionHold, RetentionHolds } from './holds.ts';
 import { findOpenSubjects } from './open-subjects.ts';
 import { recordUsageTotals } from './record-usage-totals.ts';
-import { renewActions } from './renew-actions.ts';
-import { retainExposures } from './retain-exposures.ts';
+import { retainLastingRows } from './retain-lasting.ts';
 import { SetRetention, type SetRetentionParts } from './retain-sets.ts';
 import { findRetainedDeadLetters } from './retained-dead-letters.ts';
 import { RetentionClassifier, type RetentionVerdict, type SweepFacts } from './verdicts.ts';
@@ -172,7 +171,6 @@ export class Retention {
     const { disk, tables, runtime, meter, mesh } = this.#parts;
     const { projections } = this.#parts.replica;
     const cutoff = runtime.wall() - this.#options.keepMs;
-    await retainExposures({ ...this.#options, cutoff }, this.#parts);
     const letters = await findRetainedDeadLetters(tables, runtime.wall());
     // Before the cut, so that the logs, and thus a backup, always hold the sets that are needed.
     await this.#sets?.sweep(letters.events);
@@ -184,18 +182,16 @@ export class Retention {
       replica: this.#floors,
     });
     const needs = { cutoff, letters: letters.events, carried: open.events };
-    const records = await this.#cutLogs(needs);
     const replica: ExpireParts['replica'] = { ...this.#floors, note: (...args) => this.#parts.replica.note(...args) };
-    await expireUsage(cutoff, runtime.wall(), { tables, replica });
+    const sweep = { cutoff, now: timestamp(runtime), tables, replica };
+    const firstKeptDay = computeFirstKeptDay(cutoff, sweep.now);
+    const carriedSubjects = open.subjects.union(open.copied);
+    // Before the cut too, which may drop the records that the end of an exposure is derived from.
+    await retainLastingRows(projections, { ...sweep, firstKeptDay, carriedSubjects, ...this.#describeWriter() });
+    const records = await this.#cutLogs(needs);
+    await expireUsage(firstKeptDay, { tables, replica });
     await recordUsageTotals({ ...this.#options, cutoff }, this.#parts);
-    const describeSweep = (): Sweep => ({
-      cutoff,
-      now: timestamp(runtime),
-      tables,
-      replica,
-      journal: this.#renewingJournal,
-    });
-    for (const { expire } of projections) await expire?.(describeSweep());
+    for (const { expire } of projections) await expire?.(sweep);
     const events = await expireEvents(cutoff, letters.events.union(open.events), { tables, replica, projections });
     const expired = letters.expired.filter((eventId) => !isEventKnown(eventId, tables));
     if (expired.length > 0)
@@ -204,7 +200,7 @@ export class Retention {
         'dead letters expired without being retried or dropped; they can no longer be retried',
       );
     await expireDecisions(cutoff, { tables, replica });
-    await expireAgents(cutoff, await renewActions(open, describeSweep()), { tables, replica });
+    await expireAgents(cutoff, { tables, replica });
     await expireStaleSubjects({ tables, replica });
     await this.#dropBlobs(needs);
     await this.#retireLogs();
@@ -218,9 +214,10 @@ export class Retention {
     return { records, events };
   }
 
-  get #renewingJournal(): Sweep['journal'] {
+  #describeWriter(): Pick<LastingSweep, 'journal' | 'canRecord' | 'canRenew'> {
     const { mesh, replica } = this.#parts;
-    return isOrchestrator(this.#options.self, mesh) && findCopyBlocker(mesh) === undefined ? replica : undefined;
+    const canRecord = isOrchestrator(this.#options.self, mesh) && mesh?.isReady() === true;
+    return { journal: replica, canRecord, canRenew: canRecord && findCopyBlocker(mesh) === undefined };
   }
 
   /**

@@ -12,7 +12,7 @@ export const EXPOSURES: Projection = {
   name: 'trials',
   version: 1,
   tables: ['trials'],
-  // They outlive their records. `retainExposures` removes them.
+  // They outlive their records. See `LASTING_EXPOSURES`.
   keeps: () => true,
   project: byType({
     distribution: ({ record: { at, subject, eventId, variants } }, rows) =>

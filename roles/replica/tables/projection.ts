@@ -1,4 +1,5 @@
 import type { EventId, LogId, Position } from '#protocols/ids.ts';
+import type { OutcomeField, OutcomeItem } from '#protocols/records/outcome-records.ts';
 import type { DecodedRecord, MeshRecord, RecordType } from '#protocols/records/record.ts';
 import { RECORD_VERSION } from '#protocols/records/version.ts';
 import type { TableName } from '#protocols/tables/tables.ts';
@@ -50,6 +51,8 @@ export interface Projection {
   readonly ignoresCopies?: true | 'outdated';
   /** Rows that a rebuild keeps because their records lie below a floor (L5). Default: none. */
   keeps?(table: TableName, key: string, row: unknown, isCut: (position: Position) => boolean): boolean;
+  /** Rows that outlive the retention, also on nodes that join later (L10). They need `keeps`, but no `expire`. */
+  readonly lasting?: LastingRows;
   /** Deletes old rows. Each sweep calls it before events expire. `EVENT_TABLES` and `TASK_TABLES` need none. */
   expire?(sweep: Sweep): Promise<void>;
   /** Returns the deletions of further rows that expire with an event, such as those of an index. */
@@ -79,8 +82,39 @@ export interface Sweep extends ExpireParts {
   /** Whatever ended before this time is old. */
   readonly cutoff: number;
   readonly now: number;
-  /** Present if this node is to repeat the records that must outlive the retention. */
-  readonly journal?: Pick<Journal, 'append'>;
+}
+
+export interface LastingSweep extends Sweep {
+  /** Usage of earlier days is deleted, and so is whatever lasts as long as usage. */
+  readonly firstKeptDay: string;
+  /** Subjects that are open, or whose events still have copies. */
+  readonly carriedSubjects: ReadonlySet<string>;
+  readonly journal: Journal;
+  /** Whether this node records items that are in no record yet. */
+  readonly canRecord: boolean;
+  /** Whether it also records old items again. */
+  readonly canRenew: boolean;
+}
+
+export type LastingRows = { [F in OutcomeField]: LastingRowsOf<F> }[OutcomeField];
+
+export interface LastingRowsOf<F extends OutcomeField> {
+  /** The list of an `outcomes` record that carries the rows, and from which `project` restores them. */
+  readonly field: F;
+  /** Yields each row as kept or as expired. It may skip the kept rows where this node cannot record them. */
+  iterate(sweep: LastingSweep): AsyncIterable<KeptRow<OutcomeItem<F>> | ExpiredRow>;
+}
+
+interface KeptRow<T> {
+  readonly item: T;
+  /** Time of the newest record with this item; absent if there is none yet. */
+  readonly recordedAt?: number;
+}
+
+interface ExpiredRow {
+  readonly deletions: readonly TableOp[];
+  /** The subject whose line this outdates. */
+  readonly subject?: string;
 }
 
 /**

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildEnding, type ChangeEvent } from '../../../../agents/investigate/endings/ending.ts';
-import { ALERT_ENDINGS, loadEndings } from '../../../../agents/investigate/endings/table.ts';
+import { loadEndings } from '../../../../agents/investigate/endings/table.ts';
 import { computeRecallKey } from '../../../../agents/investigate/incidents/keys.ts';
 import { formatEnding } from '../../../../protocols/display/ending-text.ts';
 import type { EventData } from '../../../../protocols/events/event.ts';
@@ -9,7 +9,8 @@ import { ENDING_LIMITS } from '../../../../protocols/records/alert-ending.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { rangeRows } from '../../../../roles/replica/tables/rows.ts';
 import { eventRecord } from '../../../fakes/records.ts';
-import { startedNode } from '../../../fakes/replica-node.ts';
+import { SimReplicas } from '../../../fakes/sim-replicas.ts';
+import { Sweeps } from '../../../fakes/sweeps.ts';
 
 const START = Date.parse('2027-01-05T23:30:00Z');
 const ALERT = { labels: { repository: 'acme/shop' }, startedAt: START, endedAt: START + HOUR_MS };
@@ -82,13 +83,15 @@ test('endings / new Pods are the same alert, and another name, cluster, namespac
 });
 
 test('endings / are deleted beyond their number for an alert, beyond their total, and after 90 days', async () => {
-  const { replica, disk: tables, runtime } = await startedNode('ingest');
+  const sim = new SimReplicas();
+  const node = await sim.boot('a');
+  const { replica, disk: tables, runtime } = node;
   const now = runtime.wall();
   const ending = (alert: string, age: number) => ({ alert, startedAt: now - age, endedAt: now - age, changes: [] });
   const write = (endings: ReturnType<typeof ending>[]) =>
     replica.append({ type: 'outcomes', at: now, remarks: [], endings });
   const sweep = async (days: number) => {
-    await ALERT_ENDINGS.expire?.({ cutoff: 0, now: now + days * DAY_MS, tables, replica });
+    await new Sweeps(sim, 365 * DAY_MS).sweepAt(node, now + days * DAY_MS);
     return (await rangeRows(tables, 'alert_endings')).length;
   };
   await write(Array.from({ length: 9 }, (_, age) => ending('a', age)));
