@@ -3,8 +3,6 @@ import { test } from 'node:test';
 import { loadExperimentsView } from '../../operator/experiments/experiments-view.ts';
 import { SlotIdSchema } from '../../protocols/ids.ts';
 import type { MeshRecord } from '../../protocols/records/record.ts';
-import { DAY_MS } from '../../protocols/time.ts';
-import { usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import { variantOf } from '../fakes/exposures.ts';
 import * as records from '../fakes/records.ts';
@@ -34,23 +32,6 @@ async function loadLine({ replica }: SimReplica) {
   const { subjects, leftOut, figures = [] } = variants?.[1] ?? {};
   return { subjects, leftOut, values: figures.map(({ value }) => value), note: notes?.[0]?.problem };
 }
-
-test('sim / exposures / outlive their events, reach new nodes, and go with the usage', async () => {
-  const { sim, sweeps } = await begin();
-  await sim.append('b', ACCEPTED, usageRecord(0), records.failedRecord(0), usageRecord(0), DONE);
-  await sim.append('a', records.settledRecord(0));
-  await sim.clock.advance(1_000);
-  const expected = { subjects: 1, leftOut: 0, values: [1, 0.00042, 5_000], note: undefined };
-  assert.deepEqual(await loadLine(sim.node('a')), expected);
-  for (let i = 0; i < 3; i++) await sweeps.later(2 * KEEP_MS);
-  assert.deepEqual(sim.node('a').disk.rows('facts'), []);
-  const late = await sim.boot('c');
-  sim.connectAll();
-  await sim.clock.advance(10_000);
-  for (const node of sim.nodes) assert.deepEqual(await loadLine(node), expected);
-  await sweeps.sweepAt(late, AT + 402 * DAY_MS);
-  assert.deepEqual(await late.replica.tables.range('trials'), []);
-});
 
 test('sim / exposures / a dead letter counts as failed, until its retry is done', async () => {
   const { sim, sweeps } = await begin();

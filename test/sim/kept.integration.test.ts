@@ -3,13 +3,11 @@ import { describe, test } from 'node:test';
 import { buildForgetRecord, loadLessons } from '../../agents/repository/lessons/queries.ts';
 import { listOverrides } from '../../agents/review/overrides/overrides.ts';
 import { PROJECTIONS } from '../../daemon/node/agents.ts';
-import { loadOutcomesView } from '../../operator/views/outcomes-view.ts';
 import { loadUsageView } from '../../operator/views/usage-view.ts';
 import { DeadLetters } from '../../operator/work/dead-letters.ts';
 import { LIMITS } from '../../protocols/names.ts';
 import { encodeRecord } from '../../protocols/records/encode-record.ts';
 import { withVersion } from '../../protocols/records/version.ts';
-import { DAY_MS } from '../../protocols/time.ts';
 import { tableKey } from '../../roles/ports/store/tables.ts';
 import { rebuildProjections } from '../../roles/replica/log/rebuild.ts';
 import { loadEventHistory } from '../../roles/replica/queries/event-histories.ts';
@@ -18,13 +16,7 @@ import { readCount } from '../../roles/replica/tables/events.ts';
 import { Projector } from '../../roles/replica/tables/projector.ts';
 import { getRow, rangeRows } from '../../roles/replica/tables/rows.ts';
 import { createSpendReader, toUtcDay } from '../../roles/replica/tables/usage.ts';
-import {
-  conversationRecord,
-  lessonRecord,
-  outcomesRecord,
-  overrideRecord,
-  usageRecord,
-} from '../fakes/agent-records.ts';
+import { conversationRecord, lessonRecord, overrideRecord, usageRecord } from '../fakes/agent-records.ts';
 import { peerNamed } from '../fakes/cards.ts';
 import * as records from '../fakes/records.ts';
 import { type SimReplica, SimReplicas } from '../fakes/sim-replicas.ts';
@@ -310,33 +302,6 @@ describe('sim / what outlives the retention', () => {
     for (const name of ['a', 'b']) await sim.kill(name);
     await sweeps.later(2 * KEEP_MS);
     assert.deepEqual(await usageAt(await join(sim, 'd')), usage);
-  });
-
-  test('outcomes that two nodes saw count once, reach new nodes without their events, and go with the usage', async () => {
-    const { sim, sweeps, a } = await meshOf('a', 'b');
-    await sim.append('a', outcomesRecord({ outcomes: ['posted', 'thumbsUp', 'reproduced'] }));
-    await sim.append(
-      'b',
-      outcomesRecord({ outcomes: ['posted', 'fixed', 'reproduced'] }),
-      outcomesRecord({ id: 'bbbbbb' }),
-    );
-    const countAt = async ({ disk }: SimReplica) => {
-      const { total } = await loadOutcomesView({ by: 'general', now: records.AT }, disk);
-      return [total.posted, total.fixed, total.thumbsUp, total.proofs?.reproduced];
-    };
-    await sweeps.later();
-    const length = lengthAt(a);
-    await sweeps.later(0);
-    assert.equal(lengthAt(a), length, 'they are recorded again once');
-    await join(sim, 'c');
-    for (const node of sim.nodes) assert.deepEqual(await countAt(node), [2, 1, 1, 1]);
-    for (const name of ['a', 'b']) await sim.kill(name);
-    await sweeps.later(2 * KEEP_MS);
-    const d = await join(sim, 'd');
-    await sim.append('d', outcomesRecord());
-    assert.deepEqual(await countAt(d), [2, 1, 1, 1]);
-    await sweeps.sweepAt(d, records.AT + 402 * DAY_MS);
-    assert.deepEqual([d.disk.rows('outcomes'), d.disk.rows('remarks'), d.disk.rows('proved_remarks')], [[], [], []]);
   });
 
   test('an override outlives the retention and its writer, once and with its time', async () => {

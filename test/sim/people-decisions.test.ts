@@ -72,8 +72,7 @@ test('sim / people’s decisions / stay in the audit for 400 days, also on a nod
   assert.deepEqual(await audit(late, 'acme/app#8'), [decisions[4]]);
 
   const after = async (days: number) => {
-    const runtime = { ...late.runtime, wall: () => AT + days * DAY_MS };
-    await new Sweeps(sim, KEEP_MS).of({ ...late, runtime }).sweep();
+    await new Sweeps(sim, KEEP_MS).sweepAt(late, AT + days * DAY_MS);
     return audit(late);
   };
   assert.deepEqual(await after(400), decisions);

@@ -7,6 +7,7 @@
 // 3. Copies this node's needed records to the end of its log (copy-needed.ts). Every node's floor passes the originals
 //    when those peers have the copies, usually in the next sweep.
 // 4. Deletes the rows and blobs of events that have no records left, and forgets logs that have ended and are empty.
+// Rows that outlive their records, such as outcomes, are recorded again before step 1 (retain-lasting.ts).
 
 import { sumBy } from '#lib/sum.ts';
 import { type EventId, type LogId, logKey, type PeerId, type Position } from '#protocols/ids.ts';
