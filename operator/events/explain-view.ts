@@ -14,6 +14,7 @@ import { getEventTitle } from '#roles/policy/title.ts';
 import { type EffectHistory, type EventHistory, getRetryTime, type Task } from '#roles/replica/tables/event-history.ts';
 import { findHold } from '../work/task-hold.ts';
 import { findFix } from '../work/task-lines.ts';
+import { describeCommand } from './line.ts';
 
 export interface Circuit extends CircuitStatus {
   /** Set if the general's own service is unavailable. */
@@ -63,7 +64,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     actor,
     title: event.data.lentTo?.sealed === undefined ? getEventTitle(event) : '',
     ...describeRequester(event),
-    ...describeQuestion(event),
+    ...(describeCommand(history) ?? describeQuestion(event)),
     ...omitUndefined({ campaign: facts.campaign, ending: facts.ending, campaignId: getCampaignId(event) }),
     ...(facts.followUps && { followUps: facts.followUps }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),

@@ -33,7 +33,12 @@ type EventFacts = Pick<Row<'events'>, 'eventId' | 'at' | 'kind' | 'type' | 'subj
 /** Returns one line of the list of events. */
 export function toEventLine(row: EventFacts, history: EventHistory): EventLine {
   const { eventId, at, kind, type, subject, repository, actor } = row;
-  return { eventId, at, kind, type, subject, repository, actor, ...pickTitle(history), ...describeProgress(history) };
+  const details = { ...pickTitle(history), ...describeCommand(history), ...describeProgress(history) };
+  return { eventId, at, kind, type, subject, repository, actor, ...details };
+}
+
+export function describeCommand({ command }: EventHistory): Pick<EventLine, 'command' | 'actor'> | undefined {
+  return command && { command: command.name, actor: command.by };
 }
 
 /** Like `toEventLine`, from the history alone; undefined until the event itself arrives. */

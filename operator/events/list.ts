@@ -1,9 +1,8 @@
 import type { EventLine, EventsQuery } from '#protocols/api/operator.ts';
 import type { Page, PageQuery } from '#protocols/api/page.ts';
+import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import { newestFirst, type Tables, tableKey } from '#roles/ports/store/tables.ts';
-import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
-import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
-import { withPauses } from '#roles/replica/queries/session-orders.ts';
+import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isInRepository, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { type KeyedItem, paginate } from '../paging.ts';
@@ -37,12 +36,16 @@ async function* iterateMatchingLines(
   const subject = filter.subject === undefined ? undefined : resolveKnownSubject(filter.subject, tables);
   for await (const [key, row] of iterateCandidates(filter, after, tables)) {
     if (subject !== undefined && row.subject !== subject) continue;
-    if (kind !== undefined && row.kind !== kind) continue;
+    if (kind !== undefined && !isListedAsKind(row, kind)) continue;
     if (repository !== undefined && !isInRepository(row, repository, tables)) continue;
     const settled = getRow(tables, 'settled', row.eventId);
     if (state !== undefined && settled !== undefined && settled.outcome !== state) continue;
-    const facts = await loadFacts(row.eventId, parts, settled === undefined ? {} : { types: FINAL_RECORD_TYPES });
-    const line = toEventLine(row, withPauses(foldEventHistory(row.eventId, facts), tables));
+    const history = await loadEventHistory(
+      row.eventId,
+      parts,
+      settled === undefined ? {} : { types: FINAL_RECORD_TYPES },
+    );
+    const line = toEventLine(row, history);
     if (state === undefined || line.state === state) yield [key, line];
   }
 }

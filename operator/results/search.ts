@@ -4,6 +4,7 @@ import { countBySeverity, isRefuted } from '#protocols/display/results-text.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { isAtLeast } from '#protocols/events/event-constants.ts';
 import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
+import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { findKeyOfEvent } from '../events/list.ts';
@@ -75,7 +76,7 @@ function createMatcher(query: EventFilter, { tables, summaries }: SearchParts): 
     const { line, author } = summary;
     return (
       // Filtering by kind also shows routine events.
-      (kind === undefined ? all === true || !summary.isRoutine : line.kind === kind) &&
+      (kind === undefined ? all === true || !summary.isRoutine : isListedAsKind(line, kind)) &&
       (until === undefined || line.at < until) &&
       (state === undefined || line.state === state) &&
       (subject === undefined || line.subject === subject) &&

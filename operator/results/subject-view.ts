@@ -3,6 +3,7 @@ import { type FindingOverride, listFindingOverrides, listOverrides } from '#agen
 import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import { truncate } from '#lib/truncate.ts';
 import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '#protocols/api/results.ts';
+import { formatCommand } from '#protocols/display/event-text.ts';
 import { describeLargestFiles } from '#protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
 import { isUnfixed } from '#protocols/display/results-text.ts';
@@ -116,8 +117,8 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     eventId,
     at,
     kind,
-    ...describeOrigin(actor, event),
-    text: event && quoteText(event, parts.redact),
+    ...describeOrigin(actor, history),
+    text: event && history.command === undefined ? quoteText(event, parts.redact) : undefined,
     tasks: [
       ...tasks.map((task) => ({
         ...describeTask(task, parts),
@@ -132,7 +133,8 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
 }
 
 /** A retry or replay copies its event, but must not be attributed to the original actor again. */
-function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
+function describeOrigin(actor: string, { event, command }: EventHistory): Pick<TimelineEntry, 'actor' | 'label'> {
+  if (command !== undefined) return { actor: command.by, label: formatCommand(command.name) };
   if (event === undefined) return { actor };
   const retry = parseReviewRetry(event);
   if (retry !== undefined) return { actor: '', label: retry.number === 0 ? 'specialist requested' : 'review retried' };

@@ -1,4 +1,5 @@
 import { compareText, type EventId } from '#protocols/ids.ts';
+import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import { type BulkTables, newestFirst, tableKey } from '#roles/ports/store/tables.ts';
 import { loadStaleKeys } from '#roles/replica/queries/stale-summaries.ts';
 import { loadDecidedEventIds } from '#roles/replica/queries/subject-events.ts';
@@ -153,7 +154,7 @@ export class Summaries {
     return (
       event.at >= since &&
       (until === undefined || event.at < until) &&
-      (kind === undefined || event.kind === kind) &&
+      (kind === undefined || isListedAsKind(event, kind)) &&
       (subject === undefined || event.subject === resolveKnownSubject(subject, this.#tables)) &&
       (repository === undefined || isInRepository(event, repository, this.#tables))
     );

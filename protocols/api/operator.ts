@@ -400,6 +400,8 @@ export const EventLineSchema = z.object({
   subject: z.string(),
   repository: z.string(),
   actor: z.string(),
+  /** Set if the event is a command of an incident, such as `revert`. `actor` is then the person who sent it. */
+  command: z.string().optional(),
   /** Absent for texts of other orgs. */
   title: z.string().optional(),
   state: z.string(),
@@ -509,6 +511,8 @@ export const ExplainViewSchema = z.object({
       peer: z.string().optional(),
     })
     .optional(),
+  /** Set if the event is a command of an incident, such as `revert`. `actor` is then the person who sent it. */
+  command: z.string().optional(),
   /** The whole text of a question, and the task that has asked it. */
   question: z
     .object({

@@ -26,6 +26,11 @@ export function parseForgeCommand({ type, data }: Pick<MeshEvent, 'type' | 'data
   return isCommand ? ForgeCommandSchema.safeParse(data.facts).data : undefined;
 }
 
+/** A command is stored with the kind `question`, but is not listed as one. */
+export function isListedAsKind(event: { readonly kind: string; readonly type: string }, kind: string): boolean {
+  return event.kind === kind && !(kind === 'question' && event.type === FORGE_COMMAND_TYPE);
+}
+
 const OpenedSchema = z.object({ url: z.string(), number: z.int() });
 export type Opened = z.infer<typeof OpenedSchema>;
 

@@ -1,7 +1,11 @@
+import { formatCommand } from '#protocols/display/event-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
+import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 
 /** Returns the display title of an event: the title of its subject, or the first line of its text. */
-export function getEventTitle({ data, type }: Pick<MeshEvent, 'data' | 'type'>): string {
+export function getEventTitle({ data, type, actor }: Pick<MeshEvent, 'data' | 'type' | 'actor'>): string {
+  const command = parseForgeCommand({ data, type });
+  if (command !== undefined) return formatCommand(command.name, actor);
   const title =
     data.question?.text ??
     data.pullRequest?.title ??

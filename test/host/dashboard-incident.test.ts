@@ -173,7 +173,7 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await view.press('Investigate again');
     const confirm = page.getByRole('dialog').getByRole('button', { name: 'Investigate again' });
     assert.deepEqual(await clickTwice(confirm, 400), ['/v1/incidents/investigate']);
-    await page.locator('.timeline').getByText('replayed').waitFor();
+    await page.locator('.timeline').getByText('command investigate').waitFor();
     const firing = await client.subjects({ type: 'alert', status: 'firing' });
     assert.deepEqual(
       firing.map(({ severity }) => severity),

@@ -20,7 +20,7 @@ export function composeA2a(api: OperatorApi, core: Core): A2aApi {
   const find = async (id: string) => {
     const view = isQuestionSubject(id) ? await api.explain(id).catch(ignoreNotFound) : undefined;
     // `explain` also accepts abbreviations.
-    return view?.eventId === id ? view : undefined;
+    return view?.eventId === id && view.command === undefined ? view : undefined;
   };
   return {
     card: async (_, url) =>

@@ -4,7 +4,7 @@ import type { Result } from '#protocols/work/result.ts';
 import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { type DueMessages, getMessageRow, type Message, type MessageScope } from '../message.ts';
-import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice, withQuestion } from '../messages/answer-notice.ts';
+import { buildAnswerNotices, buildDelayNotice, buildNoAnswerNotice, withRequest } from '../messages/answer-notice.ts';
 import { withDetails } from '../messages/details.ts';
 import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';
 import { buildCommandNotice } from './commands.ts';
@@ -22,7 +22,7 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   const toMessage = (name: string, notice: Notice, isLast = true): Message => ({
     eventId,
     name: `${channel.name} ${name}`,
-    notice: withQuestion(isLast ? withDetails(notice, eventId, dashboardUrl) : notice, event),
+    notice: withRequest(isLast ? withDetails(notice, eventId, dashboardUrl) : notice, event),
     target,
   });
   const messages = tasks.flatMap(({ slot, state, done, dead, round }, at) => {
@@ -45,7 +45,7 @@ export function listAnswers(history: EventHistory, thread: QuestionThread, scope
   if (settled !== undefined || receivedAt < since) return { messages };
   const cause = isDelayReported ? undefined : findDelay(history, now - receivedAt, scope.roster.members());
   if (cause === undefined) return { messages, nextDueMs: RECHECK_MS };
-  return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause))], nextDueMs: RECHECK_MS };
+  return { messages: [...messages, toMessage('delayed', buildDelayNotice(cause, event))], nextDueMs: RECHECK_MS };
 }
 
 /** compat: 0.5.0 records no `says`, and fills each message, so its last part may have a lower number. */

@@ -1,8 +1,10 @@
 import { escapeControls } from '#lib/control-characters.ts';
+import { formatCommand } from '#protocols/display/event-text.ts';
 import { formatOmittedFindings } from '#protocols/display/omitted-findings.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Result } from '#protocols/work/result.ts';
+import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { closeBlocks, splitIntoParts } from '#roles/text/markdown/passages.ts';
 import { toInline } from '../alerts/summaries.ts';
 import { describeDoubt, describeShortfall, formatFindings, formatStep } from './answer-text.ts';
@@ -43,14 +45,22 @@ export function buildNoAnswerNotice(from: string, reason: string): Notice {
   return { title: `No answer from ${from}`, text: shorten(reason, MAX_TEXT_CHARACTERS), colour: COLOURS.red };
 }
 
-export function buildDelayNotice(cause: string): Notice {
-  const text = `The question is waiting, because ${cause}. Its answer will be posted here, so you need not ask again.`;
+export function buildDelayNotice(cause: string, event: MeshEvent): Notice {
+  const text = parseForgeCommand(event)
+    ? `The command is waiting, because ${cause}. Its result will be posted here, so you need not send it again.`
+    : `The question is waiting, because ${cause}. Its answer will be posted here, so you need not ask again.`;
   return { title: 'No answer yet', text, colour: COLOURS.yellow };
 }
 
-/** Begins a reply with its question, because several may be open in a thread. The name is text, and notifies nobody. */
-export function withQuestion(notice: Notice, { actor, data }: MeshEvent): Notice {
-  const asker = toInline(actor.replace(/ \(Slack \w+\)$/, ''));
-  const text = `${asker} asked: “${toInline(data.question?.text ?? '')}”\n${notice.text}`;
-  return { ...notice, text, preview: shorten(notice.text, MAX_PREVIEW_CHARACTERS) };
+/**
+ * Begins a reply with its question or command, because several may be open in a thread. The name is text, and notifies
+ * nobody.
+ */
+export function withRequest(notice: Notice, event: MeshEvent): Notice {
+  const by = toInline(event.actor.replace(/ \(Slack \w+\)$/, ''));
+  const command = parseForgeCommand(event);
+  const request = command
+    ? formatCommand(command.name, by).replace(/^./, (letter) => letter.toUpperCase())
+    : `${by} asked: “${toInline(event.data.question?.text ?? '')}”`;
+  return { ...notice, text: `${request}\n${notice.text}`, preview: shorten(notice.text, MAX_PREVIEW_CHARACTERS) };
 }

@@ -4,6 +4,7 @@ import type { Tables } from '../../ports/store/tables.ts';
 import type { EventHistory, Fact } from '../tables/event-history.ts';
 import { listRecordPositions, type RecordFilter } from '../tables/record-positions.ts';
 import { foldEventHistory } from './fold-history.ts';
+import { withCommand } from './sent-command.ts';
 import { withPauses } from './session-orders.ts';
 
 export interface EventHistoryParts {
@@ -12,8 +13,13 @@ export interface EventHistoryParts {
 }
 
 /** Returns everything this node's logs say about one event. The history of an unknown event has no `event`. */
-export async function loadEventHistory(eventId: EventId, parts: EventHistoryParts): Promise<EventHistory> {
-  return withPauses(foldEventHistory(eventId, await loadFacts(eventId, parts)), parts.tables);
+export async function loadEventHistory(
+  eventId: EventId,
+  parts: EventHistoryParts,
+  within: RecordFilter = {},
+): Promise<EventHistory> {
+  const history = foldEventHistory(eventId, await loadFacts(eventId, parts, within));
+  return withCommand(withPauses(history, parts.tables), parts.tables);
 }
 
 /** Returns the records behind a history, for callers that keep adding to them. */

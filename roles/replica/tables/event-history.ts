@@ -90,6 +90,8 @@ export interface EventHistory {
   readonly receivedAt?: number;
   /** Identifies what happened, whichever webhook reported it. */
   readonly act?: string;
+  /** Set by `withCommand`. `by` is empty if the person is not known. */
+  readonly command?: { readonly name: string; readonly by: string };
   /** The latest decision. */
   readonly distribution?: DistributionRecord;
   readonly distributedBy?: PeerId;

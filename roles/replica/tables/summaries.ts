@@ -20,7 +20,7 @@ import type { Row } from './rows.ts';
 export const SUMMARIES: Projection = {
   name: 'summaries',
   // Also the version of what `summarizeEvent` and `toListedLine` return.
-  version: 8,
+  version: 9,
   tables: SUMMARY_TABLES,
   project: ({ decoded }, rows) => {
     if (!decoded.ok) return [];
@@ -51,6 +51,8 @@ export function countUnpricedCalls(records: readonly UsageRecord[], sign: 1 | -1
 
 /** Returns the event whose summary, or whose subject's line, a record may change. */
 export function getSummarizedEventId(record: MeshRecord): EventId | undefined {
+  // It names the person who sent the command.
+  if (record.type === 'action' && record.actionType === 'investigate') return record.eventId;
   return record.type === 'usage' || record.type === 'session-order' ? record.eventId : getRecordEventId(record);
 }
 

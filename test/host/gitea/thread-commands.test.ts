@@ -92,6 +92,33 @@ describe('commands in the thread of an alert', async () => {
       `investigate bob (Slack ${slack.people.bob})`,
       `issue ada (Slack ${slack.people.ada})`,
     ]);
+
+    const show = async (...args: string[]) => {
+      const shown = fakeTerminal();
+      assert.equal(await runCli([...args, '--socket', mesh.node('orchestrator').socket], shown), 0);
+      return shown.out();
+    };
+    const events = await client.events({});
+    for (const [name, by] of [
+      ['issue', 'ada'],
+      ['investigate', 'bob'],
+    ] as const) {
+      const { eventId: id, subject } =
+        events.find(({ command, actor }) => command === name && actor.startsWith(`${by} (Slack`)) ?? assert.fail(name);
+      assert.match(await show('events', '-o', 'wide'), new RegExp(`command ${name} .* ${by} `));
+      for (const args of [
+        ['explain', id],
+        ['audit', '-o', 'wide'],
+      ])
+        assert.match(await show(...args), new RegExp(`command ${name} by ${by} `), args.join(' '));
+      const entry = (await client.subject({ subject })).timeline.find((each) => each.eventId === id);
+      assert.deepEqual([entry?.label, entry?.actor.split(' ')[0], entry?.text], [`command ${name}`, by, undefined]);
+    }
+    const questions = await client.events({ kind: 'question' });
+    assert.deepEqual(
+      questions.filter(({ command }) => command !== undefined),
+      [],
+    );
   });
 
   it('host / commands / a revert outlasts the writing node, and its thread learns that it was closed', async () => {
@@ -114,10 +141,10 @@ describe('commands in the thread of an alert', async () => {
     const replies = await awaitReplies(ops.thread, /^Revert: /, 2);
     const [pull = assert.fail(), ...others] = await list('pulls?state=open');
     assert.deepEqual([pull.title, others], [`Revert #${pullRequest}: Add checkout`, []]);
-    assert.deepEqual(replies.map(({ text }) => /^(\w+) asked.*\/pulls\/(\d+)/s.exec(text)?.slice(1).join()).sort(), [
-      `ada,${pull.number}`,
-      `bob,${pull.number}`,
-    ]);
+    assert.deepEqual(
+      replies.map(({ text }) => /^Command revert by (\w+).*\/pulls\/(\d+)/s.exec(text)?.slice(1).join()).sort(),
+      [`ada,${pull.number}`, `bob,${pull.number}`],
+    );
     const files = await gitea.accounts.alice.request<{ filename: string }[]>(
       `GET /repos/acme/app/pulls/${pull.number}/files`,
     );

@@ -11,6 +11,7 @@ import {
   RunOutputQuerySchema,
 } from '#protocols/api/run.ts';
 import { belongsToRepository } from '#protocols/repositories/subject-name.ts';
+import { isListedAsKind } from '#protocols/work/thread-command.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { findMasks } from '#roles/text/secrets/redact.ts';
 import type { App } from '../app.ts';
@@ -90,7 +91,7 @@ export function matchesEventFilter(
   }: Pick<z.output<typeof EventsQuerySchema>, 'kind' | 'repository' | 'subject' | 'state'>,
 ): boolean {
   return (
-    (kind === undefined || line.kind === kind) &&
+    (kind === undefined || isListedAsKind(line, kind)) &&
     (repository === undefined || matchesRepository(line, repository)) &&
     (subject === undefined || line.subject.toLowerCase() === subject.toLowerCase()) &&
     (state === undefined || line.state === state)

@@ -1,7 +1,7 @@
 import type { EventLine } from '#protocols/api/operator.ts';
 import { toEventDisplayState } from '#protocols/display/alert-text.ts';
 import { splitFindings } from '#protocols/display/event-findings.ts';
-import { labelRepeat } from '#protocols/display/event-text.ts';
+import { labelEvent } from '#protocols/display/event-text.ts';
 import { formatSeverityCounts } from '#protocols/display/results-text.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Paint } from '../../output/paint.ts';
@@ -61,7 +61,7 @@ function formatFindings(line: EventLine): string {
 }
 
 function formatKind(line: EventLine): string {
-  return labelRepeat(line) ?? line.kind;
+  return labelEvent(line) ?? line.kind;
 }
 
 /** Most alerts are alone in their incident, and need no such column. */

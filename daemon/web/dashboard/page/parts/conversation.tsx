@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import { type AnswerLine, buildAnswersView, formatAnswerText } from '#protocols/api/answers.ts';
 import type { AskResult } from '#protocols/api/ask.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
+import { formatCommand } from '#protocols/display/event-text.ts';
 import { runAction } from '../actions.ts';
 import { buildHref } from '../router.ts';
 import { isAboutEvents, type QueryState, useQuery } from '../use-query.ts';
@@ -67,15 +68,16 @@ function Exchange({ id }: { readonly id: string }) {
 }
 
 function ExchangeCard({ view }: { readonly view: ExplainView }) {
-  const { eventId, actor, receivedAt, question, title, tasks } = view;
+  const { eventId, actor, receivedAt, question, command, title, tasks } = view;
   const asked = tasks.map(({ general, result }) => (result ? `${general} in ${result.cluster}` : general));
   const { answers, state } = buildAnswersView({ eventId, asked, notAsked: [] }, view);
   return (
     <section class="card exchange">
       <p class="quiet">
-        <Text>{actor}</Text> · <Ago at={receivedAt} /> · <a href={buildHref('events', eventId)}>details</a>
+        <Text>{command === undefined ? actor : formatCommand(command, actor)}</Text> · <Ago at={receivedAt} /> ·{' '}
+        <a href={buildHref('events', eventId)}>details</a>
       </p>
-      <Prose>{question?.text ?? title}</Prose>
+      {command === undefined && <Prose>{question?.text ?? title}</Prose>}
       <div aria-live="polite">
         {answers.map((line, at) => (
           <Answer key={line.from} line={line}>

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import { explainInvestigation } from '#protocols/display/alert-text.ts';
 import { formatCampaignState } from '#protocols/display/campaign-text.ts';
-import { labelRepeat } from '#protocols/display/event-text.ts';
+import { formatCommand, labelEvent } from '#protocols/display/event-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '#protocols/display/explain-text.ts';
 import { describeLearning } from '#protocols/display/learning-text.ts';
 import { combineIncompleteStates } from '#protocols/work/incomplete.ts';
@@ -116,8 +116,9 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
 }
 
 function EventKind({ view }: { readonly view: ExplainView }) {
-  const { kind, type, actor, trust, author } = view;
-  const label = labelRepeat(view);
+  const { kind, type, actor, trust, author, command } = view;
+  if (command !== undefined) return <Text>{formatCommand(command, actor)}</Text>;
+  const label = labelEvent(view);
   return (
     <>
       {label && `${label}: `}

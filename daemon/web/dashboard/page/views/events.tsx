@@ -1,6 +1,6 @@
 import type { EventLine } from '#protocols/api/operator.ts';
 import { splitFindings } from '#protocols/display/event-findings.ts';
-import { labelRepeat } from '#protocols/display/event-text.ts';
+import { labelEvent } from '#protocols/display/event-text.ts';
 import { KINDS } from '#protocols/events/event-constants.ts';
 import { toDisplayState } from '#protocols/work/incomplete.ts';
 import type { ApiRequest } from '../api.ts';
@@ -51,7 +51,7 @@ function EventList({ request }: { readonly request: ApiRequest<'events'> }) {
 
 function renderEventRow(line: EventLine) {
   const { eventId, title = '', subject, kind, actor, state, incomplete, at, findings, severity } = line;
-  const label = labelRepeat(line);
+  const label = labelEvent(line);
   const { open, closed } = splitFindings(line);
   return (
     <a class="row" href={buildHref('events', eventId)}>
@@ -65,7 +65,7 @@ function renderEventRow(line: EventLine) {
       </span>
       <span class="about">
         {label ?? formatKind(kind)} · <Text>{subject}</Text>
-        {actor && label === undefined && (
+        {actor && (label === undefined || line.command !== undefined) && (
           <>
             {' · '}
             <Text>{actor}</Text>

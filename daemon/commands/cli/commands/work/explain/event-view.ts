@@ -9,6 +9,7 @@ import {
 } from '#protocols/display/alert-text.ts';
 import { formatCampaignState } from '#protocols/display/campaign-text.ts';
 import { formatEnding } from '#protocols/display/ending-text.ts';
+import { formatCommand } from '#protocols/display/event-text.ts';
 import { explainNoGeneral, explainWithheld, formatTrust } from '#protocols/display/explain-text.ts';
 import { describeLearning } from '#protocols/display/learning-text.ts';
 import { generalOfSlot } from '#protocols/ids.ts';
@@ -63,15 +64,9 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
   const { campaign } = view;
   const name = campaign?.general ?? view.subject;
   const title = view.title === '' || view.title === name ? '' : `: ${sanitize(view.title)}`;
-  const who = view.actor === '' ? '' : ` by ${view.actor}`;
   const rows: [string, string][] = [
     ['event', view.eventId],
-    [
-      'what',
-      campaign
-        ? `campaign${who}`
-        : `${view.kind} (${view.type})${who}${view.trust === undefined ? '' : `, ${formatTrust(view)}`}`,
-    ],
+    ['what', formatKind(view)],
     ...optionalRow('state', campaign && formatCampaignState(campaign)),
     ...optionalRow('asked by', formatRequester(view)),
     ...optionalRow('asked by', formatParent(view)),
@@ -90,6 +85,13 @@ function renderEvent(view: ExplainViewWithText, display: Display): string {
     ...(display.wide ? [['record', view.position] as [string, string]] : []),
   ];
   return `${display.paint.bold(sanitize(name))}${title}\n${renderFacts(rows, display)}`;
+}
+
+function formatKind(view: ExplainView): string {
+  const { command, campaign, kind, type, actor, trust } = view;
+  if (command !== undefined) return formatCommand(command, actor);
+  const who = actor === '' ? '' : ` by ${actor}`;
+  return campaign ? `campaign${who}` : `${kind} (${type})${who}${trust === undefined ? '' : `, ${formatTrust(view)}`}`;
 }
 
 function renderDecision(view: ExplainView, display: Display): string {
