@@ -2,8 +2,8 @@ import { isDecisionEvent } from '#agents/people/decisions.ts';
 import { type FindingOverride, listFindingOverrides, listOverrides } from '#agents/review/overrides/overrides.ts';
 import type { ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import { truncate } from '#lib/truncate.ts';
-import type { SubjectFinding, SubjectView, TimelineEntry, TimelineTask } from '#protocols/api/results.ts';
-import { formatCommand } from '#protocols/display/event-text.ts';
+import type { SubjectFinding, SubjectView } from '#protocols/api/results.ts';
+import type { TimelineEntry, TimelineTask } from '#protocols/api/timeline.ts';
 import { describeLargestFiles } from '#protocols/display/explain-text.ts';
 import { describeOfflineHolder } from '#protocols/display/offline-text.ts';
 import { isUnfixed } from '#protocols/display/results-text.ts';
@@ -117,8 +117,8 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
     eventId,
     at,
     kind,
-    ...describeOrigin(actor, history),
-    text: event && history.command === undefined ? quoteText(event, parts.redact) : undefined,
+    ...describeOrigin(actor, event),
+    text: event && quoteText(event, parts.redact),
     tasks: [
       ...tasks.map((task) => ({
         ...describeTask(task, parts),
@@ -133,8 +133,7 @@ async function loadStep({ line: { eventId, at, kind, actor }, isRoutine }: Event
 }
 
 /** A retry or replay copies its event, but must not be attributed to the original actor again. */
-function describeOrigin(actor: string, { event, command }: EventHistory): Pick<TimelineEntry, 'actor' | 'label'> {
-  if (command !== undefined) return { actor: command.by, label: formatCommand(command.name) };
+function describeOrigin(actor: string, event: MeshEvent | undefined): Pick<TimelineEntry, 'actor' | 'label'> {
   if (event === undefined) return { actor };
   const retry = parseReviewRetry(event);
   if (retry !== undefined) return { actor: '', label: retry.number === 0 ? 'specialist requested' : 'review retried' };

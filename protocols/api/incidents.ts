@@ -5,20 +5,60 @@ import { AlertEndingSchema } from '../records/alert-ending.ts';
 import { ResultSchema } from '../work/result.ts';
 import { THREAD_COMMANDS } from '../work/thread-command.ts';
 import { AskResultSchema } from './ask.ts';
+import { CostSchema } from './cost.ts';
 import type { Endpoints } from './endpoint.ts';
+import { TimelineEntrySchema } from './timeline.ts';
 
-export const INCIDENT_VIEW_LIMITS = { alerts: 100, questions: 30 } as const;
+export const INCIDENT_VIEW_LIMITS = { lines: 500, alerts: 500, questions: 30 } as const;
 
 const names = z.array(z.string());
 const AlertPlaceSchema = z.object({ clusters: names, namespaces: names, workloads: names, pods: names, hosts: names });
 export type AlertPlace = z.infer<typeof AlertPlaceSchema>;
 
-export const IncidentViewSchema = z.object({
+/** `unreported`: the reminders have stopped, as after a silence. */
+const AlertStateSchema = z.enum(['firing', 'unreported', 'resolved']);
+export type AlertState = z.infer<typeof AlertStateSchema>;
+
+const DiagnosisLineSchema = z.object({
+  /** Says how far it can be trusted. */
+  label: z.string(),
+  /** Its first sentence. */
+  cause: z.string(),
+  at: z.int(),
+  /** The alerts that it is about. Absent: all. */
+  about: z.string().optional(),
+});
+export type DiagnosisLine = z.infer<typeof DiagnosisLineSchema>;
+
+const IncidentLineSchema = z.object({
+  /** Its first notification. */
+  id: EventIdSchema,
+  /** The name of its most severe alert, and whether there are other names. */
+  title: z.string(),
+  /** This and `place` are those of the alerts that fire, or of all when they have ended. */
+  severity: SeveritySchema,
+  place: AlertPlaceSchema,
+  /** `firing` while one of its alerts is. */
+  state: AlertStateSchema,
+  startedAt: z.int(),
+  /** Absent until all its alerts have ended. */
+  endedAt: z.int().optional(),
+  /** Numbers of its alerts. One that flaps counts once. */
+  firing: z.int(),
+  total: z.int(),
+  /** What its most severe alert says. Plain text, which may be empty. */
+  symptom: z.string(),
+  /** The newest. */
+  diagnosis: DiagnosisLineSchema.optional(),
+  /** What the investigation waits for, or why there is none. */
+  progress: z.string().optional(),
+});
+export type IncidentLine = z.infer<typeof IncidentLineSchema>;
+
+export const IncidentViewSchema = IncidentLineSchema.extend({
   /** The notification that commands and follow-ups name. */
   eventId: EventIdSchema,
-  /** Of the alerts that share this diagnosis: those that fire, or all when they have ended. */
-  place: AlertPlaceSchema,
-  /** Firing ones first. */
+  /** Firing ones first, then the most severe. */
   alerts: z.array(
     z.object({
       subject: z.string(),
@@ -28,23 +68,49 @@ export const IncidentViewSchema = z.object({
       startedAt: z.int(),
       /** Absent until its end is reported. */
       endedAt: z.int().optional(),
-      /** `unreported`: its reminders have stopped, as after a silence. */
-      state: z.enum(['firing', 'unreported', 'resolved']),
+      state: AlertStateSchema,
     }),
   ),
   /** Number of further alerts. */
   omitted: z.int(),
-  /** `cause` is the first sentence of the result, and `label` says how far it can be trusted. */
-  diagnosis: z.object({ label: z.string(), cause: z.string(), result: ResultSchema }).optional(),
-  /** What the investigation waits for, or why there is none. */
-  progress: z.string().optional(),
+  diagnosis: DiagnosisLineSchema.extend({ result: ResultSchema }).optional(),
+  /** Those of alerts that the newest diagnosis is not about, the newest first. */
+  otherDiagnoses: z.array(DiagnosisLineSchema),
+  /** The verdict that names the suspect, or else that of the newest diagnosis. */
+  change: ResultSchema.shape.change,
+  /** Markdown. Those of the diagnosis, or else what a person can do without one. */
+  nextSteps: z.array(z.string()),
   ending: AlertEndingSchema.optional(),
   /** Those that apply now. */
   commands: z.array(z.enum(THREAD_COMMANDS)),
   /** The latest follow-ups and commands, oldest first. `explain` shows their answers. */
   questions: z.array(EventIdSchema),
+  links: z.array(z.object({ name: z.string(), url: z.string() })),
+  /** Its notifications, investigations, follow-ups and commands, oldest first. */
+  timeline: z.array(TimelineEntrySchema),
+  /** Number of older events that the timeline omits. Their cost is included. */
+  omittedEvents: z.int(),
+  cost: CostSchema,
 });
 export type IncidentView = z.infer<typeof IncidentViewSchema>;
+
+const IncidentsQuerySchema = z.object({
+  all: z.stringbool().optional().describe('Also list the incidents that have ended.'),
+  limit: z.coerce.number().int().min(1).max(INCIDENT_VIEW_LIMITS.lines).default(50),
+});
+export type IncidentsQuery = z.output<typeof IncidentsQuerySchema>;
+
+const IncidentListSchema = z.object({
+  /** Those that fire, by severity and then the newest first. Unreported ones follow, and then those that ended last. */
+  incidents: z.array(IncidentLineSchema),
+  /** Of all incidents, whatever the limit: how many fire, how many of them are critical, and their firing alerts. */
+  firing: z.int(),
+  critical: z.int(),
+  alerts: z.int(),
+  /** Whether there are more incidents than the limit. */
+  hasMore: z.boolean(),
+});
+export type IncidentList = z.infer<typeof IncidentListSchema>;
 
 const IncidentRequestSchema = z.strictObject({
   id: z.string().min(1).max(200).describe('Id of an alert of the incident, or a unique prefix or suffix of it.'),
@@ -62,8 +128,27 @@ const COMMAND = {
   response: AskResultSchema,
 } as const;
 
-/** Each resolves once the command is recorded, and `explain` shows its outcome. @throws MeshError `command-refused` */
+/** A command resolves once it is recorded, and `explain` shows its outcome. @throws MeshError `command-refused` */
 export const INCIDENT_ENDPOINTS = {
+  incidents: {
+    method: 'GET',
+    path: '/v1/incidents',
+    summary: 'Incidents, the most severe first',
+    access: 'viewer',
+    request: IncidentsQuerySchema,
+    response: IncidentListSchema,
+  },
+  /** @throws MeshError `not-found` */
+  incident: {
+    method: 'GET',
+    path: '/v1/incidents/show',
+    summary: 'One incident: its alerts, diagnosis, ending, timeline and cost',
+    access: 'viewer',
+    request: z.object({
+      id: z.string().min(1).max(200).describe('Id of any event of the incident, or a unique prefix or suffix of it.'),
+    }),
+    response: IncidentViewSchema,
+  },
   revert: { ...COMMAND, path: '/v1/incidents/revert', summary: 'Propose the revert of an incident’s suspect change' },
   issue: { ...COMMAND, path: '/v1/incidents/issue', summary: 'Open an issue with an incident’s diagnosis' },
   investigate: { ...COMMAND, path: '/v1/incidents/investigate', summary: 'Investigate an alert again' },

@@ -1,17 +1,16 @@
 import * as z from 'zod';
 import { BASE_RESULTS, PROOF_RESULTS } from '../display/proof-text.ts';
 import { SUBJECT_STATUSES } from '../display/statuses.ts';
-import { KindSchema, SeveritySchema } from '../events/event.ts';
-import { EventIdSchema } from '../ids.ts';
+import { SeveritySchema } from '../events/event.ts';
 import { DismissalSchema } from '../work/dismissal.ts';
 import { ReviewStateSchema } from '../work/review-state.ts';
-import { AskedTreeSchema } from './ask.ts';
 import { CostSchema } from './cost.ts';
 import { IssueSchema } from './definitions.ts';
 import type { Endpoints } from './endpoint.ts';
 import { IncidentViewSchema } from './incidents.ts';
-import { EffectViewSchema, SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
+import { SearchQuerySchema, SeverityCountsSchema } from './operator.ts';
 import { ReviewViewSchema } from './review-view.ts';
+import { TimelineEntrySchema } from './timeline.ts';
 import { DaySchema } from './usage.ts';
 
 /** Results of the work, by subject and by day. Times are wall-clock milliseconds. */
@@ -111,37 +110,6 @@ const SubjectFindingSchema = z.object({
 });
 export type SubjectFinding = z.infer<typeof SubjectFindingSchema>;
 
-const TimelineTaskSchema = z.object({
-  general: z.string(),
-  /** Display state. */
-  state: z.string(),
-  node: z.string().optional(),
-  startedAt: z.int().optional(),
-  endedAt: z.int().optional(),
-  /** Absent unless there were several. `startedAt` is that of the first. */
-  attempts: z.int().optional(),
-  /** Markdown. */
-  summary: z.string().optional(),
-  /** Why it is incomplete, has failed or waits. */
-  problem: z.string().optional(),
-  tree: AskedTreeSchema.optional(),
-});
-export type TimelineTask = z.infer<typeof TimelineTaskSchema>;
-
-const TimelineEntrySchema = z.object({
-  eventId: EventIdSchema,
-  at: z.int(),
-  kind: KindSchema,
-  /** Where the kind would mislead: a retry, a replay, proofs, an alert. */
-  label: z.string().optional(),
-  actor: z.string(),
-  /** What a person wrote or asked. Markdown, truncated. */
-  text: z.string().optional(),
-  tasks: z.array(TimelineTaskSchema),
-  effects: z.array(EffectViewSchema),
-});
-export type TimelineEntry = z.infer<typeof TimelineEntrySchema>;
-
 export type Cost = z.infer<typeof CostSchema>;
 
 const WorkCountsSchema = z.object({ done: z.int(), partial: z.int(), notDone: z.int() });
@@ -175,7 +143,7 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   isPaused: z.boolean().optional(),
   /** What its generals would post, but the current effects do not allow. */
   unposted: z.array(IssueSchema).optional(),
-  /** Of an alert from Alertmanager or Grafana. */
+  /** Of an alert from Alertmanager or Grafana, and of a follow-up or command about one. */
   incident: IncidentViewSchema.optional(),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),

@@ -1,4 +1,4 @@
-import type { TimelineEntry, TimelineTask } from '#protocols/api/results.ts';
+import type { TimelineEntry, TimelineTask } from '#protocols/api/timeline.ts';
 import { AskedQuestions } from '../../parts/asked-questions.tsx';
 import { Effects } from '../../parts/effects.tsx';
 import { formatElapsed, formatKind } from '../../parts/format.ts';
