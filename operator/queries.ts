@@ -1,6 +1,6 @@
 import { findNewestCampaign } from '#agents/automate/campaigns/lookup.ts';
 import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
-import { loadIncidentEnding } from '#agents/investigate/endings/load.ts';
+import { loadEnding } from '#agents/investigate/endings/ending.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { loadEventJudgements } from '#agents/review/queries/judgements.ts';
 import { looksLikeSubject } from '#protocols/api/explain-any.ts';
@@ -12,6 +12,7 @@ import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId, PeerId, SlotId, TaskId } from '#protocols/ids.ts';
 import { abbreviatesId, EventIdSchema, resolveShortId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { findAwaitedEndpoint } from '#protocols/presence.ts';
 import { deriveEquipment, parseForge } from '#protocols/work/capabilities.ts';
 import type { OfferNote } from '#protocols/work/offer-note.ts';
@@ -35,6 +36,7 @@ import { loadContextFull } from './events/context-full.ts';
 import { buildExplainView, type Circuit, type ExplainFacts } from './events/explain-view.ts';
 import { type EventsFilter, listEvents } from './events/list.ts';
 import { EventWatch } from './events/watch.ts';
+import { loadAlertIncident } from './incidents/commands.ts';
 import { paginate } from './paging.ts';
 import { isUnfinished, loadReviewView } from './reviews/review-view.ts';
 import { describeRuns, type RunInspector } from './runs/run-lines.ts';
@@ -155,6 +157,9 @@ export class Queries {
     const mayBeQueued = history.tasks.some(({ state }) => state === 'offered' || state === 'accepted');
     const describeQueue = mayBeQueued ? await this.loadQueues() : undefined;
     const followUps = await loadFollowUpIds(eventId, this.#parts.tables);
+    const parts = { ...this.#parts, clusterLabel: this.#clusterLabel };
+    const incident =
+      history.event && isMonitoringAlert(history.event) ? await loadAlertIncident(history.event, parts) : undefined;
     const view = buildExplainView(history, {
       followUps: followUps.length > 0 ? followUps : undefined,
       names,
@@ -171,9 +176,7 @@ export class Queries {
       contextFull: await loadContextFull(history, this.#parts.tables),
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       campaign: await loadCampaignView(history, this.#parts, this.#parts.runtime.wall() - this.#retentionMs),
-      ending:
-        history.event &&
-        (await loadIncidentEnding(history.event, { ...this.#parts, clusterLabel: this.#clusterLabel })),
+      ending: incident && (await loadEnding(incident.alerts, this.#parts)),
       owner,
     });
     return view && review && isUnfinished(review) ? { ...view, review } : view;

@@ -16,35 +16,6 @@ export function hasOpenInvestigation({ tasks, distribution }: EventHistory): boo
   return [...tasks.filter((task) => !isEnded(task)), ...(distribution?.waiting ?? [])].some(isInvestigation);
 }
 
-/** Returns the result of a task if a model wrote its answer. */
-function getModelResult({ done }: Task): Result | undefined {
-  const result = done?.result;
-  const isAnswered =
-    result !== undefined &&
-    getAnswerer(result).judges &&
-    result.passed === undefined &&
-    result.incomplete?.state !== 'not-done';
-  return isAnswered ? result : undefined;
-}
-
-/**
- * Prefers a model's complete investigation, then strong leads, then the most confident. One for another cluster than
- * the alert's does not count.
- */
-export function pickDiagnosis(
-  tasks: readonly Task[],
-  cluster: string | undefined,
-  findLeads = ({ done }: Task): Result | undefined => (done?.result.isFromLeads ? done.result : undefined),
-): Result | undefined {
-  const rank = ({ incomplete, answer, isFromLeads }: Result) =>
-    isFromLeads ? 2 * answer.confidence : (incomplete === undefined ? 2 : 0) + answer.confidence;
-  const isElsewhere = (task: Task) => cluster !== undefined && (task.cluster ?? cluster) !== cluster;
-  const results = tasks
-    .filter((task) => isInvestigation(task) && !isElsewhere(task))
-    .flatMap((task) => getModelResult(task) ?? findLeads(task) ?? []);
-  return results.sort((a, b) => rank(b) - rank(a))[0];
-}
-
 /** Fixed rules and incomplete results state their limits in other words. */
 export function isUnsure(result: Result): boolean {
   return getAnswerer(result).judges && result.incomplete === undefined && result.answer.confidence < MIN_CONFIDENCE;

@@ -22,7 +22,7 @@ import type { Redact } from '#roles/text/secrets/redact.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
 import { type Labels, toLabels } from './incidents/keys.ts';
 import { listTellingLabels } from './incidents/labels.ts';
-import { getAlertDecision, loadIncident } from './incidents/queries.ts';
+import { getAlertDecision, loadDecisions } from './incidents/queries.ts';
 
 /** Every turn repeats the summary. */
 export const MAX_INCIDENT_CHARS = 16_000;
@@ -111,7 +111,7 @@ export function toIncidentDocument(text: string, request: string): PromptDocumen
 async function loadEntries({ event, general }: Task, parts: SummaryParts): Promise<Entry[]> {
   const id = await findOriginalId(event, parts);
   const incident = getAlertDecision(id, parts.tables)?.incident;
-  const rows = incident === undefined ? [] : await loadIncident(incident, parts.tables);
+  const rows = incident === undefined ? [] : await loadDecisions(incident, parts.tables);
   const others = rows
     .filter((row) => row.eventId !== id)
     .sort((a, b) => rankSeverity(b.severity) - rankSeverity(a.severity));

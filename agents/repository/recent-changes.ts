@@ -1,9 +1,9 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
-import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
+import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
-import { eachRow, type Row } from '#roles/replica/tables/rows.ts';
+import type { Row } from '#roles/replica/tables/rows.ts';
 
 export interface RecentChange {
   readonly kind: 'deployment' | 'merge' | 'alert';
@@ -19,6 +19,8 @@ export interface ChangeQuery {
   readonly since: number;
   /** Default: no limit. */
   readonly until?: number;
+  /** Merges and deployments that arrived later are not read. */
+  readonly receivedBefore?: number;
   readonly omitsAlerts?: boolean;
 }
 
@@ -31,7 +33,6 @@ export interface RecentChanges {
   readonly hasDeployments: boolean;
 }
 
-const MAX_SCANNED_ROWS = 50_000;
 /** For each kind, so that a storm of alerts does not hide the deployment before it. */
 const MAX_LOADED_EVENTS = 300;
 
@@ -49,30 +50,26 @@ export async function listRecentChanges(query: ChangeQuery, parts: EventHistoryP
   return { changes: [...latest.values()], ...scan };
 }
 
-async function findRows({ repository, since, omitsAlerts }: ChangeQuery, { tables }: EventHistoryParts) {
+async function findRows(
+  { repository, since, receivedBefore, omitsAlerts }: ChangeQuery,
+  { tables }: EventHistoryParts,
+) {
   const rows: { readonly kind: RecentChange['kind']; readonly row: Row<'events'> }[] = [];
   const counts = { deployment: 0, merge: 0, alert: 0 };
-  let scanned = 0;
+  const after = receivedBefore === undefined ? undefined : { at: receivedBefore, eventId: '' };
   let hasDeployments = false;
-  for await (const [, row] of eachRow(tables, 'events')) {
-    if (row.at < since || ++scanned > MAX_SCANNED_ROWS) break;
-    const kind = classify(row);
-    if (kind === undefined || (kind === 'alert' && omitsAlerts)) continue;
+  for await (const row of eachListed(EVENT_LISTS.changes, tables, after)) {
+    if (row.at < since) break;
+    const kind = isDeploymentStatus(row) ? 'deployment' : 'merge';
     hasDeployments ||= kind === 'deployment';
-    const isWanted =
-      kind === 'alert' ||
-      repository === undefined ||
-      isInRepository({ repository: row.repository }, repository, tables);
+    const isWanted = repository === undefined || isInRepository({ repository: row.repository }, repository, tables);
     if (isWanted && ++counts[kind] <= MAX_LOADED_EVENTS) rows.push({ kind, row });
   }
-  const isCut = scanned > MAX_SCANNED_ROWS || Math.max(...Object.values(counts)) > MAX_LOADED_EVENTS;
-  return { rows, isCut, hasDeployments };
-}
-
-function classify(row: Row<'events'>): RecentChange['kind'] | undefined {
-  if (row.kind === 'pr_merged') return 'merge';
-  if (isDeploymentStatus(row)) return 'deployment';
-  return isMonitoringAlert(row) ? 'alert' : undefined;
+  for await (const row of omitsAlerts ? [] : eachListed(EVENT_LISTS.notifications, tables)) {
+    if (row.at < since || ++counts.alert > MAX_LOADED_EVENTS) break;
+    rows.push({ kind: 'alert', row });
+  }
+  return { rows, isCut: Math.max(...Object.values(counts)) > MAX_LOADED_EVENTS, hasDeployments };
 }
 
 /** Whether the event is neither a replay nor from a partner. */

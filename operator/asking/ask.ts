@@ -2,6 +2,7 @@ import { type AskRequest, type AskResult, DEFAULT_ASKED_GENERAL } from '#protoco
 import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { createRootEvent } from '#protocols/events/root-event.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { OPERATOR_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import type { NodeCard } from '#protocols/presence.ts';
 import { timestamp } from '#protocols/time.ts';
@@ -23,6 +24,8 @@ export interface QuestionContext {
   readonly unique: string;
   readonly earlier?: readonly Quote[];
   readonly thread?: QuestionThread;
+  /** The alert whose incident the question is a part of. */
+  readonly about?: EventId;
 }
 
 /**
@@ -73,13 +76,13 @@ export function resolveRequest(
 export function createQuestionEvent(
   { question, by = 'operator' }: AskRequest,
   asked: readonly Addressee[],
-  { org, at, unique, earlier = [], thread }: QuestionContext & { readonly org: string; readonly at: number },
+  { org, at, unique, earlier = [], thread, about }: QuestionContext & { readonly org: string; readonly at: number },
 ): MeshEvent {
   const id = buildQuestionId(unique);
   const generals = [...new Set(asked.map(({ general }) => general))];
   const clusters = asked.flatMap(({ cluster }) => cluster ?? []);
   const strategy = clusters.length > 1 ? 'broadcast' : 'load_balanced';
-  return createRootEvent({
+  const event = createRootEvent({
     id,
     source: `urn:mindmesh:org:${org}`,
     type: OPERATOR_QUESTION_TYPE,
@@ -96,6 +99,7 @@ export function createQuestionEvent(
       asked: { generals, ...(clusters.length > 0 && { clusters }), strategy, priority: INTERACTIVE_PRIORITY },
     },
   });
+  return { ...event, correlationid: about ?? id };
 }
 
 /** Where credentials are required, the events of a node that only runs generals do not count (T2). */

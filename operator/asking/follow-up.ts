@@ -1,4 +1,5 @@
 import { isInvestigation } from '#agents/investigate/diagnosis.ts';
+import type { Incident } from '#agents/investigate/incidents/incident.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import type { AskRequest, AskResult } from '#protocols/api/ask.ts';
 import { INCIDENT_VIEW_LIMITS } from '#protocols/api/incidents.ts';
@@ -15,8 +16,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
-import { loadOriginal } from '../incidents/commands.ts';
-import { loadIncidentEvents } from '../incidents/plan.ts';
+import { loadAlertIncident, loadOriginal } from '../incidents/commands.ts';
 import { type AskParts, ask } from './ask.ts';
 import { type DatedQuote, digestHalf, fitQuotes, loadConversation, quoteEvent } from './conversation.ts';
 
@@ -56,15 +56,14 @@ export async function askFollowUp(
     throw new MeshError('nobody-to-ask', { problem: 'a partner gets no earlier messages' }, { fix });
   }
   const conversation = nameConversation(event.id, parts.tables);
-  const start = isAlert ? await loadIncidentEvents(event, parts) : [await loadEventHistory(event.id, parts)];
+  const incident = isAlert ? await loadAlertIncident(event, parts) : undefined;
+  const start = incident ? quoteIncident(incident) : quoteStart(await loadEventHistory(event.id, parts));
   const followUps = await loadConversation(conversation, parts);
-  const earlier = fitQuotes([...start.flatMap(quoteStart), ...followUps.flatMap(quoteEvent)]);
+  const earlier = fitQuotes([...start, ...followUps.flatMap(quoteEvent)]);
 
   const { generals: [general] = [], clusters } = (followUps.at(-1)?.event ?? event).data.asked ?? {};
   const served = listAddressees(await loadDirectoryFacts(self.org, parts)).map(({ cluster }) => cluster);
-  const investigators = start.flatMap(({ tasks }) =>
-    tasks.filter(isInvestigation).flatMap(({ done }) => done?.result.cluster ?? []),
-  );
+  const investigators = (incident?.diagnoses ?? []).map(({ result }) => result.cluster);
   const ofAlert = [...listAlertClusters(event, parts.clusterLabel), ...investigators].filter((each) =>
     served.includes(each),
   );
@@ -74,20 +73,28 @@ export async function askFollowUp(
   };
   // A longer id would look like a token, and be masked in responses.
   const unique = conversation + digestHalf(parts.runtime.ulid());
-  return ask({ ...request, ...address }, self, parts, { unique, earlier });
+  return ask({ ...request, ...address }, self, parts, { unique, earlier, about: incident && event.id });
 }
 
 function quoteStart(history: EventHistory): DatedQuote[] {
-  const { event, receivedAt: at = 0, tasks } = history;
-  if (event?.data.alert === undefined) {
-    const earlier = (event?.data.question?.earlier ?? []).map((quote) => ({
-      ...quote,
-      at: Date.parse(quote.time ?? '') || at,
-    }));
-    return [...earlier, ...quoteEvent(history)];
-  }
-  const own = event.causationid === undefined ? [{ at, author: event.actor, text: formatAlert(event) }] : [];
-  return [...own, ...quoteEvent({ ...history, tasks: tasks.filter(isInvestigation) })];
+  const { event, receivedAt = 0 } = history;
+  const earlier = event?.data.question?.earlier ?? [];
+  return [
+    ...earlier.map((quote) => ({ ...quote, at: Date.parse(quote.time ?? '') || receivedAt })),
+    ...quoteEvent(history),
+  ];
+}
+
+function quoteIncident(incident: Incident): DatedQuote[] {
+  const alerts = incident.notifications.map(({ row, event }) => ({
+    at: row.at,
+    author: event.actor,
+    text: formatAlert(event),
+  }));
+  return [
+    ...alerts,
+    ...incident.investigations.flatMap((each) => quoteEvent({ ...each, tasks: each.tasks.filter(isInvestigation) })),
+  ];
 }
 
 function formatAlert(event: MeshEvent): string {

@@ -1,4 +1,5 @@
-import { isInvestigation } from '#agents/investigate/diagnosis.ts';
+import { type Incident, type IncidentParts, loadIncident } from '#agents/investigate/incidents/incident.ts';
+import { findIncidentId } from '#agents/investigate/incidents/members.ts';
 import type { AskResult } from '#protocols/api/ask.ts';
 import type { IncidentRequest } from '#protocols/api/incidents.ts';
 import { MeshError } from '#protocols/errors.ts';
@@ -10,11 +11,9 @@ import { buildQuestionId, type QuestionThread, SLACK_CONVERSATION } from '#proto
 import { FORGE_COMMAND_TYPE, INVESTIGATE_ID_PREFIX, type ThreadCommand } from '#protocols/work/thread-command.ts';
 import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
-import { type EventHistory, isEnded } from '#roles/replica/tables/event-history.ts';
 import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
 import { createReplayEvent } from '../events/replay.ts';
-import { listDiagnoses, loadIncidentEvents, planForgeCommand, refuse } from './plan.ts';
+import { checkInvestigate, planForgeCommand, refuse } from './plan.ts';
 
 export interface CommandRequest {
   readonly name: ThreadCommand;
@@ -22,8 +21,6 @@ export interface CommandRequest {
   /** Makes the id of the event. */
   readonly unique: string;
   readonly thread?: QuestionThread;
-  /** The events of the incident, if the caller has them. */
-  readonly histories?: readonly EventHistory[];
 }
 
 /** The ids of the commands from Slack begin alike, and differ from those of any conversation. */
@@ -37,29 +34,19 @@ export function buildCommandId(name: ThreadCommand, unique: string, isFromChat: 
  * @throws MeshError `command-refused`
  */
 export async function createCommandEvent(
-  { name, by, unique, thread, histories: known }: CommandRequest,
+  { name, by, unique, thread }: CommandRequest,
   alert: MeshEvent,
   self: NodeCard,
-  parts: AskParts,
+  parts: AskParts & IncidentParts,
 ): Promise<MeshEvent> {
   const id = buildCommandId(name, unique, thread !== undefined);
-  const histories = known ?? (await loadIncidentEvents(alert, parts));
+  const incident = await loadAlertIncident(alert, parts);
   if (name === 'investigate') {
-    const isOpen = histories.some(
-      ({ event, distribution, tasks }) =>
-        (event?.id === alert.id || event?.causationid === alert.id) &&
-        (distribution === undefined ||
-          [...distribution.waiting, ...tasks.filter((task) => !isEnded(task))].some(isInvestigation)),
-    );
-    if (isOpen) throw refuse('an investigation of this alert is already pending', 'Wait for its diagnosis.');
+    const refusal = checkInvestigate(incident, alert);
+    if (refusal !== undefined) throw refusal;
     return { ...createReplayEvent(alert, { unique }), id };
   }
-  const { members, cards: stored, isDisabled } = await loadDirectoryFacts(self.org, parts);
-  const newest = new Map([...stored, ...members.map(({ presence }) => presence.card)].map((card) => [card.peer, card]));
-  const cards = [...newest.values()]
-    .filter(({ org }) => org === self.org)
-    .map((card) => ({ ...card, generals: card.generals.filter((each) => !isDisabled(card.cluster, each.name)) }));
-  const plan = planForgeCommand(name, listDiagnoses(histories), { self, roster: parts.roster, cards });
+  const plan = await planForgeCommand(name, incident, self, parts);
   if (plan instanceof MeshError) throw plan;
   // Any general will do. The one that most nodes run is the most likely to outlast an outage.
   const [[general = ''] = []] = [...Map.groupBy(plan.generals, String).values()].sort((a, b) => b.length - a.length);
@@ -89,6 +76,10 @@ export async function runCommand(
   const event = await createCommandEvent({ name, by, unique: runtime.ulid() }, alert, self, parts);
   await journal.append({ type: 'event', at: timestamp(runtime), event });
   return { eventId: event.id, asked: event.data.asked?.generals ?? ['triage-general'], notAsked: [] };
+}
+
+export async function loadAlertIncident({ id }: MeshEvent, parts: IncidentParts): Promise<Incident> {
+  return loadIncident((await findIncidentId(id, parts)) ?? id, parts);
 }
 
 /** The details of a diagnosis may name a replay of its alert. */

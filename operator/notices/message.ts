@@ -7,7 +7,6 @@ import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
 import { type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import type { EventHistoryParts } from '#roles/replica/queries/event-histories.ts';
 import { getRow, type Row } from '#roles/replica/tables/rows.ts';
-import type { AlertSummaries } from './alerts/summaries.ts';
 
 /** Older notices are dropped, for example after failed sends or a long downtime. */
 export const MAX_NOTICE_AGE_MS = HOUR_MS;
@@ -60,7 +59,6 @@ export interface MessageScope extends EventHistoryParts {
   readonly dashboardUrl?: string;
   readonly clusterLabel?: string;
   readonly roster: Pick<Roster, 'members'>;
-  readonly alerts: AlertSummaries;
   /** Whether a live orchestrator decides about incidents. */
   readonly expectsDecisions: boolean;
 }

@@ -1,11 +1,12 @@
 import { isRowSubject, loadRowCampaigns } from '#agents/automate/campaigns/lookup.ts';
-import { loadIncident } from '#agents/investigate/incidents/queries.ts';
+import { loadNotification } from '#agents/investigate/incidents/notifications.ts';
+import { loadDecisions } from '#agents/investigate/incidents/queries.ts';
 import { CAMPAIGN_TYPE } from '#protocols/display/campaign-rules.ts';
 import { asMeshError } from '#protocols/errors.ts';
 import type { EventId, PeerId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { isFromSlack } from '#protocols/work/question.ts';
-import { rankSeverity } from '#roles/policy/alerts.ts';
+import { rankSeverity, UNKNOWN_SEVERITY } from '#roles/policy/alerts.ts';
 import { backoffMs } from '#roles/policy/backoff.ts';
 import { rendezvousOwner } from '#roles/policy/rendezvous.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
@@ -14,7 +15,6 @@ import type { CommittedRecord, Journal } from '#roles/ports/store/journal.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { SHORT_WAIT_MS } from './alerts/incident-wait.ts';
-import { AlertSummaries } from './alerts/summaries.ts';
 import { loadThreadMessages } from './alerts/thread-messages.ts';
 import { ChannelWriter, type ChannelWriterOptions, type ChannelWriterParts } from './channel-writer.ts';
 import { findChangedSubject, listCampaignMessages } from './due/campaigns.ts';
@@ -67,7 +67,6 @@ export class Notices {
   readonly #parts: NoticesParts;
   readonly #shutdown = new AbortController();
   readonly #writer: ChannelWriter;
-  readonly #alerts: AlertSummaries;
   readonly #startedAt: number;
   /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
   readonly #affected = new Map<EventId, boolean>();
@@ -86,7 +85,6 @@ export class Notices {
     this.#options = options;
     this.#parts = parts;
     this.#writer = new ChannelWriter(options, parts, this.#shutdown.signal);
-    this.#alerts = new AlertSummaries(options, parts);
     this.#startedAt = parts.runtime.wall();
     parts.journal.onCommit((entries) => {
       for (const entry of entries) this.#onCommit(entry);
@@ -120,7 +118,7 @@ export class Notices {
   get #scope(): MessageScope {
     const { journal, tables, roster, runtime } = this.#parts;
     const times = { since: this.#since, now: runtime.wall(), startedAt: this.#startedAt };
-    return { ...this.#options, ...this.#staff, ...times, journal, tables, roster, alerts: this.#alerts };
+    return { ...this.#options, ...this.#staff, ...times, journal, tables, roster };
   }
 
   #onCommit({ own, decoded }: CommittedRecord): void {
@@ -214,11 +212,11 @@ export class Notices {
       this.#affected.delete(eventId);
       // A campaign may have no rows.
       if (getEventRow(eventId, this.#parts.tables)?.type === CAMPAIGN_TYPE) this.#queueCampaign(eventId, isRepeat);
-      const alert = await this.#alerts.load(eventId);
+      const alert = await loadNotification(eventId, this.#parts);
       this.#queue.add({
         type: 'event',
         eventId,
-        rank: alert ? rankSeverity(alert.severity) + ANNOUNCEMENT_RANK : DEFAULT_RANK,
+        rank: alert ? rankSeverity(alert.event.severity ?? UNKNOWN_SEVERITY) + ANNOUNCEMENT_RANK : DEFAULT_RANK,
         isRepeat,
       });
     }
@@ -271,7 +269,7 @@ export class Notices {
   }
 
   async #queueThread(id: EventId, { rank, isRepeat }: Job): Promise<void> {
-    const isStorm = (await loadIncident(id, this.#parts.tables)).length > MAX_NAMED_ALERTS;
+    const isStorm = (await loadDecisions(id, this.#parts.tables)).length > MAX_NAMED_ALERTS;
     this.#queue.add({
       type: 'thread',
       eventId: id,
@@ -296,8 +294,8 @@ export class Notices {
     if (waitMs !== undefined) this.#queue.add({ ...again, wait: this.#waitFor('records', waitMs) });
     // Long lists must not delay other severe alerts.
     if (lists.length > 0) this.#queue.add({ ...again, type: 'lists', rank: Math.min(job.rank, DEFAULT_RANK) });
-    await this.#edit(job, announcements);
-    return this.#postAll(job, end ? [end] : [], ALERT_HOPS);
+    await this.#edit(job, [...announcements, ...end]);
+    return this.#postAll(job, end, ALERT_HOPS);
   }
 
   /** @returns false if the job is queued again */

@@ -4,6 +4,8 @@ export const ENDING_LIMITS = { days: 90, perAlert: 5, total: 5_000, changes: 8, 
 
 const at = z.int().nonnegative().max(8.64e15);
 
+const digest = z.string().regex(/^\w{1,64}$/);
+
 const EndingChangeSchema = z.object({
   at,
   /** `revert`, `merge`, `deployment`, or a kind of a newer version. */
@@ -35,6 +37,10 @@ export type AlertEnding = z.infer<typeof AlertEndingSchema>;
 
 export const KeptEndingSchema = AlertEndingSchema.extend({
   /** Hash of the alert's name, cluster, namespace and workload. */
-  alert: z.string().regex(/^\w{1,64}$/),
+  alert: digest,
+  /** Hash of the labels that all its firings have. compat: 0.6.0 has none, and its endings are not recalled. */
+  labelsDigest: digest.optional(),
+  /** Time of `diagnosis`. A later one replaces it. */
+  diagnosedAt: at.optional(),
 });
 export type KeptEnding = z.infer<typeof KeptEndingSchema>;

@@ -26,6 +26,12 @@ export const MESH_ROWS = {
     /** compat: 0.1.0 records no state, and gives the same state the same event id. */
     alerts: AlertsStateSchema.optional(),
   }),
+  /** Subject of a group of alerts whose newest event says that it fires → nothing. */
+  firing_groups: z.literal(true),
+  /** (list, time, event id) → that id. */
+  event_lists: EventIdSchema,
+  /** Event id → its keys in `event_lists`. */
+  listed_events: z.array(z.string()),
   /** Subject of a group of alerts → time of its last recorded reminder. */
   alert_reminders: at,
   /**

@@ -14,6 +14,7 @@ import { buildStatusView } from '../../operator/views/views.ts';
 import { buildLockLines } from '../../operator/work/lock-lines.ts';
 import { buildTaskLines } from '../../operator/work/task-lines.ts';
 import type { Handlers } from '../../protocols/api/endpoint.ts';
+import type { IncidentView } from '../../protocols/api/incidents.ts';
 import type { EventLine, GeneralView } from '../../protocols/api/operator.ts';
 import type { Page, PageQuery } from '../../protocols/api/page.ts';
 import type { ConversationLine, PEOPLE_ENDPOINTS, SessionLine } from '../../protocols/api/people.ts';
@@ -69,6 +70,29 @@ const schedule: OrchestratorApi['schedule'] = async ({ org, repository = 'acme/a
   agent: 'developer-general',
   cluster: 'prod-us',
 });
+
+const INCIDENT: IncidentView = {
+  id: EVENT_ID,
+  eventId: EVENT_ID,
+  title: 'HighErrorRate',
+  severity: 'critical',
+  place: { clusters: ['eu'], namespaces: ['shop'], workloads: ['checkout'], pods: [], hosts: [] },
+  state: 'firing',
+  startedAt: AT,
+  firing: 1,
+  total: 1,
+  symptom: '7 % of checkouts fail.',
+  alerts: [],
+  omitted: 0,
+  otherDiagnoses: [],
+  nextSteps: [],
+  commands: [],
+  questions: [],
+  links: [],
+  timeline: [],
+  omittedEvents: 0,
+  cost: { tokens: 0, nanoUsd: 0, isUnpriced: false },
+};
 
 export function orchestratorApi(): OrchestratorApi {
   let status: GeneralView['status'] | undefined;
@@ -412,6 +436,8 @@ export function operatorApi(): FakeOperator {
     }),
     schedule,
     tryGeneral: async () => ({ type: 'error', status: 503, code: 'model-unavailable', detail: '', fix: '' }),
+    incidents: async () => ({ incidents: [INCIDENT], firing: 1, critical: 1, alerts: 1, hasMore: false }),
+    incident: async () => INCIDENT,
     revert: async () => ({ eventId: EVENT_ID, asked: ['triage-general'], notAsked: [] }),
     issue: async () => ({ eventId: EVENT_ID, asked: ['triage-general'], notAsked: [] }),
     investigate: async () => ({ eventId: EVENT_ID, asked: ['triage-general'], notAsked: [] }),

@@ -83,7 +83,7 @@ const SAMPLES: Readonly<Record<OutcomeField, Sample>> = {
   },
   endings: {
     records: [outcomesRecord({}, { remarks: [], endings: [ENDING] })],
-    load: ({ disk }) => loadEndings(ENDING.alert, AT, disk),
+    load: ({ disk }) => loadEndings({ alert: ENDING.alert }, AT, disk),
     expected: [ENDING],
     tables: ['alert_endings'],
   },

@@ -5,65 +5,73 @@ import { type AlertEnding, ENDING_LIMITS, type EndingChange } from '#protocols/r
 import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import { readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
 import type { Result } from '#protocols/work/result.ts';
-import type { AlertLabels } from '#roles/policy/alerts.ts';
 import { summarizeDiagnosis } from '../diagnosis.ts';
+import { type DiagnosedAlert, findCurrent } from '../incidents/diagnoses.ts';
 import { isDeployment } from '../last-deployment.ts';
 import { toPlainLine } from '../plain-line.ts';
+import { type ChangeEvent, type ChangeParts, loadChangeEvents } from './changes.ts';
 
-/** One alert, from its start to its end. Times are wall-clock milliseconds. */
-export interface EndedAlert {
-  readonly labels: AlertLabels;
-  readonly startedAt: number;
-  readonly endedAt: number;
-  readonly result?: Result;
-}
+/** Times are wall-clock milliseconds. */
+type Span = Pick<AlertEnding, 'startedAt' | 'endedAt' | 'hasPauses'>;
 
-/** A merge or a deployment. */
-export interface ChangeEvent {
-  readonly event: MeshEvent;
-  /** Whether its repository is in `alerts.repositories`, whose content the readers of diagnoses may see. */
-  readonly isListed: boolean;
+export interface EndingOptions {
+  /** An earlier part of the same outage. */
+  readonly earlier?: Span;
+  /** Set for readers who may not see the repositories of `alerts.repositories`. */
+  readonly hidesListed?: boolean;
 }
 
 const MAX_NAME_CHARS = 160;
 
-/**
- * Says what happened while some alerts fired. Of too many changes it keeps reverts, then those of the alerts' and the
- * suspect's repositories, then the latest.
- * @param alerts at least one
- */
-export function buildEnding(alerts: readonly EndedAlert[], events: readonly ChangeEvent[]): AlertEnding {
-  const ordered = alerts.toSorted((a, b) => a.startedAt - b.startedAt);
+/** Says what happened while the alerts of an incident, or some of them, fired; undefined while one still does. */
+export async function loadEnding(
+  alerts: readonly DiagnosedAlert[],
+  parts: ChangeParts,
+  { earlier, hidesListed }: EndingOptions = {},
+): Promise<AlertEnding | undefined> {
+  const spans = alerts.flatMap(({ startedAt, end }) => (end ? { startedAt, endedAt: end.at } : []));
+  if (alerts.length === 0 || spans.length < alerts.length) return undefined;
+  const span = joinSpans([...spans, ...(earlier ? [earlier] : [])]);
+  const events = await loadChangeEvents(span.startedAt, span.endedAt, parts);
+  return buildEnding(span, alerts, hidesListed ? events.map(({ event }) => ({ event, isListed: false })) : events);
+}
+
+function joinSpans(spans: readonly Span[]): Span {
+  const ordered = spans.toSorted((a, b) => a.startedAt - b.startedAt);
   const startedAt = ordered[0]?.startedAt ?? 0;
-  let [endedAt, hasPauses] = [startedAt, false];
+  let [endedAt, hasPauses] = [startedAt, spans.some((each) => each.hasPauses)];
   for (const each of ordered)
     [endedAt, hasPauses] = [Math.max(endedAt, each.endedAt), hasPauses || each.startedAt > endedAt];
-  const result = (ordered.findLast((each) => getSuspect(each.result)) ?? ordered.find((each) => each.result))?.result;
-  const suspect = getSuspect(result);
+  return { startedAt, endedAt, ...(hasPauses && { hasPauses }) };
+}
+
+/** Of too many changes it keeps reverts, then those of the alerts' and the suspect's repositories, then the latest. */
+export function buildEnding(
+  span: Span,
+  alerts: readonly Pick<DiagnosedAlert, 'labels' | 'diagnosis'>[],
+  events: readonly ChangeEvent[],
+): AlertEnding {
+  const current = findCurrent(alerts);
+  const result = current.diagnoses[0]?.result;
+  const suspect = current.suspect?.result.change?.suspect;
   const named = alerts.map(({ labels }) => readRepositoryName(labels.repository ?? ''));
   const own = new Set([...named, ...named.map(withoutHost), suspect?.repository].map((name) => name?.toLowerCase()));
   const all = events
     .flatMap(({ event, isListed }) => {
       const isOwn = own.has(event.repository.toLowerCase());
       const change = isOwn || isListed ? toChange(event, isListed) : undefined;
-      const isMeanwhile = change !== undefined && change.at >= startedAt && change.at <= endedAt;
+      const isMeanwhile = change !== undefined && change.at >= span.startedAt && change.at <= span.endedAt;
       return isMeanwhile ? [{ change, rank: (change.kind === 'revert' ? 2 : 0) + Number(isOwn) }] : [];
     })
     .sort((a, b) => b.rank - a.rank || compareChanges(b.change, a.change));
   const changes = all.slice(0, ENDING_LIMITS.changes).map(({ change }) => change);
   return {
-    startedAt,
-    endedAt,
-    ...(hasPauses && { hasPauses }),
+    ...span,
     ...(result && { diagnosis: formatDiagnosis(result) }),
     ...(suspect && { suspect: toLink(nameChange(suspect), suspect.url) }),
     changes: changes.sort(compareChanges),
     ...(all.length > changes.length && { omitted: all.length - changes.length }),
   };
-}
-
-function getSuspect(result: Result | undefined) {
-  return result?.change?.verdict === 'suspect' ? result.change.suspect : undefined;
 }
 
 function formatDiagnosis(result: Result): string {

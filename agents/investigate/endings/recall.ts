@@ -1,12 +1,12 @@
 import { formatEnding } from '#protocols/display/ending-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { PromptDocument } from '#roles/general/workflow/workflow.ts';
-import { listStartedAlerts } from '#roles/policy/alerts.ts';
+import { type Alert, listStartedAlerts } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { truncateAtLine } from '../../repository/briefing/document.ts';
-import { computeRecallKey } from '../incidents/keys.ts';
 import { listTellingLabels } from '../incidents/labels.ts';
-import { getAlertDecision, loadIncident } from '../incidents/queries.ts';
+import { getAlertDecision, loadDecisions } from '../incidents/queries.ts';
+import { computeRecallKey, digestLabels } from '../incidents/same-place.ts';
 import type { InvestigatorParts } from '../parts.ts';
 import { toPlainLine } from '../plain-line.ts';
 import { loadEndings } from './table.ts';
@@ -22,14 +22,19 @@ const MAX_CAPTION_CHARS = 160;
 export async function recallEndings(event: MeshEvent, maxChars: number, parts: InvestigatorParts): Promise<string> {
   const { tables, runtime } = parts;
   const incident = getAlertDecision(event.id, tables)?.incident;
-  const covered = (incident ? await loadIncident(incident, tables) : []).filter((each) => each.coveredBy === event.id);
+  const covered = (incident ? await loadDecisions(incident, tables) : []).filter((each) => each.coveredBy === event.id);
   const others = await Array.fromAsync(covered, async ({ eventId }) => (await loadEventHistory(eventId, parts)).event);
   const alerts = [event, ...others].flatMap((each) => (each ? listStartedAlerts(each) : []));
-  const byKey = new Map(alerts.map((alert) => [computeRecallKey(alert.labels, parts.alerts.clusterLabel), alert]));
-  const entries = await Array.fromAsync(byKey, async ([key, { labels, startsAt = '' }]) => {
+  const toKey = ({ labels }: Alert) => ({
+    alert: computeRecallKey(labels, parts.alerts.clusterLabel),
+    labelsDigest: digestLabels(labels),
+  });
+  const distinct = new Map(alerts.map((alert) => [JSON.stringify(toKey(alert)), alert])).values();
+  const entries = await Array.fromAsync(distinct, async (alert) => {
+    const { labels, startsAt = '' } = alert;
     const caption = toPlainLine([labels.alertname, ...listTellingLabels(labels)].join(' '), MAX_CAPTION_CHARS);
     // A replay must not get the diagnosis that it is to check.
-    const endings = (await loadEndings(key, runtime.wall(), tables)).filter(
+    const endings = (await loadEndings(toKey(alert), runtime.wall(), tables)).filter(
       (each) => each.startedAt !== Date.parse(startsAt),
     );
     return endings

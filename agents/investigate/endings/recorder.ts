@@ -1,26 +1,34 @@
+import type { EventId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { ENDING_LIMITS, type KeptEnding } from '#protocols/records/alert-ending.ts';
 import { DAY_MS, MINUTE_MS, timestamp } from '#protocols/time.ts';
 import { Follower } from '#roles/background/follower.ts';
 import type { FollowerParts } from '#roles/orchestrator/capability.ts';
-import { FLAP_WINDOW_MS } from '#roles/policy/alerts.ts';
+import { FLAP_WINDOW_MS, isQuiet } from '#roles/policy/alerts.ts';
 import type { CommittedRecord } from '#roles/ports/store/journal.ts';
+import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
-import { eachRow } from '#roles/replica/tables/rows.ts';
-import { computeRecallKey } from '../incidents/keys.ts';
-import { buildEnding } from './ending.ts';
-import { type Firing, loadChangeEvents, loadDiagnoses, loadFirings } from './load.ts';
-import { loadEndings } from './table.ts';
+import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { isAlertNotification } from '#roles/replica/tables/events.ts';
+import { type DiagnosedAlert, findCurrent } from '../incidents/diagnoses.ts';
+import { loadIncident } from '../incidents/incident.ts';
+import { findIncidentId, listIncidentIds } from '../incidents/members.ts';
+import { computeRecallKey, digestLabels } from '../incidents/same-place.ts';
+import { loadEnding } from './ending.ts';
+import { type EndingKey, loadEndings } from './table.ts';
 
-/** A time in which alerts of one name and workload fired, with pauses that count as flapping. */
+/** A time in which alerts with the same labels fired, with pauses that count as flapping. */
 interface Outage {
-  readonly alert: string;
-  readonly firings: Firing[];
+  readonly key: EndingKey;
+  readonly alerts: DiagnosedAlert[];
   readonly startedAt: number;
   endedAt: number;
 }
 
-/** Records how the alerts of a group have ended. Every orchestrator watches until the record exists, so any can take over. */
+/**
+ * Records how the alerts of an incident have ended, and again when their diagnosis is replaced. Every orchestrator watches
+ * until the record exists, so any can take over.
+ */
 export class EndingRecorder extends Follower {
   readonly #parts: FollowerParts;
 
@@ -30,69 +38,77 @@ export class EndingRecorder extends Follower {
   }
 
   protected async catchUp(): Promise<void> {
-    for await (const [subject] of eachRow(this.#parts.tables, 'alert_groups')) this.#schedule(subject);
+    for await (const { eventId } of eachListed(EVENT_LISTS.notifications, this.#parts.tables)) this.#follow(eventId);
   }
 
   onCommit({ decoded }: CommittedRecord): void {
-    if (decoded.ok && decoded.record.type === 'event' && isMonitoringAlert(decoded.record.event))
-      this.#schedule(decoded.record.event.subject);
+    if (!decoded.ok) return;
+    const { record } = decoded;
+    const isNews = record.type === 'done' || record.type === 'settled';
+    const event = record.type === 'event' ? record.event : isNews && getEventRow(record.eventId, this.#parts.tables);
+    if (event && isMonitoringAlert(event)) this.#follow('id' in event ? event.id : event.eventId);
   }
 
-  #schedule(subject: string): void {
-    this.schedule(subject, async () => ((await this.#record(subject)) ? MINUTE_MS : undefined), this.#parts.graceMs);
+  #follow(eventId: EventId): void {
+    const parts = this.#parts;
+    const work = async () => {
+      const ids = isAlertNotification(eventId)
+        ? await listIncidentIds(eventId, parts)
+        : [await findIncidentId(eventId, parts)];
+      for (const id of ids.filter((each) => each !== undefined))
+        this.schedule(`incident ${id}`, async () => ((await this.#record(id)) ? MINUTE_MS : undefined), parts.graceMs);
+      return undefined;
+    };
+    this.schedule(eventId, work);
   }
 
-  /** @returns whether an ending still waits for its diagnosis, or for the owner */
-  async #record(subject: string): Promise<boolean> {
+  /** @returns whether an ending still waits for the owner */
+  async #record(id: EventId): Promise<boolean> {
     const { options, runtime, tables, journal, isOwner } = this.#parts;
-    const parts = { ...this.#parts, clusterLabel: options.clusterLabel };
+    const { alerts, notifications } = await loadIncident(id, { journal, tables, clusterLabel: options.clusterLabel });
     const now = timestamp(runtime);
     const due = [];
-    for (const outage of listOutages(await loadFirings(subject, parts), options.clusterLabel)) {
-      const known = await loadEndings(outage.alert, now, tables);
-      // The same outage, before a flap or in another group.
+    for (const outage of listOutages(alerts, options.clusterLabel)) {
+      const known = await loadEndings(outage.key, now, tables);
+      // The same outage, before a flap or in another incident.
       const earlier = known.find(
         (each) =>
           each.startedAt - FLAP_WINDOW_MS <= outage.endedAt && outage.startedAt <= each.endedAt + FLAP_WINDOW_MS,
       );
       const oldest = known[ENDING_LIMITS.perAlert - 1]?.endedAt ?? now - ENDING_LIMITS.days * DAY_MS;
-      if (outage.endedAt > (earlier?.endedAt ?? oldest)) due.push({ ...outage, earlier });
+      const [diagnosis] = findCurrent(outage.alerts).diagnoses;
+      const diagnosedAt = diagnosis && diagnosis.at > (earlier?.diagnosedAt ?? 0) ? diagnosis.at : undefined;
+      const isNews = outage.endedAt > (earlier?.endedAt ?? oldest) || (earlier && diagnosedAt);
+      if (isNews) due.push({ ...outage, earlier, diagnosedAt });
     }
     if (due.length === 0) return false;
-    if (!isOwner(subject)) return due.some(({ endedAt }) => now - endedAt < DAY_MS);
-    const events = await loadChangeEvents(due.flatMap(listSpans), parts);
+    if (!isOwner(notifications[0]?.row.subject ?? '')) return due.some(({ endedAt }) => now - endedAt < DAY_MS);
     const endings: KeptEnding[] = [];
-    for (const { alert, firings, earlier } of due) {
-      const { alerts, isOpen } = await loadDiagnoses(firings, parts);
-      if (isOpen) continue;
-      const ending = buildEnding([...alerts, ...listSpans({ firings: [], earlier })], events);
+    for (const { key, alerts, earlier, ...outage } of due) {
+      const ending = await loadEnding(alerts, this.#parts, { earlier });
+      if (ending === undefined) continue;
       const changes = ending.changes.map(({ title: _title, ...change }) => change);
       // A flapping alert is not investigated again.
-      const { diagnosis, suspect } = ending.diagnosis === undefined && earlier ? earlier : ending;
-      endings.push({ ...ending, alert, diagnosis, suspect, changes });
+      const { diagnosis, suspect, diagnosedAt } = outage.diagnosedAt ? { ...ending, ...outage } : { ...earlier };
+      endings.push({ ...ending, ...key, diagnosis, suspect, diagnosedAt, changes });
     }
     await appendOutcomeItems('endings', endings, now, journal);
-    return endings.length < due.length;
+    return false;
   }
 }
 
-function listSpans({ firings, earlier }: { readonly firings: readonly Firing[]; readonly earlier?: KeptEnding }) {
-  return [...firings, ...(earlier ? [{ ...earlier, labels: {} }] : [])];
-}
-
 /** Returns the outages that have ended. */
-function listOutages(firings: readonly Firing[], clusterLabel: string | undefined): Outage[] {
+function listOutages(alerts: readonly DiagnosedAlert[], clusterLabel: string | undefined): Outage[] {
   const outages: Outage[] = [];
   const latest = new Map<string, Outage>();
-  for (const firing of firings.toSorted((a, b) => a.startedAt - b.startedAt)) {
-    const { startedAt, endedAt } = firing;
-    const alert = computeRecallKey(firing.labels, clusterLabel);
-    const last = latest.get(alert);
-    const outage =
-      last && startedAt <= last.endedAt + FLAP_WINDOW_MS ? last : { alert, firings: [], startedAt, endedAt };
+  for (const alert of alerts.filter(({ severity }) => !isQuiet(severity)).sort((a, b) => a.startedAt - b.startedAt)) {
+    const { labels, startedAt, end: { at: endedAt = Infinity } = {} } = alert;
+    const key = { alert: computeRecallKey(labels, clusterLabel), labelsDigest: digestLabels(labels) };
+    const last = latest.get(key.alert + key.labelsDigest);
+    const outage = last && startedAt <= last.endedAt + FLAP_WINDOW_MS ? last : { key, alerts: [], startedAt, endedAt };
     if (outage !== last) outages.push(outage);
-    latest.set(alert, outage);
-    outage.firings.push(firing);
+    latest.set(key.alert + key.labelsDigest, outage);
+    outage.alerts.push(alert);
     outage.endedAt = Math.max(outage.endedAt, endedAt);
   }
   return outages.filter(({ endedAt }) => Number.isFinite(endedAt));

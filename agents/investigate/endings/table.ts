@@ -6,10 +6,10 @@ import { isValidTime } from '#roles/replica/tables/nodes.ts';
 import { byType, type Projection, put, remove } from '#roles/replica/tables/projection.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 
-/** How alerts have ended. Of several records with one start, that with the latest end counts, as after a flap. */
+/** How alerts have ended. Of several records with one start, that with the latest end counts, and then the latest diagnosis. */
 export const ALERT_ENDINGS: Projection = {
   name: 'alert-endings',
-  version: 1,
+  version: 2,
   tables: ['alert_endings'],
   keeps: () => true,
   lasting: {
@@ -32,21 +32,31 @@ export const ALERT_ENDINGS: Projection = {
         const known = rows.get('alert_endings', key) ?? { ending, at };
         // Two nodes may have recorded it. Every node must make the same choice.
         const order =
-          ending.endedAt - known.ending.endedAt || compareText(JSON.stringify(ending), JSON.stringify(known.ending));
+          ending.endedAt - known.ending.endedAt ||
+          (ending.diagnosedAt ?? 0) - (known.ending.diagnosedAt ?? 0) ||
+          compareText(JSON.stringify(ending), JSON.stringify(known.ending));
         return order > 0 || (order === 0 && at >= known.at) ? [put('alert_endings', key, { ending, at })] : [];
       }),
   }),
 };
 
-function toKey({ alert, startedAt }: KeptEnding): string {
-  return tableKey(alert, sortable(startedAt));
+/** Names the alert that an ending is recalled for. */
+export type EndingKey = Pick<KeptEnding, 'alert' | 'labelsDigest'>;
+
+/** The alerts of two tenants may start in the same millisecond. */
+function toKey({ alert, startedAt, labelsDigest }: KeptEnding): string {
+  return tableKey(alert, sortable(startedAt), ...(labelsDigest ? [labelsDigest] : []));
 }
 
 /** Returns the kept endings of an alert, the latest first. */
-export async function loadEndings(alert: string, now: number, tables: Tables): Promise<KeptEnding[]> {
+export async function loadEndings(
+  { alert, labelsDigest }: EndingKey,
+  now: number,
+  tables: Tables,
+): Promise<KeptEnding[]> {
   const rows = await rangeRows(tables, 'alert_endings', { prefix: tableKey(alert, '') });
   return selectKept(
-    rows.map(([, { ending }]) => ending),
+    rows.flatMap(([, { ending }]) => (ending.labelsDigest === labelsDigest ? ending : [])),
     now,
   );
 }
@@ -61,7 +71,7 @@ function selectKept(endings: readonly KeptEnding[], now: number): KeptEnding[] {
 }
 
 function selectKeptOfAllAlerts(endings: readonly KeptEnding[], now: number): ReadonlySet<KeptEnding> {
-  const byAlert = Map.groupBy(endings, ({ alert }) => alert);
+  const byAlert = Map.groupBy(endings, ({ alert, labelsDigest = '' }) => alert + labelsDigest);
   const newest = [...byAlert.values()].flatMap((each) => selectKept(each, now)).sort((a, b) => b.endedAt - a.endedAt);
   return new Set(newest.slice(0, ENDING_LIMITS.total));
 }

@@ -1,7 +1,7 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { DEFAULT_CLUSTER_LABEL } from '#protocols/events/event-constants.ts';
 import { compareText, computeDigest } from '#protocols/ids.ts';
-import type { Alert, AlertLabels } from '#roles/policy/alerts.ts';
+import type { Alert } from '#roles/policy/alerts.ts';
 import {
   LINK_LABELS,
   listAlertClusters,
@@ -31,7 +31,7 @@ const UNAVAILABLE =
   /^(?:Kube\w*(?:NotReady|Unreachable|Down|ReplicasMismatch|RolloutStuck|Scheduled|HealthyPods|Overcommit)|(?:Target|Node|Instance|etcdMembers)Down)$/;
 
 /** These differ between the Pods of one workload. */
-const REPLICA_LABEL = /^(?:exported_)?(?:pod|pod_ip|uid|id|container_id|instance|node|host|hostname|job_name)$/;
+export const REPLICA_LABEL = /^(?:exported_)?(?:pod|pod_ip|uid|id|container_id|instance|node|host|hostname|job_name)$/;
 
 /** The end of a Pod's name: the hash of a ReplicaSet or the time of a Job, then a random suffix or an ordinal. */
 const POD_SUFFIX = /(?:-(?:[b-df-hj-np-tv-xz]{6,10}|(?=[a-z]*\d)[a-z\d]{4,10}))?-(?:\d+|[a-z\d]{5})$/;
@@ -46,15 +46,6 @@ export function listAlertKeys(event: MeshEvent, clusterLabel = DEFAULT_CLUSTER_L
     ...listResolvedAlerts(event).map((alert) => toKey('resolved', formatIdentity(toLabels(alert, event)))),
   ];
   return [...new Set(keys)];
-}
-
-/** Returns a hash of an alert's name, cluster, namespace and workload. Without a workload, its node or target counts. */
-export function computeRecallKey(own: AlertLabels, clusterLabel = DEFAULT_CLUSTER_LABEL): string {
-  const labels = new Map(Object.entries(own).map(([name, value]) => [name, [value]]));
-  const targets = [own.job ?? '', own.instance ?? ''];
-  const subjects = [listWorkloads(labels), listObjectNames(labels)].find(({ length }) => length > 0) ?? targets;
-  const parts = [own.alertname, own[clusterLabel], listNamespaces(labels), [...new Set(subjects)].sort()];
-  return computeDigest([JSON.stringify(parts)], 20);
 }
 
 /** Returns the hashes of one kind. Those of `alert` and `resolved` are equal for one alert. */

@@ -14,7 +14,7 @@ export function getAlertDecision(eventId: EventId, tables: Tables): Row<'alert_d
 }
 
 /** Returns the decisions about all notifications of an incident, in their order of arrival. */
-export async function loadIncident(incident: EventId, tables: Tables): Promise<Row<'alert_decisions'>[]> {
+export async function loadDecisions(incident: EventId, tables: Tables): Promise<Row<'alert_decisions'>[]> {
   const prefix = tableKey(incident, '');
   return (await tables.range('incident_events', { prefix }))
     .flatMap(([key]) => getRow(tables, 'alert_decisions', key.slice(prefix.length)) ?? [])
@@ -31,7 +31,7 @@ export async function* listFiringGroups(tables: Tables, cutoff: number): AsyncGe
     const [incident] = own.flatMap((id) => getAlertDecision(id, tables)?.incident ?? []);
     // The first notifications of an incident are the ones that were investigated.
     const related =
-      incident === undefined ? [] : (await loadIncident(incident, tables)).slice(0, CARRIED_LIMITS.events);
+      incident === undefined ? [] : (await loadDecisions(incident, tables)).slice(0, CARRIED_LIMITS.events);
     yield { subject, eventIds: [eventId, ...own, ...related.map((each) => each.eventId)] };
   }
 }

@@ -7,7 +7,8 @@ import { loadEventBody } from '#operator/events/body.ts';
 import { LiveFeed } from '#operator/events/live-feed.ts';
 import { loadExperimentsView } from '#operator/experiments/experiments-view.ts';
 import { runCommand } from '#operator/incidents/commands.ts';
-import { loadIncidentView } from '#operator/incidents/view.ts';
+import { createIncidentsApi } from '#operator/incidents/incidents.ts';
+import { loadSubjectIncident } from '#operator/incidents/view.ts';
 import { createPartnerTextApi } from '#operator/lent-text.ts';
 import { recordOperatorAction } from '#operator/people/operator-actions.ts';
 import { createPeopleApi } from '#operator/people/people.ts';
@@ -91,6 +92,8 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     },
   );
   const alerts = { ...logs, findEvent, clusterLabel: config.alerts.clusterLabel };
+  const { nameOf, findOfflineHolder } = queries;
+  const incidents = { ...alerts, nameOf, findOfflineHolder, summaries: parts.summaries, redact: core.redact };
   const command = (name: ThreadCommand) => async (request: IncidentRequest) => {
     core.store.damage.assertNone();
     return runCommand(name, request, card, alerts);
@@ -127,8 +130,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
     ...results,
     subject: async (query) => {
       const view = addPauseToSubject(await results.subject(query), parts);
-      const incident =
-        view.type === 'alert' ? await loadIncidentView({ ...query, subject: view.subject }, card, alerts) : undefined;
+      const incident = await loadSubjectIncident({ ...query, subject: view.subject }, card, incidents);
       return { ...view, incident, unposted: explainUnposted(view.subject, view.timeline, parts) };
     },
     onEvent,
@@ -144,6 +146,7 @@ export function composeOperatorApi(parts: OperatorParts): OperatorApi {
       core.store.damage.assertNone();
       return request.follows ? askFollowUp(request.follows, request, card, alerts) : ask(request, card, logs);
     },
+    ...createIncidentsApi(card, incidents),
     revert: command('revert'),
     issue: command('issue'),
     investigate: command('investigate'),

@@ -132,14 +132,14 @@ export class MentionIntake {
       loadDirectoryFacts(self.org, this.#parts),
     ]).finally(cancel);
     const served = listAddressees(facts).flatMap(({ cluster }) => cluster ?? []);
-    const { earlier, unread, general } = thread;
+    const { earlier, unread, general, about } = thread;
     const request = { general, clusters: thread.chooseClusters(served), ...named, by };
     try {
       const { asked, absent } = resolveWaiting(request, self, facts);
       const { channel, root, id: message } = mention;
       const notAsked = absent.length > 0 ? { notAsked: absent.map(describeAbsence) } : {};
       const place = { entry: allowed.entry, channel, root, message, ...notAsked, ...(unread && { unread }) };
-      return createQuestionEvent(request, asked, { org: self.org, at, unique, earlier, thread: place });
+      return createQuestionEvent(request, asked, { org: self.org, at, unique, earlier, thread: place, about });
     } catch (error) {
       if (!hasCode(error, 'nobody-to-ask')) throw error;
       recent.delete(id);

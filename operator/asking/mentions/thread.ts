@@ -1,6 +1,7 @@
 import { isInvestigation } from '#agents/investigate/diagnosis.ts';
 import { plural } from '#lib/plural.ts';
 import { truncate } from '#lib/truncate.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { Quote } from '#protocols/work/question.ts';
@@ -23,6 +24,8 @@ export interface Thread {
   readonly earlier: readonly Quote[];
   /** What `earlier` omits; undefined if nothing. */
   readonly unread?: string[];
+  /** The alert of the first message. */
+  readonly about?: EventId;
   /** Who got the last question there. */
   readonly general?: string;
   /** Returns the clusters that answer unless the asker names others; none for the default. */
@@ -92,7 +95,7 @@ export async function loadThread(
     const ofAlert = [...named, ...investigations.flatMap(({ done }) => done?.result.cluster ?? [])];
     return [...(clusters ?? ofAlert.filter((cluster) => served.includes(cluster)).slice(0, 1))];
   };
-  return { earlier, unread: unread.length > 0 ? unread : undefined, general, chooseClusters };
+  return { earlier, unread: unread.length > 0 ? unread : undefined, general, chooseClusters, about: alert?.eventId };
 }
 
 /** Returns an alert and its latest replays, each with only its investigations. */

@@ -1,16 +1,18 @@
-import { hasOpenInvestigation, isInvestigation, pickDiagnosis } from '#agents/investigate/diagnosis.ts';
+import { hasOpenInvestigation, isInvestigation } from '#agents/investigate/diagnosis.ts';
+import type { DiagnosedAlert, Diagnosis } from '#agents/investigate/incidents/diagnoses.ts';
+import type { Incident } from '#agents/investigate/incidents/incident.ts';
+import type { Notification } from '#agents/investigate/incidents/notifications.ts';
+import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { describeLimit, REPETITION } from '#protocols/display/alert-text.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { MINUTE_MS } from '#protocols/time.ts';
 import type { Result } from '#protocols/work/result.ts';
+import { selectsAlert } from '#roles/policy/alert-selection.ts';
 import { isFiringAlert, isInvestigated, ranksAlerts } from '#roles/policy/alerts.ts';
-import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
 import type { MessageScope } from '../message.ts';
 import type { InvestigationState } from '../messages/alert-notice.ts';
-import { findNotification } from './notifications.ts';
-import type { ThreadMember } from './thread.ts';
 
 /** compat: 0.5.0 ranks an alert that another general investigates. Returns those tasks, which get no message. */
 export function listRankings({ event, tasks }: EventHistory): readonly Task[] {
@@ -31,64 +33,40 @@ export function findInterim(
   return interim && { result: interim.result, dueAt: interim.at + (hasFailed ? 0 : INTERIM_DELAY_MS) };
 }
 
-function getLeadsResult(eventId: EventId, task: Task, scope: MessageScope): Result | undefined {
-  const interim = findInterim(eventId, task, scope);
-  const result = interim && interim.dueAt <= scope.now ? interim.result : task.done?.result;
-  return result?.isFromLeads ? result : undefined;
+/** Says what became of an alert; undefined if the channel gets no results, or if there is nothing to say yet. */
+export function describeInvestigation(
+  { notification, diagnosis }: DiagnosedAlert,
+  { investigations }: Incident,
+  { channel, tables, now }: MessageScope,
+): InvestigationState | undefined {
+  const { eventId, kind } = notification.row;
+  if (!channel.results.includes(kind)) return undefined;
+  const decision = getAlertDecision(eventId, tables);
+  const history = investigations.find((each) => each.eventId === (decision?.coveredBy ?? eventId));
+  // Several alerts of one notification may not all fit into the prompt either.
+  const isOmitted =
+    (history?.eventId !== eventId || notification.started.length > 1) &&
+    history?.tasks.some(({ done }) => done?.result.examined?.includes(eventId) === false);
+  if (diagnosis !== undefined && !(isOmitted && diagnosis.investigation === history))
+    return { result: diagnosis.result };
+  const skip = (reason: string) => ({ skipped: { reason, eventId } });
+  if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
+  const { askers = [], commands = [] } = channel;
+  const hasCommand = askers.length > 0 && commands.includes('investigate');
+  if (decision?.reason === 'repeated') return { skipped: { reason: REPETITION, eventId, hasCommand } };
+  if (isOmitted) return skip('the investigation of the incident could not include every alert');
+  return history && explainMissing(history, eventId, now);
 }
 
-function findDiagnosis(
-  { eventId, tasks }: EventHistory,
-  cluster: string | undefined,
-  scope: MessageScope,
-): Result | undefined {
-  return pickDiagnosis(tasks, cluster, (task) => getLeadsResult(eventId, task, scope));
-}
-
-/** Finds out what became of the alerts of a thread. Many of them share an investigation, which is read once. */
-export class Investigations {
-  readonly #scope: MessageScope;
-  readonly #histories = new Map<EventId, Promise<EventHistory>>();
-
-  constructor(scope: MessageScope) {
-    this.#scope = scope;
-  }
-
-  /** Undefined if the channel gets no results, or if there is nothing to say yet. */
-  async find(
-    { row, decision, replays, alerts }: ThreadMember,
-    cluster?: string,
-  ): Promise<InvestigationState | undefined> {
-    const { eventId } = row;
-    if (!this.#scope.channel.results.includes(row.kind)) return undefined;
-    for (const replay of replays.toReversed()) {
-      const history = await this.load(replay.eventId);
-      const result = findDiagnosis(history, cluster, this.#scope);
-      // Leads must not displace a model's diagnosis of the original.
-      if (result === undefined || result.isFromLeads) continue;
-      const original = history.event && (await findNotification(history.event, this.#scope));
-      if (original?.id === eventId) return { result };
-    }
-    const skip = (reason: string) => ({ skipped: { reason, eventId } });
-    if (decision?.limit !== undefined) return skip(describeLimit(decision.limit));
-    const { askers = [], commands = [] } = this.#scope.channel;
-    const hasCommand = askers.length > 0 && commands.includes('investigate');
-    if (decision?.reason === 'repeated') return { skipped: { reason: REPETITION, eventId, hasCommand } };
-    const history = await this.load(decision?.coveredBy ?? eventId);
-    const result = findDiagnosis(history, cluster, this.#scope);
-    if (result !== undefined) {
-      // Several alerts of one notification may not all fit into the prompt either.
-      const isWhole = history.eventId === eventId && (alerts.length === 1 || result.examined === undefined);
-      if (isWhole || result.examined?.includes(eventId)) return { result };
-      return result.examined && skip('the investigation of the incident could not include every alert');
-    }
-    return explainMissing(history, eventId, this.#scope.now);
-  }
-
-  load(eventId: EventId): Promise<EventHistory> {
-    const history = this.#histories.getOrInsertComputed(eventId, () => loadEventHistory(eventId, this.#scope));
-    return history;
-  }
+/** Whether a diagnosis has also examined other alerts than those that the channel shows of these notifications. */
+export function isShared(
+  { investigation, result }: Diagnosis,
+  notifications: readonly Notification[],
+  { channel }: MessageScope,
+): boolean {
+  const whole = notifications.filter(({ started }) => started.every((alert) => selectsAlert(channel.labels, alert)));
+  const ids = new Set<string>(whole.map(({ row }) => row.eventId));
+  return [investigation.notificationId, ...(result.examined ?? [])].some((id) => !ids.has(id));
 }
 
 /** After this time the channel says that an investigation has no answer, for example while the model is down. */

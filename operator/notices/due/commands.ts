@@ -1,38 +1,34 @@
-import { isInvestigation } from '#agents/investigate/diagnosis.ts';
+import { loadNotification } from '#agents/investigate/incidents/notifications.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import { REVERT_BRANCH_PREFIX } from '#agents/runtime/outputs/release/revert-change.ts';
 import { describeLimit } from '#protocols/display/alert-text.ts';
 import { sharedKey } from '#protocols/effects/effects.ts';
 import type { Notice } from '#protocols/effects/notice.ts';
-import { MeshError } from '#protocols/errors.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { type ForgeCommand, parseForgeCommand, parseOpened } from '#protocols/work/thread-command.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import type { EventHistory, Task } from '#roles/replica/tables/event-history.ts';
+import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
-import { buildCommandId } from '../../incidents/commands.ts';
-import { isDiagnosis, planForgeCommand } from '../../incidents/plan.ts';
-import { toInline } from '../alerts/summaries.ts';
+import { buildCommandId, loadAlertIncident } from '../../incidents/commands.ts';
+import { listCommands } from '../../incidents/plan.ts';
+import { toInline } from '../alerts/shown-alerts.ts';
 import type { Message, MessageScope } from '../message.ts';
 import { MAX_TEXT_CHARACTERS } from '../messages/result-notice.ts';
 import { COLOURS, shorten } from '../messages/style.ts';
 import { mayEndRevert } from './recent-events.ts';
 
-/** Returns the line below a diagnosis that names the commands which will work for it, if there are any. */
-export function offerCommands(event: MeshEvent, task: Task, result: Result, scope: MessageScope): string[] {
-  const { askers = [], commands = [] } = scope.channel;
+/** Returns the line below a diagnosis that names the commands which will work in the thread of an alert, if there are any. */
+export async function offerCommands(alertId: EventId, scope: MessageScope): Promise<string[]> {
+  const { id = '', askers = [], commands = [] } = scope.channel;
   const members = scope.roster.members().map(({ presence }) => presence.card);
-  const self = members.find(({ takesMentions, notices }) => takesMentions && notices?.includes(scope.channel.id ?? ''));
-  if (self === undefined || askers.length === 0 || !isInvestigation(task) || task.done === undefined) return [];
-  const view = { self, roster: scope.roster, cards: members.filter(({ org }) => org === self.org) };
-  const diagnoses = isDiagnosis(result) ? [{ event, slot: task.slot, result }] : [];
-  const offered = commands.filter((name) => {
-    if (name === 'issue' && task.effects.some(({ kind, done }) => kind === 'issue' && done)) return false;
-    return name === 'investigate' || !(planForgeCommand(name, diagnoses, view) instanceof MeshError);
-  });
-  const words = offered.map((name) => `\`${name}\``).join(', ');
+  const self = members.find(({ takesMentions, notices }) => takesMentions && notices?.includes(id));
+  const alert = self && askers.length > 0 ? (await loadNotification(alertId, scope))?.event : undefined;
+  if (self === undefined || alert === undefined) return [];
+  const parts = { ...scope, runtime: { wall: () => scope.now } };
+  const open = await listCommands(await loadAlertIncident(alert, scope), alert, self, parts);
+  const words = commands.flatMap((name) => (open.includes(name) ? `\`${name}\`` : [])).join(', ');
   return words === '' ? [] : [`Mention me here with a question, or with a command: ${words}.`];
 }
 

@@ -1,4 +1,6 @@
 import { isShownInCampaign } from '#agents/automate/campaigns/lookup.ts';
+import { isInvestigation } from '#agents/investigate/diagnosis.ts';
+import { loadNotification } from '#agents/investigate/incidents/notifications.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import type { EventId } from '#protocols/ids.ts';
@@ -17,6 +19,7 @@ import type { AffectedThreads } from '../alerts/affected-threads.ts';
 import { findAffectedThreads, listTaskAlerts } from '../alerts/affected-threads.ts';
 import { findInterim, findLateTime, listRankings } from '../alerts/investigations.ts';
 import { findNotification } from '../alerts/notifications.ts';
+import { listShownAlerts } from '../alerts/shown-alerts.ts';
 import { type DueMessages, getMessageRow, LOOKBACK_MS, type Message, type MessageScope } from '../message.ts';
 import { buildLimitNotice } from '../messages/alert-notice.ts';
 import { withDetails } from '../messages/details.ts';
@@ -90,7 +93,7 @@ async function listAnnouncements(
 /** A message is named after the thread, or else the incident, so that each gets only one for a general. */
 async function listLimitMessages({ event, root }: TaskContext, scope: MessageScope): Promise<readonly Message[]> {
   const eventId = root?.eventId ?? getAlertDecision(event.id, scope.tables)?.incident ?? event.id;
-  const { started = [] } = (await scope.alerts.load(event.id)) ?? {};
+  const started = listShownAlerts((await loadNotification(event.id, scope))?.started ?? [], scope.channel);
   return listLimitedPlans(event, scope).flatMap((plan) => {
     const name = `${scope.channel.name} limit${plan.general ? ` ${plan.general}` : ''}`;
     const alert = started.find((each) => isInTask(each, event.id, plan, event.id));
@@ -128,21 +131,17 @@ async function listTaskMessages(task: Task, context: TaskContext, scope: Message
   const isForChat = done?.result.chat !== undefined && takesChatOf(task.general, channel.schedules);
   const wantsResult = (isForChat || hasResults({ eventId: event.id, kind: event.kind }, channel)) && isForPeople;
   const place = { eventId: event.id, ...(wantsResult && root && { root }) };
-  const report = (result: Result, at: number, name: string): Message[] => {
+  const report = async (result: Result, at: number, kind: string): Promise<Message[]> => {
     const { passed, leftOut } = result;
     if (!wantsResult || at < since || passed !== undefined || leftOut !== undefined) return [];
     if (rankings.includes(task)) return [];
     // Otherwise a reply would seem to be about the first alert of its thread.
     const isClear = root?.eventId === event.id && listStartedAlerts(event).length === 1;
     const notice = buildResultNotice(event, result, isClear ? undefined : alerts);
-    const footer = root && notificationId ? offerCommands(event, task, result, scope) : [];
-    return [
-      {
-        ...place,
-        name: `${channel.name} ${name} ${slot}`,
-        notice: withDetails(notice, event.id, dashboardUrl, footer),
-      },
-    ];
+    const message = { ...place, name: `${channel.name} ${kind} ${slot}` };
+    const hasFooter = root && notificationId && done && isInvestigation(task) && !getMessageRow(message, tables)?.done;
+    const footer = hasFooter ? await offerCommands(root.eventId, scope) : [];
+    return [{ ...message, notice: withDetails(notice, event.id, dashboardUrl, footer) }];
   };
   if (done !== undefined) return report(done.result, done.at, 'result');
   const interim = findInterim(event.id, task, scope);

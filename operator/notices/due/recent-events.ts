@@ -10,10 +10,10 @@ import type { NoticeChannel } from '#roles/ports/notice-channel.ts';
 import { KEY_SEPARATOR, type Tables, tableKey } from '#roles/ports/store/tables.ts';
 import { getConversation } from '#roles/replica/queries/conversation.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
+import { isAlertNotification } from '#roles/replica/tables/events.ts';
 import { listRecordRefs } from '#roles/replica/tables/record-positions.ts';
 import { eachRow, getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { matchesGlob } from '#roles/text/patterns/glob.ts';
-import { isAlertNotification } from '../alerts/notifications.ts';
 import { getMessageRow, LOOKBACK_MS } from '../message.ts';
 
 const MAX_SCANNED_EVENTS = 20_000;

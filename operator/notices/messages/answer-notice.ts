@@ -6,7 +6,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { parseForgeCommand } from '#protocols/work/thread-command.ts';
 import { closeBlocks, splitIntoParts } from '#roles/text/markdown/passages.ts';
-import { toInline } from '../alerts/summaries.ts';
+import { toInline } from '../alerts/shown-alerts.ts';
 import { describeDoubt, describeShortfall, formatFindings, formatStep } from './answer-text.ts';
 import { MAX_TEXT_CHARACTERS } from './result-notice.ts';
 import { COLOURS, MAX_PREVIEW_CHARACTERS, shorten } from './style.ts';

@@ -5,7 +5,7 @@ import { getAnswerer } from '#protocols/work/answerer.ts';
 import { MAX_COUNTED_MISSES, parseCronRoute } from '#protocols/work/cron.ts';
 import type { Result } from '#protocols/work/result.ts';
 import { isFiringAlert, listStartedAlerts } from '#roles/policy/alerts.ts';
-import type { ShownAlert } from '../alerts/summaries.ts';
+import type { ShownAlert } from '../alerts/shown-alerts.ts';
 import { formatAlert } from './alert-notice.ts';
 import { describeDoubt, describeShortfall, formatFindings, formatStep } from './answer-text.ts';
 import { formatTopic, linkTo } from './event-notice.ts';

@@ -42,8 +42,8 @@ export function readCount(tables: Tables, key: string): number {
  */
 export const EVENTS: Projection = {
   name: 'events',
-  version: 4,
-  tables: ['ids', 'acts', 'alert_groups', 'events', 'counters'],
+  version: 5,
+  tables: ['ids', 'acts', 'alert_groups', 'firing_groups', 'events', 'counters'],
   keeps: (table, key) => table === 'alert_groups' || key.startsWith(COUNTERS.cut('')),
   expire: expireAlertGroups,
   project: (entry, rows) => {
@@ -83,19 +83,25 @@ function projectAct({ act, event }: EntryOf<'event'>['record'], rows: RowReader)
   return act === undefined || known.includes(event.id) ? [] : [put('acts', act, [...known, event.id].sort())];
 }
 
-/** Does not match replays, which have ids of their own. */
-const ALERT_EVENT_ID = /^(?:alertmanager|grafana):/;
+/** Whether an event comes directly from a monitoring system. A replay says nothing about the state of the alert. */
+export function isAlertNotification(eventId: string): boolean {
+  return /^(?:alertmanager|grafana):/.test(eventId);
+}
 
 function projectAlerts(
   { alerts, event, at }: EntryOf<'event'>['record'],
   position: Position,
   rows: RowReader,
 ): readonly TableOp[] {
-  if (!ALERT_EVENT_ID.test(event.id)) return [];
+  if (!isAlertNotification(event.id)) return [];
   const known = rows.get('alert_groups', event.subject);
-  const isOlder = known && (at - known.at || comparePositions(position, known)) <= 0;
+  if (known && (at - known.at || comparePositions(position, known)) < 0) return [];
   const row = { ...position, at, eventId: event.id, ...(alerts && { alerts }) };
-  return isOlder ? [] : [put('alert_groups', event.subject, row)];
+  const isFiring = event.data.alert?.status === 'firing';
+  return [
+    put('alert_groups', event.subject, row),
+    isFiring ? put('firing_groups', event.subject, true) : remove('firing_groups', event.subject),
+  ];
 }
 
 /** The state of a firing group outlives its event by this long, so that reminders of a standing alert stay duplicates. */
@@ -105,7 +111,9 @@ async function expireAlertGroups({ cutoff, tables, replica }: Sweep): Promise<vo
   const isOld = (row: Row<'alert_groups'> | undefined) => row !== undefined && row.at < cutoff - STANDING_ALERT_MS;
   for await (const [key, row] of eachRow(tables, 'alert_groups')) {
     if (isOld(row))
-      await replica.note([], (rows) => (isOld(rows.get('alert_groups', key)) ? [remove('alert_groups', key)] : []));
+      await replica.note([], (rows) =>
+        isOld(rows.get('alert_groups', key)) ? [remove('alert_groups', key), remove('firing_groups', key)] : [],
+      );
   }
 }
 

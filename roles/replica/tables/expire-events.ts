@@ -131,7 +131,7 @@ function buildOwnRowDeletions(eventId: EventId, tables: Tables): readonly TableO
     ...(mac === undefined ? [] : [remove('ids', macId(mac))]),
     // Other events that report the same act are just as old.
     ...(act === undefined ? [] : [remove('acts', act)]),
-    ...(endsGroup ? [remove('alert_groups', subject)] : []),
+    ...(endsGroup ? [remove('alert_groups', subject), remove('firing_groups', subject)] : []),
     // Left over if this node jumped over the copies.
     ...listRecordPositions(eventId, tables)
       .filter((position) => getKeptCopies(position, tables).length > 0)

@@ -4,6 +4,7 @@ import { CONNECTIONS } from './connections.ts';
 import { DEFINITIONS } from './definitions.ts';
 import { EFFECTS } from './effects.ts';
 import { DEAD_LETTERS, PROGRESS } from './ends.ts';
+import { LISTED_EVENTS } from './event-lists.ts';
 import { EVENTS, UNREADABLE } from './events.ts';
 import { EXPOSURES } from './exposures.ts';
 import { KEPT } from './kept.ts';
@@ -42,5 +43,6 @@ export const MESH_PROJECTIONS: readonly Projection[] = [
   POLL_LISTS,
   UNREADABLE,
   ALERT_REMINDERS,
+  LISTED_EVENTS,
   SUMMARIES,
 ];

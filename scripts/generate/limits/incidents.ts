@@ -2,7 +2,7 @@ import { LISTS_MS, MAX_LOGS, MAX_ROLLOUTS, TOTAL_MS } from '../../../agents/clus
 import { MAX_CHARS, MAX_LEADS } from '../../../agents/cluster/leads/fit.ts';
 import { MAX_CALLED_NAMESPACES } from '../../../agents/cluster/leads/reading/follow.ts';
 import { READ_LINES } from '../../../agents/cluster/logs/last-errors.ts';
-import { MAX_READ_NOTIFICATIONS } from '../../../agents/investigate/endings/load.ts';
+import { CHANGE_DELAY_MS } from '../../../agents/investigate/endings/changes.ts';
 import { RECALL_LIMITS } from '../../../agents/investigate/endings/recall.ts';
 import { INVESTIGATION_DELAYS_MS, MAX_INCIDENT_INVESTIGATIONS } from '../../../agents/investigate/incidents/decide.ts';
 import { INCIDENT_AGE_MS, INCIDENT_GAP_MS } from '../../../agents/investigate/incidents/membership.ts';
@@ -38,10 +38,11 @@ export const INCIDENT_LIMITS: Limits = {
       `\`node.retention\` plus ${duration(STANDING_ALERT_MS)}`,
       'Its alerts count as new.',
     ],
+    ['Incidents in a list', count(INCIDENT_VIEW_LIMITS.lines), 'The least severe are only counted.'],
     [
       'Alerts, and questions and commands, on the page of an incident',
       `${count(INCIDENT_VIEW_LIMITS.alerts)}, ${count(INCIDENT_VIEW_LIMITS.questions)}`,
-      'Further alerts are only counted. Older questions are listed only in *Results*.',
+      'Further alerts are only counted. Older questions are only in the timeline.',
     ],
     [
       'Changes in an ending',
@@ -50,9 +51,9 @@ export const INCIDENT_LIMITS: Limits = {
     ],
     ['Diagnosis in an ending', count(ENDING_LIMITS.textChars, 'characters'), 'It is truncated.'],
     [
-      'Notifications of a group that are read for a kept ending',
-      count(MAX_READ_NOTIFICATIONS),
-      'An alert that started before them has no diagnosis in its ending.',
+      'Time after the end of an incident in which a merge or deployment must arrive',
+      duration(CHANGE_DELAY_MS),
+      'The ending omits it.',
     ],
     [
       'Kept endings',

@@ -12,7 +12,7 @@ import { MAX_BACKLOG_BYTES } from '../../../daemon/web/http/routes/event-stream.
 import { ALL_BODIES_BYTES, LARGE_BODIES_BYTES } from '../../../daemon/web/http/webhooks/front.ts';
 import { LARGE_BODY_BYTES } from '../../../daemon/web/http/webhooks/read-body.ts';
 import { ID_PAGE_ROWS } from '../../../operator/queries.ts';
-import { MAX_STEPS } from '../../../operator/results/subject-view.ts';
+import { MAX_STEPS } from '../../../operator/results/timeline.ts';
 import { DISTRIBUTE_LIMITS } from '../../../protocols/api/mindos.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { characters, count, duration, type Limits, size } from './limit.ts';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { buildEnding, type ChangeEvent } from '../../../../agents/investigate/endings/ending.ts';
+import type { ChangeEvent } from '../../../../agents/investigate/endings/changes.ts';
+import { buildEnding } from '../../../../agents/investigate/endings/ending.ts';
 import { loadEndings } from '../../../../agents/investigate/endings/table.ts';
-import { computeRecallKey } from '../../../../agents/investigate/incidents/keys.ts';
+import { computeRecallKey } from '../../../../agents/investigate/incidents/same-place.ts';
 import { formatEnding } from '../../../../protocols/display/ending-text.ts';
 import type { EventData } from '../../../../protocols/events/event.ts';
 import { ENDING_LIMITS } from '../../../../protocols/records/alert-ending.ts';
@@ -13,7 +14,8 @@ import { SimReplicas } from '../../../fakes/sim-replicas.ts';
 import { Sweeps } from '../../../fakes/sweeps.ts';
 
 const START = Date.parse('2027-01-05T23:30:00Z');
-const ALERT = { labels: { repository: 'acme/shop' }, startedAt: START, endedAt: START + HOUR_MS };
+const SPAN = { startedAt: START, endedAt: START + HOUR_MS };
+const ALERT = { labels: { repository: 'acme/shop' } };
 
 function change(repository: string, minute: number, data: EventData, isListed = false): ChangeEvent {
   const time = new Date(START + minute * MINUTE_MS).toISOString();
@@ -48,7 +50,7 @@ test('endings / lists changes in their order, and no text of a private repositor
     change('acme/payroll', 21, pull(3)),
     change('acme/shop', 61, pull(4)),
   ];
-  assert.deepEqual(formatEnding(buildEnding([ALERT], events)), [
+  assert.deepEqual(formatEnding(buildEnding(SPAN, [ALERT], events)), [
     'Fired for 60 min, from 2027-01-05 23:30 to 2027-01-06 00:30 UTC.',
     'Meanwhile, in this order:',
     '23:40 Merged acme/shop#1 https://git.test/1',
@@ -60,7 +62,7 @@ test('endings / lists changes in their order, and no text of a private repositor
 test('endings / among too many changes, the revert and those of the alert’s repository stay', () => {
   const noise = Array.from({ length: 20 }, (_, i) => change('acme/other', 10 + i, pull(100 + i), true));
   const own = [change('acme/manifests', 1, pull(1, 'revert/7'), true), change('acme/shop', 2, pull(2))];
-  const { changes, omitted } = buildEnding([ALERT], [...noise, ...own]);
+  const { changes, omitted } = buildEnding(SPAN, [ALERT], [...noise, ...own]);
   assert.deepEqual([changes[0]?.kind, changes[1]?.name, changes.length, omitted], ['revert', 'acme/shop#2', 8, 14]);
 });
 
@@ -100,7 +102,7 @@ test('endings / are deleted beyond their number for an alert, beyond their total
     await write(Array.from({ length: 1_000 }, (_, i) => ending(`b${part}x${i}`, 100)));
   assert.equal(await sweep(89), ENDING_LIMITS.total);
   assert.deepEqual(
-    (await loadEndings('a', now, tables)).map(({ endedAt }) => now - endedAt),
+    (await loadEndings({ alert: 'a' }, now, tables)).map(({ endedAt }) => now - endedAt),
     [0, 1, 2, 3, 4],
   );
   assert.equal(await sweep(91), 0);

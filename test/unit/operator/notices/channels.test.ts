@@ -488,7 +488,10 @@ test('notices / the answer to a replay is a reply in the thread of its alert, an
   const data = { alert: { name: 'CrashLoop', status: 'firing', summary: 'It restarts.', labels: {} } } as const;
   const fields = { type: 'io.prometheus.alertmanager.firing', kind: 'needs_attention', subject: ALERT, data } as const;
   const replay = (unique: string, { eventId }: { eventId: EventId }) =>
-    scene.receive({ ...fields, id: buildEventId('replay', unique), causationid: eventId }, [TRIAGE]);
+    scene.receive(
+      { ...fields, id: buildEventId('replay', unique), causationid: eventId, correlationid: first.eventId },
+      [TRIAGE],
+    );
   const readRoot = () => scene.notices()[0]?.text.split('\n')[0];
   const first = await scene.alert(1, 'firing', [TRIAGE]);
   await scene.answer(first, TRIAGE, 'It is unclear.', PARTIAL);

@@ -1,12 +1,6 @@
 import { plural } from '#lib/plural.ts';
-import type {
-  Cost,
-  ReviewLine,
-  SubjectFinding,
-  SubjectView,
-  TimelineEntry,
-  TimelineTask,
-} from '#protocols/api/results.ts';
+import type { Cost, ReviewLine, SubjectFinding, SubjectView } from '#protocols/api/results.ts';
+import type { TimelineEntry, TimelineTask } from '#protocols/api/timeline.ts';
 import {
   describeDismissal,
   describeFindingOverride,

@@ -1,0 +1,56 @@
+import { listFiringStarts } from '#agents/investigate/incidents/ends.ts';
+import { type IncidentParts, loadIncident } from '#agents/investigate/incidents/incident.ts';
+import { findIncidentOfStart, listIncidentIds } from '#agents/investigate/incidents/members.ts';
+import { loadNotification, type Notification } from '#agents/investigate/incidents/notifications.ts';
+import { sumBy } from '#lib/sum.ts';
+import type { IncidentLine, IncidentList, IncidentsQuery } from '#protocols/api/incidents.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isQuiet } from '#roles/policy/alerts.ts';
+import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { getRow } from '#roles/replica/tables/rows.ts';
+import { compareUrgency, type LineParts, toIncidentLine } from './line.ts';
+
+type ListParts = IncidentParts & LineParts;
+
+/** Reads only the groups that fire, and as many of the latest notifications as the limit requires. */
+export async function listIncidents({ all, limit }: IncidentsQuery, parts: ListParts): Promise<IncidentList> {
+  const seen = new Set<EventId>();
+  const loadLines = async (ids: readonly EventId[]) => {
+    const fresh = new Set(ids).difference(seen);
+    for (const id of fresh) seen.add(id);
+    const lines = await Array.fromAsync(
+      fresh,
+      async (id) => toIncidentLine(await loadIncident(id, parts), parts) ?? [],
+    );
+    return lines.flat().filter(({ severity }) => !isQuiet(severity));
+  };
+  const open = (await loadLines(await listOpenIds(parts))).filter(({ state }) => state !== 'resolved');
+  const lines: IncidentLine[] = open.toSorted((a, b) => compareUrgency(a, b) || b.startedAt - a.startedAt);
+  for await (const { eventId } of all ? eachListed(EVENT_LISTS.notifications, parts.tables) : []) {
+    if (lines.length > limit) break;
+    lines.push(...(await loadLines(await listIncidentIds(eventId, parts))));
+  }
+  const firing = open.filter(({ state }) => state === 'firing');
+  return {
+    incidents: lines.slice(0, limit),
+    firing: firing.length,
+    critical: firing.filter(({ severity }) => severity === 'critical').length,
+    alerts: sumBy(firing, (each) => each.firing),
+    hasMore: lines.length > limit,
+  };
+}
+
+async function listOpenIds(parts: ListParts): Promise<EventId[]> {
+  const groups = await parts.tables.range('firing_groups');
+  return (await Promise.all(groups.map(([subject]) => listGroupIncidents(subject, parts)))).flat();
+}
+
+/** Returns the incidents of a group's firing alerts, the latest first, or else those that its last notification has ended. */
+export async function listGroupIncidents(subject: string, parts: IncidentParts): Promise<EventId[]> {
+  const group = getRow(parts.tables, 'alert_groups', subject);
+  const latest = group && (await loadNotification(group.eventId, parts));
+  if (latest === undefined) return [];
+  const starts = await listFiringStarts(latest, parts);
+  const findId = ({ row }: Notification) => findIncidentOfStart(row, parts.tables);
+  return starts.length > 0 ? Array.fromAsync(starts, findId) : listIncidentIds(latest.row.eventId, parts);
+}

@@ -1,0 +1,83 @@
+import type { MeshEvent } from '#protocols/events/event.ts';
+import type { EventId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
+import { parseForgeCommand } from '#protocols/work/thread-command.ts';
+import { isDeploymentStatus } from '../../policy/forges/forges.ts';
+import { newestFirst, sortable, type Tables, tableKey } from '../../ports/store/tables.ts';
+import { getEventRow } from '../queries/subject-events.ts';
+import { isAlertNotification } from './events.ts';
+import { byType, type Projection, put, remove } from './projection.ts';
+import { eachPage, getRow, type Row } from './rows.ts';
+
+/** Some events in the order of their arrival. Tables are read in one direction, so each order is a list of its own. */
+export interface EventList {
+  readonly name: string;
+  readonly order: (at: number) => string;
+}
+
+export const EVENT_LISTS = {
+  /** Merges and deployments. */
+  changes: { name: 'changes', order: newestFirst },
+  notifications: { name: 'notifications', order: newestFirst },
+  /** The notifications of one group of alerts. */
+  backward: (subject: string) => ({ name: `backward ${subject}`, order: newestFirst }),
+  forward: (subject: string) => ({ name: `forward ${subject}`, order: sortable }),
+  /** The replays, questions and commands that a notification has led to. */
+  sequels: (id: string) => ({ name: `sequels ${id}`, order: sortable }),
+} as const;
+
+/** With these lists, the cost of reading an incident does not grow with the number of other events. */
+export const LISTED_EVENTS: Projection = {
+  name: 'event-lists',
+  version: 1,
+  tables: ['event_lists', 'listed_events'],
+  expireWithEvent: (id, tables) => {
+    const keys = getRow(tables, 'listed_events', id);
+    return keys ? [remove('listed_events', id), ...keys.map((key) => remove('event_lists', key))] : [];
+  },
+  project: byType({
+    event: ({ record: { event, at } }, rows) => {
+      const keys = findLists(event).map((list) => toKey(list, { at, eventId: event.id }));
+      if (keys.length === 0) return [];
+      // Copies of an event arrive at different times, and each is listed.
+      const all = new Set([...keys, ...(rows.get('listed_events', event.id) ?? [])]);
+      return [put('listed_events', event.id, [...all].sort()), ...keys.map((key) => put('event_lists', key, event.id))];
+    },
+  }),
+};
+
+function findLists(event: MeshEvent): EventList[] {
+  const { id, subject, kind } = event;
+  if (kind === 'pr_merged' || isDeploymentStatus(event)) return [EVENT_LISTS.changes];
+  if (isAlertNotification(id) && isMonitoringAlert(event))
+    return [EVENT_LISTS.notifications, EVENT_LISTS.backward(subject), EVENT_LISTS.forward(subject)];
+  const origin = findAlertOrigin(event);
+  return origin === undefined ? [] : [EVENT_LISTS.sequels(origin)];
+}
+
+/** Returns the notification that has led to an event. A command may name a replay of it instead. */
+export function findAlertOrigin(event: MeshEvent): EventId | undefined {
+  const { correlationid } = event;
+  const isSequel = correlationid !== event.id && isAlertNotification(correlationid);
+  return parseForgeCommand(event)?.eventId ?? (isSequel ? (correlationid as EventId) : undefined);
+}
+
+function toKey({ name, order }: EventList, { at, eventId }: ListPlace): string {
+  return tableKey(name, order(at), eventId);
+}
+
+type ListPlace = { readonly at: number; readonly eventId: string };
+
+/** Most readers stop after a few events. */
+const PAGE_SIZE = 32;
+
+/** Yields the events of a list, or those that follow a place in it. */
+export async function* eachListed(list: EventList, tables: Tables, after?: ListPlace): AsyncGenerator<Row<'events'>> {
+  const range = { prefix: tableKey(list.name, ''), after: after && toKey(list, after), limit: PAGE_SIZE };
+  for await (const page of eachPage(tables, 'event_lists', range))
+    for (const [key, id] of page) {
+      const row = getEventRow(id as EventId, tables);
+      // Only one copy of an event counts (I2).
+      if (row !== undefined && toKey(list, row) === key) yield row;
+    }
+}
