@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { BubblewrapSandbox } from '../../daemon/adapters/sandbox/workspace/bubblewrap/bubblewrap-sandbox.ts';
 import { ServicesSchema } from '../../protocols/repositories/test-environment.ts';
@@ -9,6 +11,19 @@ needTool('bwrap');
 const sandbox = new BubblewrapSandbox({ limits: { memoryBytes: MEMORY_BYTES }, hidden: [] });
 
 sandboxContract('bubblewrap', () => sandbox);
+
+describe('host / sandbox / a busy machine', () => {
+  const { dir, open } = useRepositories(() => sandbox);
+
+  test('the start of a sandbox does not count against the time of its command', async () => {
+    const slow = new BubblewrapSandbox({ hidden: [], programs: `${dir}:/usr/sbin:/usr/bin:/sbin:/bin` });
+    const workspace = await open({ repository: 'acme/plain' }, { sandbox: slow });
+    await slow.check();
+    writeFileSync(join(dir, 'choom'), '#!/bin/sh\nsleep 4\nexec /usr/bin/choom "$@"\n', { mode: 0o755 });
+    const { exitCode, timedOut, output } = await sh(workspace, 'echo ran', { timeoutMs: 3_000 });
+    assert.deepEqual([exitCode, timedOut, output], [0, false, 'ran\n']);
+  });
+});
 
 describe('host / sandbox / what only Jobs have', () => {
   const { open } = useRepositories(() => sandbox);

@@ -38,6 +38,8 @@ export interface BubblewrapOptions {
 
 export interface BubblewrapHandlers {
   onOutput(chunk: Buffer): void;
+  /** Called when `SandboxCommand.before` has succeeded, and the command starts. */
+  onPrepared?(): void;
   /** Receives the output of the last command inside (`SandboxCommand.after`). */
   onReport?(chunk: Buffer): void;
 }
@@ -95,6 +97,7 @@ export class Bubblewrap {
     getStream(child, INPUT_FD)?.once('data', () => {
       this.#start();
       getStream(child, INPUT_FD)?.on('data', (chunk: Buffer) => {
+        if (!this.#isPrepared) handlers.onPrepared?.();
         handlers.onReport?.(this.#isPrepared ? chunk : chunk.subarray(1));
         this.#isPrepared = true;
       });

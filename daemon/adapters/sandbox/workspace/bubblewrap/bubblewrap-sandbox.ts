@@ -183,14 +183,21 @@ export class BubblewrapSandbox implements Sandbox, Sandboxes {
       },
       {
         onOutput: (chunk) => tail.add(chunk),
+        onPrepared: () => startClock(timeoutMs),
         onReport: onArchive ?? ((chunk) => reports.add(chunk)),
       },
     );
     let timedOut = false;
-    const deadline = setTimeout(() => {
-      timedOut = true;
-      bubblewrap.kill();
-    }, timeoutMs);
+    let deadline: NodeJS.Timeout | undefined;
+    const startClock = (ms: number) => {
+      clearTimeout(deadline);
+      deadline = setTimeout(() => {
+        timedOut = true;
+        bubblewrap.kill();
+      }, ms);
+    };
+    // Starting the sandbox and unpacking its files have a time limit of their own, as in a Job.
+    startClock(limits.timeMs);
     const abort = () => bubblewrap.kill();
     signal.addEventListener('abort', abort, { once: true });
     if (signal.aborted) abort();
