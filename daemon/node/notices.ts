@@ -5,8 +5,9 @@ import { Notices } from '#operator/notices/notices.ts';
 import type { PostedProblem } from '#protocols/effects/posted-problem.ts';
 import { assembleEffects } from '#roles/effects/assemble.ts';
 import { withMasking } from '#roles/effects/masking-adapters.ts';
-import type { EffectAdapters } from '#roles/ports/effects.ts';
+import type { ConvergingAdapter } from '#roles/ports/effects.ts';
 import type { NoticeProblem } from '#roles/ports/notice-channel.ts';
+import type { SlackNotices } from '../adapters/chat/slack/notice-effect.ts';
 import type { Config } from './config/config.ts';
 import type { Core } from './core.ts';
 import { createInvitationPredicate } from './forges/approvers.ts';
@@ -45,7 +46,8 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
     misconfigured.push(NO_APP_TOKEN);
   if (channels.length === 0) return { name, problems: () => misconfigured };
   const parts = { journal: replica, tables: store.tables, runtime, meter: metrics };
-  const adapters = withMasking(await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core), redact);
+  const loaded = await loadAdapters(new Set(channels.map(({ chat }) => chat)), config, core);
+  const adapters = withMasking(loaded, redact);
   // The queues retry, so that a more severe alert can go first.
   const effects = assembleEffects({ self: card.peer, tries: 1 }, { ...parts, adapters, stalls: core.stalls });
   const options = {
@@ -59,9 +61,10 @@ export async function composeNotices(config: Config, core: Core): Promise<Notice
     const adapter = adapters[channel.effect];
     if (adapter?.class !== 'converging') return [];
     const postIntervalMs = POST_INTERVALS_MS[channel.chat];
-    return [
-      new Notices({ ...options, channel, postIntervalMs }, { ...parts, roster, adapter, service: effects.service }),
-    ];
+    const slack = channel.chat === 'slack' ? loaded['slack-notice'] : undefined;
+    const isShared = slack && ((signal: AbortSignal) => slack.isShared(channel.target, signal));
+    const { service } = effects;
+    return [new Notices({ ...options, channel, postIntervalMs }, { ...parts, roster, adapter, service, isShared })];
   });
   const health = channels.flatMap(({ id, target, effect, chat, waiting }) => {
     const adapter = adapters[effect];
@@ -93,13 +96,18 @@ function describeMissingToken({ chat, target }: ConfiguredChannel): NoticeProble
   };
 }
 
+type ChatAdapters = {
+  'slack-notice'?: SlackNotices;
+  notice?: ConvergingAdapter;
+};
+
 /** Chat clients are loaded on demand, because few nodes need them. */
 async function loadAdapters(
   chats: ReadonlySet<Chat>,
   { slack, discord }: Config,
   { runtime }: Core,
-): Promise<EffectAdapters> {
-  const adapters: { -readonly [K in keyof EffectAdapters]: EffectAdapters[K] } = {};
+): Promise<ChatAdapters> {
+  const adapters: ChatAdapters = {};
   if (chats.has('slack') && slack.token !== undefined) {
     const { createSlackNotices } = await import('../adapters/chat/slack/notice-effect.ts');
     adapters['slack-notice'] = createSlackNotices({ baseUrl: slack.baseUrl, token: slack.token }, runtime);

@@ -23,6 +23,7 @@ import { findAffectedEventId, loadRecentEventIds } from './due/recent-events.ts'
 import { getMessageRow, MAX_NOTICE_AGE_MS, type Message, type MessageScope } from './message.ts';
 import { MAX_NAMED_ALERTS } from './messages/alert-notice.ts';
 import { type Job, PostQueue, type Wait } from './post-queue.ts';
+import { Sharing, type SharingParts } from './sharing.ts';
 import { type ChannelStaff, findStaff } from './staff.ts';
 
 export interface NoticesOptions extends ChannelWriterOptions {
@@ -33,7 +34,7 @@ export interface NoticesOptions extends ChannelWriterOptions {
   readonly clusterLabel?: string;
 }
 
-export interface NoticesParts extends ChannelWriterParts {
+export interface NoticesParts extends ChannelWriterParts, Pick<SharingParts, 'isShared'> {
   readonly journal: Journal;
   readonly roster: Roster;
 }
@@ -67,6 +68,7 @@ export class Notices {
   readonly #parts: NoticesParts;
   readonly #shutdown = new AbortController();
   readonly #writer: ChannelWriter;
+  readonly #sharing: Sharing;
   readonly #startedAt: number;
   /** Events that may have due messages and are not ranked yet, oldest first → whether a scan found them. */
   readonly #affected = new Map<EventId, boolean>();
@@ -85,6 +87,7 @@ export class Notices {
     this.#options = options;
     this.#parts = parts;
     this.#writer = new ChannelWriter(options, parts, this.#shutdown.signal);
+    this.#sharing = new Sharing(options.channel, parts, this.#shutdown.signal, () => this.#scan());
     this.#startedAt = parts.runtime.wall();
     parts.journal.onCommit((entries) => {
       for (const entry of entries) this.#onCommit(entry);
@@ -92,9 +95,9 @@ export class Notices {
     parts.roster.onChange(() => this.#refreshStaff());
   }
 
-  /** Why the last notice could not be sent; undefined if it was. */
+  /** Why the last notice could not be sent, or why the channel gets no results. */
   get problem(): NoticeProblem | undefined {
-    return this.#writer.problem;
+    return this.#writer.problem ?? this.#sharing.problem;
   }
 
   /** Resumes notices that an earlier boot left unfinished. */
@@ -118,7 +121,8 @@ export class Notices {
   get #scope(): MessageScope {
     const { journal, tables, roster, runtime } = this.#parts;
     const times = { since: this.#since, now: runtime.wall(), startedAt: this.#startedAt };
-    return { ...this.#options, ...this.#staff, ...times, journal, tables, roster };
+    const { channel } = this.#sharing;
+    return { ...this.#options, ...this.#staff, ...times, channel, journal, tables, roster };
   }
 
   #onCommit({ own, decoded }: CommittedRecord): void {
@@ -147,6 +151,10 @@ export class Notices {
     if (JSON.stringify(staff) === JSON.stringify(this.#staff)) return;
     this.#staff = staff;
     this.#writer.forgetTexts();
+    this.#scan();
+  }
+
+  #scan(): void {
     this.#isScanDue = true;
     this.#wake();
   }
@@ -202,6 +210,7 @@ export class Notices {
     await this.#queueAffected();
     const job = this.#queue.take(runtime.monotonic());
     if (job === undefined) return;
+    if (this.#isPoster(job)) await this.#sharing.refresh();
     if (job.type === 'campaign') return this.#postCampaign(job);
     const isDone = !this.#isPoster(job) || (isOfThread(job) ? await this.#postThread(job) : await this.#postEvent(job));
     if (isDone) this.#received.delete(job.eventId);

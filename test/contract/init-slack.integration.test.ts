@@ -104,7 +104,7 @@ test('contract / init / a missing token is a usage error with the manifest of th
   const printed = await init(2, `--chat slack:C0123ABCDEF --chat-token-file bot --chat-askers ${ADA}`);
   assert.match(printed, /connections:write.*--chat-app-token-file/);
   const { oauth_config: oauth, settings } = readManifest(printed);
-  assert.deepEqual(oauth.scopes.bot.sort(), [...DEFAULT_SCOPES, 'groups:history'].sort());
+  assert.deepEqual(oauth.scopes.bot.sort(), [...DEFAULT_SCOPES, 'groups:history', 'groups:read'].sort());
   assert.deepEqual(settings, { socket_mode_enabled: true, event_subscriptions: { bot_events: ['app_mention'] } });
   const { scopes } = readManifest(await init(2, CHAT)).oauth_config;
   assert.deepEqual(scopes.bot, ['chat:write', 'channels:history', 'channels:read']);

@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { checkSlackChannels } from '../../daemon/adapters/chat/slack/channel-check.ts';
 import { SlackChannels } from '../../daemon/adapters/chat/slack/channels.ts';
 import { SlackMentions } from '../../daemon/adapters/chat/slack/mentions.ts';
+import { createSlackNotices } from '../../daemon/adapters/chat/slack/notice-effect.ts';
 import { Slack } from '../../daemon/adapters/chat/slack/slack.ts';
 import { clock } from '../../daemon/adapters/runtime/clock.ts';
 import { Secret } from '../../daemon/node/config/secret.ts';
@@ -104,11 +105,31 @@ test('slack / the check names each channel that cannot be used, with its fix', a
   lab.faults.push(refusal('conversations.info', 'missing_scope', 'groups:read'));
   lab.faults.push(refusal('conversations.history', 'missing_scope', 'groups:history'));
   assert.match(await check(lab.channelId), /unusable: .*scope groups:history/);
+  lab.faults.push(refusal('conversations.info', 'missing_scope', 'groups:read'));
+  assert.match(await check(lab.channelId), /unverified: .*shared with another organisation.*groups:read/);
   lab.faults.push({
     method: 'conversations.info',
     body: { ok: true, channel: { id: 'C1', name: 'x', is_ext_shared: true } },
   });
   assert.match(await check(lab.channelId), /unusable: .*shared with another organisation/);
+});
+
+test('slack / a channel is shared from the invitation of another organisation on', async (t) => {
+  const { lab } = await setUp(t);
+  const notices = createSlackNotices({ baseUrl: lab.baseUrl, token: new Secret(lab.token, 'test') }, clock);
+  const isShared = () => notices.isShared({ channel: '#ops' }, SIGNAL);
+  assert.equal(await isShared(), false);
+  for (const field of ['is_ext_shared', 'is_pending_ext_shared']) {
+    lab.faults.push({
+      method: 'conversations.info',
+      body: { ok: true, channel: { id: 'C1', name: 'ops', [field]: true } },
+    });
+    assert.equal(await isShared(), true);
+  }
+  lab.faults.push(refusal('conversations.info', 'missing_scope', 'groups:read'));
+  assert.equal(await isShared(), false);
+  lab.faults.push(refusal('conversations.info', 'internal_error'));
+  await assert.rejects(isShared(), { code: 'slack-unavailable' });
 });
 
 for (const [channel, scopes, expected] of [

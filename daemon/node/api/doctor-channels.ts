@@ -31,7 +31,7 @@ async function checkSlack(config: Config, { runtime }: Core, signal: AbortSignal
   return [
     ...problems.map(
       ({ channel, kind, problem, fix }) =>
-        new CheckFailure(`${channel}: ${problem}`, fix, { isWarning: kind === 'public-only' }),
+        new CheckFailure(`${channel}: ${problem}`, fix, { isWarning: kind === 'public-only' || kind === 'unverified' }),
     ),
     ...(isDeaf ? [new CheckFailure(NO_APP_TOKEN.text, NO_APP_TOKEN.fix)] : []),
   ];

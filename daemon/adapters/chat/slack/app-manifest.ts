@@ -19,11 +19,12 @@ export function listBotScopes(channels: readonly string[], takesQuestions: boole
 
 /** Returns the URL of Slack's form for a new app, filled in. https://docs.slack.dev/reference/app-manifest */
 export function buildNewAppUrl(channels: readonly string[], takesQuestions: boolean): string {
-  const forPatterns = channels.some(isChannelPattern) ? [PRIVATE_NAME_SCOPE] : [];
+  const scopes = listBotScopes(channels, takesQuestions);
+  const forPrivate = scopes.includes(PRIVATE_CHANNEL_SCOPE) ? [PRIVATE_NAME_SCOPE] : [];
   const manifest = {
     display_information: { name: 'mindmesh' },
     features: { bot_user: { display_name: 'mindmesh' } },
-    oauth_config: { scopes: { bot: [...listBotScopes(channels, takesQuestions), ...forPatterns] } },
+    oauth_config: { scopes: { bot: [...scopes, ...forPrivate] } },
     ...(takesQuestions && {
       settings: { socket_mode_enabled: true, event_subscriptions: { bot_events: ['app_mention'] } },
     }),

@@ -9,14 +9,22 @@ import { type Clock, getSlackErrorCode, INVITE_FIX, Slack, type SlackOptions } f
 export interface ChannelProblem {
   /** As it is configured. */
   readonly channel: string;
-  /** `unknown`: no public channel has the name. `public-only`: a pattern works, but not in private channels. */
-  readonly kind: 'unknown' | 'uninvited' | 'unusable' | 'public-only';
+  /**
+   * `unknown`: no public channel has the name. `public-only`: a pattern works, but not in private channels. `unverified`:
+   * it works, but its details cannot be read.
+   */
+  readonly kind: 'unknown' | 'uninvited' | 'unusable' | 'public-only' | 'unverified';
   readonly problem: string;
   readonly fix: string;
 }
 type Problem = Omit<ChannelProblem, 'channel'>;
 
 const UNINVITED: Problem = { kind: 'uninvited', problem: 'the app is not in the channel', fix: INVITE_FIX };
+const UNVERIFIED: Problem = {
+  kind: 'unverified',
+  problem: 'the app cannot see whether the channel is shared with another organisation, and would post diagnoses there',
+  fix: `Grant the app ${PRIVATE_NAME_SCOPE}, and reinstall the app.`,
+};
 
 /**
  * Returns why the app could not post, or read a question, in each of these channels. Posts nothing.
@@ -45,7 +53,8 @@ export async function checkSlackChannels(
     const problem = (details && checkDetails(details, takesQuestions)) ?? checkScopes(['chat:write'], scopes);
     if (problem !== undefined) return problem;
     const args = { channel: details?.id ?? channel, limit: 1 };
-    return slack.call('conversations.history', args, z.unknown(), signal).then(() => undefined, describeRejection);
+    const warning = details ? undefined : UNVERIFIED;
+    return slack.call('conversations.history', args, z.unknown(), signal).then(() => warning, describeRejection);
   };
   const lists = entries.map(async ({ channel, askers = [] }) => {
     const problem = await check(channel, askers.length > 0);

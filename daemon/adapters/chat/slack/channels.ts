@@ -10,6 +10,7 @@ const ChannelSchema = z.object({
   is_member: z.boolean().optional(),
   is_archived: z.boolean().optional(),
   is_ext_shared: z.boolean().optional(),
+  is_pending_ext_shared: z.boolean().optional(),
 });
 export type SlackChannel = z.infer<typeof ChannelSchema>;
 const ChannelsSchema = PageSchema.extend({ channels: z.array(ChannelSchema) });

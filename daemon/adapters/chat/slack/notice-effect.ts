@@ -9,8 +9,13 @@ import { buildMessage } from './message.ts';
 import { MAX_PAGE_SIZE, PageSchema, readPages } from './pages.ts';
 import { type Clock, getSlackErrorCode, Slack, type SlackOptions } from './slack.ts';
 
+export interface SlackNotices extends ConvergingAdapter {
+  /** Whether the channel is shared with another organisation, or an invitation to one is pending. */
+  isShared(target: EffectTarget, signal: AbortSignal): Promise<boolean>;
+}
+
 /** Creates the adapter that posts notices as a bot. */
-export function createSlackNotices(options: SlackOptions, clock: Clock): ConvergingAdapter {
+export function createSlackNotices(options: SlackOptions, clock: Clock): SlackNotices {
   return new NoticeEffect(options, clock);
 }
 
@@ -24,7 +29,7 @@ const FooterSchema = z.object({ type: z.literal('context'), elements: z.tuple([z
 const MAX_RECENT_MESSAGES = 100;
 
 /** Posts messages to a Slack channel (E2). Slack keeps every copy; the key in the footer identifies them. */
-class NoticeEffect implements ConvergingAdapter {
+class NoticeEffect implements SlackNotices {
   readonly class = 'converging';
   readonly #slack: Slack;
   readonly #channels: SlackChannels;
@@ -70,6 +75,17 @@ class NoticeEffect implements ConvergingAdapter {
 
   remove(target: EffectTarget, ts: string, signal: AbortSignal): Promise<void> {
     return this.#change('chat.delete', target, { ts }, signal);
+  }
+
+  async isShared(target: EffectTarget, signal: AbortSignal): Promise<boolean> {
+    try {
+      const channel = await this.#withChannel(target, signal, (id) => this.#channels.get(id, signal));
+      return channel.is_ext_shared === true || channel.is_pending_ext_shared === true;
+    } catch (error) {
+      // An app without `groups:read` can post to a private channel, but never learns this. `doctor` warns about that.
+      if (getSlackErrorCode(error) === 'missing_scope') return false;
+      throw error;
+    }
   }
 
   /** Does nothing if the message was deleted. */

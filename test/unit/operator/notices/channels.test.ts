@@ -62,7 +62,7 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
   let members: readonly Member[] = [poster('ingest')];
   const roster = { members: () => members, onChange: (listener: () => void) => void listeners.push(listener) };
 
-  async function boot(door?: Door): Promise<Notices> {
+  async function boot(door?: Door, isShared?: () => Promise<boolean>): Promise<Notices> {
     const adapter = world.adapter(door);
     const parts = { journal: replica, tables: disk, runtime, meter };
     const { service } = assembleEffects({ self: peer }, { ...parts, adapters: { 'slack-notice': adapter } });
@@ -72,7 +72,7 @@ async function startScene(wanted: Partial<NoticeChannel> = {}, dashboardUrl?: st
       needsApproval: (name: string) => name !== 'acme/free',
       dashboardUrl,
     };
-    const notices = new Notices(options, { ...parts, roster, adapter, service });
+    const notices = new Notices(options, { ...parts, roster, adapter, service, isShared });
     notices.start();
     await settled();
     return notices;
@@ -745,4 +745,36 @@ test('notices / leads are posted after a minute without an answer, and never for
   const [root, reply, ...others] = listLeads();
   assert.match(root?.text ?? '', /^Diagnosis without a model: The Pods crash\./);
   assert.deepEqual([reply?.title.endsWith('on Slow'), others], [true, []]);
+});
+
+test('notices / a channel that becomes shared gets alerts without their diagnosis, and says why (T18)', async () => {
+  const scene = await startScene();
+  let isShared = false;
+  const notices = await scene.boot(undefined, async () => isShared);
+  const investigate = async (alertname: string) =>
+    scene.answer(await scene.notify(scene.group.fire({ alertname }), [TRIAGE]), TRIAGE, `${alertname} has a cause.`);
+  await investigate('Before');
+  assert.match(JSON.stringify(scene.notices()), /Before has a cause/);
+  isShared = true;
+  await scene.runtime.advance(MINUTE_MS);
+  await investigate('After');
+  await scene.runtime.advance(MINUTE_MS);
+  assert.match(scene.titles().join(), /After/);
+  assert.doesNotMatch(JSON.stringify(scene.notices()), /After has a cause/);
+  assert.equal(notices.problem?.text, '#ops: gets no results, because it is shared with another organisation');
+});
+
+test('notices / while it is unknown whether a channel is shared, the alert is posted and its diagnosis waits', async () => {
+  const scene = await startScene();
+  let isDown = true;
+  const notices = await scene.boot(undefined, async () => (isDown ? assert.fail('the chat is down') : false));
+  await scene.answer(await scene.alert(1, 'firing', [TRIAGE]), TRIAGE, 'The disk is full.');
+  assert.equal(scene.notices().length, 1);
+  assert.doesNotMatch(JSON.stringify(scene.notices()), /disk/);
+  isDown = false;
+  await scene.runtime.advance(MINUTE_MS);
+  assert.deepEqual(
+    [scene.notices().map(({ text }) => text.includes('The disk is full.')), notices.problem],
+    [[true, true], undefined],
+  );
 });
