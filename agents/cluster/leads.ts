@@ -21,8 +21,8 @@ export const KUBE_LEADS = defineKubeTool({
     namespaces: z.array(NamespaceSchema).max(MAX_FOCUS.namespaces).optional().describe('Default: all.'),
     names: z.array(NameSchema).max(MAX_FOCUS.names).optional().describe('Objects to rank first.'),
   }),
-  run: async (focus, { cluster, redact, signal, now, readsLogs = false }) => {
-    const leads = await findLeads(focus, { cluster, redact, signal, now: now(), readsLogs });
+  run: async (focus, { cluster, signal, now, alertedNamespaces }) => {
+    const leads = await findLeads({ ...focus, alertedNamespaces }, { cluster, signal, now: now() });
     return { lines: formatLeads(leads), fields: leads, notes: [`The current time is ${formatTime(now())}.`] };
   },
 });

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { readObject, readObjects, readText } from '#lib/fields.ts';
+import { readText } from '#lib/fields.ts';
 import type { JsonObject } from '#lib/json.ts';
 import { sumBy } from '#lib/sum.ts';
 import { hasCode } from '#protocols/errors.ts';
@@ -14,6 +14,7 @@ import { KindSchema, resolveKind } from './kinds.ts';
 import { defineKubeTool } from './kube-tool.ts';
 import { listAll } from './list-all.ts';
 import { formatManagers } from './managers.ts';
+import { findPodSpec } from './pod-spec.ts';
 import { renderFields, renderNamedField } from './render-object.ts';
 import { loadSummarizer, SUMMARIES } from './summaries.ts';
 import { formatPodUsage, formatReserved, formatTotalUsage, listNearLimits, loadUsage, type Usage } from './usage.ts';
@@ -155,12 +156,6 @@ async function describeAddresses(object: JsonObject, cluster: ClusterReader, sig
     .map((address) => formatAddress(address));
   const more = lines.length - MAX_DESCRIBED_ADDRESSES;
   return more > 0 ? [...lines.slice(0, MAX_DESCRIBED_ADDRESSES), `and ${more} more addresses`] : lines;
-}
-
-function findPodSpec(object: JsonObject): JsonObject | undefined {
-  return ['spec', 'spec.template.spec', 'spec.jobTemplate.spec.template.spec']
-    .map((path) => readObject(object, path))
-    .find((spec) => readObjects(spec, 'containers').length > 0);
 }
 
 const SERVICE_LINKS_NOTE =

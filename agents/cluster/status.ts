@@ -74,9 +74,16 @@ export function judgeStatus(object: JsonObject, now: number): Failure | undefine
   const texts = [...new Set(failures.map(({ text }) => text))].slice(0, MAX_FAILURES);
   return {
     isProven: first.isProven && now - (endedAt ?? now) <= HOUR_MS,
-    text: texts.map((text) => truncate(text, MAX_FAILURE_CHARS)).join(', '),
+    text: texts.map(truncateUnmasked).join(', '),
     since: first.since,
   };
+}
+
+/** The text is masked later, and half a secret would not be recognised, so the last word is omitted too. */
+function truncateUnmasked(text: string): string {
+  return text.length <= MAX_FAILURE_CHARS
+    ? text
+    : truncate(text, MAX_FAILURE_CHARS).replace(/[\d ]{0,20}\S{0,100}…$/, '…');
 }
 
 /** Whether the object is suspended, stopped, scaled to zero or successfully finished. */

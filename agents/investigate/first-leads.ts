@@ -85,9 +85,12 @@ async function readLeads(
   });
   if (parts.foundLeads) return { leads: addOrigin(parts.foundLeads), actions: [] };
   const focus = toFocus(alerts.map(({ labels }) => labels));
+  const alertedNamespaces = alerts.flatMap(({ labels }) => listNamespaces(labels));
+  const node = step.toolContext.node && { ...step.toolContext.node, alertedNamespaces };
+  const alerted = { ...step, toolContext: { ...step.toolContext, node } };
   const calls = [{ id: 'leads', name: 'kube_leads', arguments: JSON.stringify(focus) }];
   const asking = appendMessages(EMPTY_TRANSCRIPT, { role: 'assistant', text: '', calls });
-  const acted = await act(asking, grantTools(['kube_leads'], step), step).catch((error: unknown) => {
+  const acted = await act(asking, grantTools(['kube_leads'], alerted), alerted).catch((error: unknown) => {
     // The model can still investigate with its other tools.
     if (context.signal.aborted) throw error;
     parts.runtime.log.warn({ eventId: context.event.id, error }, 'cannot read the leads; continuing without them');

@@ -3,13 +3,16 @@ import { fitAnswer } from '#roles/policy/fit-answer.ts';
 import { formatCoverage, type Lead, type Leads } from '../cluster/leads/lead.ts';
 
 const MAX_COMMANDS = 3;
+const UNRELATED_NOTE = 'Leads that nothing connects to the alert are weak, and their evidence is omitted.';
 
 /**
  * Turns leads into the diagnosis for which no model was used. Its first sentence is shown alone.
  * @param why opens the sentence that says so
  */
 export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer {
-  const { scope, leads, omitted, unread, isBlind } = found;
+  const { scope, omitted, unread, isBlind } = found;
+  const leads = found.leads.map(toPosted);
+  const related = leads.filter(({ isUnrelated }) => !isUnrelated);
   const strong = leads.filter(({ isStrong }) => isStrong);
   const nothing = isBlind
     ? `No cause was found, because the Pods of ${scope} could not be read.`
@@ -19,11 +22,12 @@ export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer 
   const summary = [
     toSentence(first?.title ?? nothing),
     ...(first?.isStrong === false ? [`Perhaps unrelated: ${strong[0]?.title}`] : []),
+    ...(related.length < leads.length ? [UNRELATED_NOTE] : []),
     `${why}, so this comes only from general checks of Kubernetes objects.`,
     ...(first || isBlind ? [] : [formatCoverage(found)].filter(Boolean)),
     ...(unread.length > 0 ? [toSentence(`Not read: ${unread.map((each) => each.replace(/\.$/, '')).join('; ')}`)] : []),
   ];
-  const commands = new Set((first ? [first, ...strong] : leads).map(({ command }) => `Run \`${command}\`.`));
+  const commands = new Set((first ? [first, ...strong] : related).map(({ command }) => `Run \`${command}\`.`));
   return fitAnswer({
     summary: summary.join(' '),
     findings: leads.map(toFinding),
@@ -32,6 +36,14 @@ export function toLeadsAnswer(found: Leads, why = 'No model was asked'): Answer 
     confidence: first?.isStrong ? 0.5 : 0.1,
     omitted,
   });
+}
+
+/** A chat or a forge gets only errors, and only of what the alert concerns. No text of a cluster may look like a command. */
+function toPosted(lead: Lead): Lead {
+  const { title, evidence, routine = [], isUnrelated } = lead;
+  const posted = isUnrelated ? [] : evidence.filter((line) => !routine.includes(line));
+  const toPlain = (text: string) => text.replaceAll('`', "'");
+  return { ...lead, title: toPlain(title), evidence: posted.map(toPlain) };
 }
 
 function toFinding({ isStrong, title, evidence, object }: Lead): Finding {

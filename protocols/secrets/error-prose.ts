@@ -13,7 +13,7 @@ const ERROR_NAME =
   /^(?:[A-Za-z.]{1,100}(?:Exception|Error|Denied|NotFound)|[A-Z_]{1,40}_(?:DENIED|FOUND|EXCEEDED|ERROR)|E(?:CONN[A-Z]{4,8}|TIMEDOUT|NOTFOUND|HOSTUNREACH))[:.]?$/;
 
 const IN_SENTENCE = /[A-Za-z] [\w-]{1,80}: $/;
-const NEXT_WORD = /^ [a-z]{2,20}(?:$|[\s,.:"\\])/;
+const NEXT_WORD = /^ [a-z]{2,20}(?:$|[\s,.:"”\\])/;
 /** What could not be read is not known, so the cause follows. */
 const FAILED_READ =
   /\b(?:error|failed|unable|cannot|can't|could not|couldn't)(?: to| while)? (?:read|load|get|fetch|retriev|resolv|decrypt|find|open|mount|sync)[a-z]{0,4}(?: (?!with |using )[\w-]{1,40}){1,4}: $/i;

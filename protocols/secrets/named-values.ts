@@ -130,7 +130,7 @@ function readQuoted(text: string, from: number, quote: string): Value | undefine
 
 const NEXT_FIELD = String.raw`(?:[&;] ?|,)[a-z][\w ]{1,30}[=:]`;
 /** Brackets and `$` are code, unless they are within a word and have no partner. */
-const VALUE_CHARACTER = String.raw`(?:[^\s"'<>{}$()\\]|\\(?!\\{0,6}(?:["'nr]|u00))|\$(?![{(])|[)}>](?=[a-z0-9])|\((?![^\n)]{0,60}\))(?=\w)|\{(?![^\n}]{0,60}\})(?=\w)|<(?![^\n>]{0,60}>)(?=\w))`;
+const VALUE_CHARACTER = String.raw`(?:[^\s"'\u201d<>{}$()\\]|\\(?!\\{0,6}(?:["'nr]|u00))|\$(?![{(])|[)}>](?=[a-z0-9])|\((?![^\n)]{0,60}\))(?=\w)|\{(?![^\n}]{0,60}\})(?=\w)|<(?![^\n>]{0,60}>)(?=\w))`;
 const UNQUOTED = new RegExp(
   `(?![$({<]|${NEXT_FIELD})${VALUE_CHARACTER}{1,${MIN_CHARS}}(?:(?!${NEXT_FIELD})${VALUE_CHARACTER}){0,${JUDGED_CHARS - MIN_CHARS}}`,
   'iy',

@@ -32,6 +32,11 @@ export const LAYERS = [
   'unused',
 ] as const;
 
+/** Evidence that quotes lines of a log that are no errors. They may be about customers, so they are never posted. */
+export interface Routine {
+  readonly routine: string;
+}
+
 /** A lead before it is ranked, masked and truncated. */
 export interface Draft {
   readonly subject: Subject;
@@ -40,13 +45,15 @@ export interface Draft {
   /** Continues the name of the subject: `has 0 of 2 Pods ready`. */
   readonly state: string;
   /** The most important first, because the end may be omitted. */
-  readonly evidence: readonly (string | false | undefined)[];
+  readonly evidence: readonly (string | Routine | false | undefined)[];
   /** What may fail because of it. Their leads come after this one. */
   readonly affects?: readonly Subject[];
   /** What fails only because of it, and gets no lead of its own. */
   readonly covers?: readonly Subject[];
   /** If another check reports the same object, this one only adds its strength and its evidence. */
   readonly isAside?: boolean;
+  /** Nothing connects it to the alerts, so it quotes no log. */
+  readonly isUnrelated?: boolean;
   /** Of a change. Among equals, the newest comes first. */
   readonly time?: number;
   /** Optional reads without which its evidence is incomplete. */

@@ -1,6 +1,7 @@
 import { plural } from '#lib/plural.ts';
-import type { ClusterKind, ClusterReader } from '#roles/ports/node-tools.ts';
+import type { ClusterKind } from '#roles/ports/node-tools.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
+import type { MaskedReader } from '../masking/masked-reader.ts';
 import { formatSome } from '../render.ts';
 import type { RolloutFields } from '../rollouts/rollout.ts';
 import { runChecks } from './checks/checks.ts';
@@ -24,14 +25,14 @@ export interface Focus {
   readonly names?: readonly string[];
   /** The kind of the names, if a person gave it. It is read even if the checks do not know it. */
   readonly kind?: ClusterKind;
+  /** Set for alerts. In the whole cluster, a lead concerns them only if it is in one of these, or related to a name. */
+  readonly alertedNamespaces?: readonly string[];
 }
 
 export interface LeadReading {
-  readonly cluster: ClusterReader;
-  readonly redact: Redact;
+  readonly cluster: MaskedReader;
   readonly signal: AbortSignal;
   readonly now: number;
-  readonly readsLogs: boolean;
   /** Default: as many as suit a prompt. */
   readonly maxLeads?: number;
   /** Default: as many as suit one of many investigations. */
@@ -59,10 +60,12 @@ const [MAX_GAPS, MAX_GAP_CHARS] = [4, 220];
  * read. A refusal or an outage is reported in the result.
  */
 export async function findLeads(focus: Focus, reading: LeadReading): Promise<FoundLeads> {
-  const { cluster, redact, signal, now, maxLeads = MAX_LEADS, maxLogs = MAX_LOGS } = reading;
-  const { names = [], namespaces: wanted = [], kind } = focus;
-  const scope = { namespaces: wanted.slice(0, MAX_LEAD_NAMESPACES), names, kind, showValues: cluster.showValues };
-  const [gaps, inventory, logs] = [new Gaps(signal), new Inventory(now), new Logs(reading.readsLogs ? maxLogs : 0)];
+  const { cluster, signal, now, maxLeads = MAX_LEADS, maxLogs = MAX_LOGS } = reading;
+  const { redact, readsLogs } = cluster;
+  const { names = [], namespaces: wanted = [], kind, alertedNamespaces } = focus;
+  const namespaces = wanted.slice(0, MAX_LEAD_NAMESPACES);
+  const scope = { namespaces, names, kind, alertedNamespaces, showValues: cluster.showValues };
+  const [gaps, inventory, logs] = [new Gaps(signal), new Inventory(now), new Logs(readsLogs ? maxLogs : 0)];
   for (const each of wanted.slice(MAX_LEAD_NAMESPACES)) gaps.add(each, 'too many namespaces were named');
   const until = (ms: number): Survey => ({
     cluster,
@@ -80,7 +83,7 @@ export async function findLeads(focus: Focus, reading: LeadReading): Promise<Fou
   signal.throwIfAborted();
   const drafts = runChecks(scene);
   for (const subject of drafts.flatMap(({ isStrong, needs = [] }) => (isStrong ? needs : []))) gaps.need(subject);
-  if (reading.readsLogs)
+  if (readsLogs)
     logs.reportUnread(
       scene.workloads.filter((each) => scene.isInScope(each)),
       steps.last,

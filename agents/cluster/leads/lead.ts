@@ -11,6 +11,10 @@ const LeadSchema = z.object({
   /** One sentence that names the object. */
   title: z.string(),
   evidence: z.array(z.string()),
+  /** The lines of the evidence that quote a log, but no error. A chat or a forge does not get them. */
+  routine: z.array(z.string()).optional(),
+  /** Nothing connects it to the alerts for which it was read. */
+  isUnrelated: z.boolean().optional(),
   /** A kubectl command that only reads. */
   command: z.string(),
 });

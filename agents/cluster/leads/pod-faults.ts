@@ -6,17 +6,22 @@ import { sumBy } from '#lib/sum.ts';
 import { HOUR_MS, MINUTE_MS } from '#protocols/time.ts';
 import { joinParts } from '../../context/tools/node-tool.ts';
 import { readTime } from '../events.ts';
+import { findLastError } from '../logs/last-errors.ts';
+import { readTerminationLog } from '../masking/termination.ts';
 import { formatSome } from '../render.ts';
 import { formatReason } from '../summaries/summary.ts';
 import { hasRestartedLately, isPodReady, listContainerStatuses, listContainers } from '../summaries/workloads.ts';
 import { toSubject } from './draft.ts';
 import { formatAge } from './format-age.ts';
 import type { Inventory } from './inventory.ts';
+import { quote } from './quote.ts';
 
 export interface Fault {
   /** `run`: the program fails, perhaps because of another. In the other stages, Kubernetes names the obstacle. */
   readonly stage: 'create' | 'ignored' | 'schedule' | 'start' | 'memory' | 'run';
   readonly text: string;
+  /** The termination message, if it has more than the error in `text`. */
+  readonly lastWords?: string;
   /** Kubernetes knows only the symptom, so the log may say more. */
   readonly isSymptom?: boolean;
   /** It may be over, or not have begun: a single restart, an old failed Job, a Pod that starts. */
@@ -118,7 +123,7 @@ function findStage(pod: JsonObject, isOfJob: boolean, deadlineMs: number, invent
     : (unready.length > 0 ? unready : running).every((status) => isStarting(pod, status, now));
   const text = preparing
     ? `${nameContainer(pod, preparing)} has run for ${formatAge(age)}`
-    : warning || describeGates(pod);
+    : quote(warning) || describeGates(pod);
   return {
     stage: 'run',
     text,
@@ -180,7 +185,9 @@ function findCrash(
   const warning =
     stopping.find((each) => readTime(each) >= readText(end, 'startedAt')) ??
     stopping.find(({ reason }) => isStopped && reason === 'Unhealthy');
-  const why = isOom ? '' : readText(end, 'message') || readText(warning, 'message');
+  const written = readTerminationLog(end).trim();
+  const message = written === '' ? readText(end, 'message') : findLastError(written);
+  const why = isOom ? '' : quote(message || readText(warning, 'message'));
   const history = joinParts(
     [
       'exitCode' in end && `ended with ${readText(end, 'reason')} (exit ${readText(end, 'exitCode')})`,
@@ -191,6 +198,7 @@ function findCrash(
   return {
     stage: isOom ? 'memory' : 'run',
     text: joinParts([`${nameContainer(pod, status)} ${history}`, why], ': '),
+    lastWords: written === message && !isOom ? undefined : written,
     isSymptom: !isOom && why === '',
     isMild: !isDown && (restarts < 2 || getAge(end, 'finishedAt', now) > CRASH_LOOP_MS),
   };

@@ -24,7 +24,9 @@ export function rankDrafts(all: readonly Draft[], scene: Scene): Draft[] {
     .filter(({ subject }) => !covered.has(formatSubject(subject)))
     .map((draft) => {
       const related = isRelated(draft);
-      const isStrong = draft.isStrong && (!isNarrow || related);
+      const isUnrelated =
+        !related && [draft.subject, ...(draft.affects ?? [])].every((each) => scene.isBesideAlerts(each));
+      const isStrong = draft.isStrong && !isUnrelated && (!isNarrow || related);
       // What is wrong with the alert's own workload says more than a failure that nothing connects to it.
       const isOwnTrouble = named.has(formatSubject(draft.subject)) && !CALM.includes(draft.layer);
       const order = [
@@ -33,12 +35,14 @@ export function rankDrafts(all: readonly Draft[], scene: Scene): Draft[] {
         !isStrong,
         draft.layer === 'unused' && !isNamed(draft.subject),
         !related,
+        // Among leads that are weak only because nothing connects them, a failure still comes before noise.
+        isNarrow || !draft.isStrong,
         LAYERS.indexOf(draft.layer),
         !isNamed(draft.subject),
         -(draft.time ?? 0),
         -(draft.affects?.length ?? 0),
       ];
-      return { draft: { ...draft, isStrong }, order: order.map(Number) };
+      return { draft: { ...draft, isStrong, isUnrelated }, order: order.map(Number) };
     });
   rows.sort((a, b) => a.order.map((value, at) => value - (b.order[at] ?? 0)).find(Boolean) ?? 0);
   return putCausesFirst(rows.map(({ draft }) => draft));

@@ -64,6 +64,11 @@ export class Scene {
     return this.isWholeCluster || this.#scope.namespaces.includes(namespace);
   }
 
+  /** Whether the leads are for alerts, and these name other namespaces than the subject's, or none. */
+  isBesideAlerts({ namespace }: Subject): boolean {
+    return this.isWholeCluster && this.#scope.alertedNamespaces?.includes(namespace) === false;
+  }
+
   isNamed({ kind, name }: Subject): boolean {
     return this.names.includes(name) && (this.#scope.kind?.aliases.includes(kind.toLowerCase()) ?? true);
   }

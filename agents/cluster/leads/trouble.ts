@@ -1,7 +1,9 @@
 import { formatTime } from '../../context/tools/node-tool.ts';
 import type { LastErrors, LoggedError } from '../logs/last-errors.ts';
+import type { Routine } from './draft.ts';
 import { formatAge } from './format-age.ts';
 import type { Fault } from './pod-faults.ts';
+import { quote } from './quote.ts';
 
 export interface PodLog extends LastErrors {
   readonly pod: string;
@@ -65,8 +67,14 @@ export function findTrouble(fault: Fault | undefined, log: LastErrors | undefine
   };
 }
 
-/** `no such host (48 times since 2026-01-31T10:00:00Z)` */
+/** Quotes one of the `lines` of a log as evidence. */
+export function quoteLine(name: string, log: LastErrors | undefined, text: string, now: number): string | Routine {
+  const error = log?.errors.find((each) => each.text === text);
+  return error ? `log of ${name}: ${formatError(error, now)}` : { routine: `log of ${name}: ${quote(text)}` };
+}
+
+/** `“no such host” (48 times since 2026-01-31T10:00:00Z)` */
 export function formatError({ text, count, first, onset }: LoggedError, now: number): string {
   const start = `${formatTime(first)}${onset === 'earlier' ? ' or earlier' : ''}`;
-  return `${text} (${count === 1 ? `once, ${formatAge(now - first)} ago` : `${count} times since ${start}`})`;
+  return `${quote(text)} (${count === 1 ? `once, ${formatAge(now - first)} ago` : `${count} times since ${start}`})`;
 }

@@ -109,6 +109,12 @@ function selectErrors(matches: readonly Match[], recent: number): Shape[] {
     .sort((a, b) => a.last - b.last);
 }
 
+/** Returns the line that best explains the end of a program, or an empty string if none is an error. */
+export function findLastError(log: string): string {
+  const errors = log.split('\n').filter((line) => !FRAME.test(line) && isError(line));
+  return errors.findLast((line) => CAUSE.test(line)) ?? errors.at(-1) ?? '';
+}
+
 function isError(text: string): boolean {
   return hasErrorWord(text) || SERVER_ERROR.test(text);
 }

@@ -26,6 +26,8 @@ export interface NodeAccess extends NodeTools {
   readonly now: () => number;
   /** Whether the general may use `kube_logs`, and so get log lines from other tools. Default: false. */
   readonly readsLogs?: boolean;
+  /** Set while the leads of alerts are read: the namespaces that the alerts name. */
+  readonly alertedNamespaces?: readonly string[];
 }
 
 /** What the tools of one task may read and write: the repository of the event, and only with `node` or `code` anything else. */

@@ -19,7 +19,7 @@ interface Report extends Pick<TextResult, 'fields'> {
   readonly notes?: readonly string[];
 }
 
-type NodeToolContext = ToolContext & NodeAccess;
+export type NodeToolContext = ToolContext & NodeAccess;
 
 export interface NodeToolOptions<A, More = unknown>
   extends Pick<ToolOptions<A, ToolContext>, 'description' | 'arguments'> {
@@ -30,15 +30,22 @@ export interface NodeToolOptions<A, More = unknown>
 
 export const NOT_SERVED = { refusal: 'This node does not have that tool.', isUnreadable: true } as const;
 
-/** Defines a reading tool of the node, whose results and errors are masked and bounded. */
-export function defineNodeTool<A>({ label, run, ...spec }: NodeToolOptions<A>): Tool {
+/**
+ * Defines a reading tool of the node, whose results and errors are masked and bounded.
+ * @param prepare returns the context of one call, whose `redact` masks them
+ */
+export function defineNodeTool<A>(
+  { label, run, ...spec }: NodeToolOptions<A>,
+  prepare: (context: NodeToolContext) => NodeToolContext = (same) => same,
+): Tool {
   return defineTool({
     ...spec,
     access: 'read',
     run: async (args, toolContext) => {
-      const { node, redact } = toolContext;
-      if (node === undefined) return NOT_SERVED;
-      const report = await run(args, { ...toolContext, ...node }).catch((error: unknown) => {
+      if (toolContext.node === undefined) return NOT_SERVED;
+      const context = prepare({ ...toolContext, ...toolContext.node });
+      const { redact } = context;
+      const report = await run(args, context).catch((error: unknown) => {
         throw maskFailure(error, redact);
       });
       if ('refusal' in report) return report;

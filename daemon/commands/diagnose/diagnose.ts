@@ -1,4 +1,5 @@
 import { findLeads } from '#agents/cluster/leads/find.ts';
+import { MaskedReader } from '#agents/cluster/masking/masked-reader.ts';
 import { runWithTimeout } from '#lib/timeout.ts';
 import type { DiagnosisView } from '#protocols/api/diagnosis.ts';
 import { MeshError } from '#protocols/errors.ts';
@@ -62,13 +63,14 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   onProgress(`Reading the cluster of the context ${context}`);
   const cluster = new KubeClusterReader({ ...settings, readsAllGroups: true }, { connect: async () => client });
   const redact = createRedactor(inquiry ? collectSecrets(inquiry.config) : []);
+  const masked = new MaskedReader(cluster, { redact, readsLogs: true });
   const late = (problem: string) => new MeshError('cluster-unavailable', { request: 'GET pods', problem });
   const check = <T>(work: (parts: TargetParts) => Promise<T>) =>
     runWithTimeout(
       (signal) => work({ client, cluster, signal, terms, onNote: onProgress }),
       { ms: CONNECT_TIMEOUT_MS, signal, late },
       SYSTEM_TIMERS,
-    ).catch((error: unknown) => Promise.reject(withOwnFix(error, request, redact, terms)));
+    ).catch((error: unknown) => Promise.reject(withOwnFix(error, request, masked.redact, terms)));
   const allowed = settings.namespaces;
   const target = await check((parts) => findTarget({ ...operands, namespace, allowed }, parts));
 
@@ -76,11 +78,9 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
   const found = await findLeads(
     { namespaces: target.namespace === undefined ? undefined : [target.namespace], names, kind },
     {
-      cluster,
-      redact,
+      cluster: masked,
       signal,
       now: Date.now(),
-      readsLogs: true,
       maxLeads: options.isForAgent ? undefined : MAX_LEADS,
       maxLogs: Infinity,
     },
@@ -91,7 +91,7 @@ export async function diagnose(request: DiagnoseRequest, options: DiagnoseOption
     await check((parts) => checkNamespace({ namespace: target.namespace, allowed }, parts));
     throw withOwnFix(late(found.unread.join('; ')), request, redact, terms);
   }
-  const unread = [...target.unread.map(redact), ...found.unread];
+  const unread = [...target.unread.map(masked.redact), ...found.unread];
   const leads = found.leads.map(({ isStrong, object, title, evidence, command }) => {
     return { isStrong, object, title, evidence, command: aimCommand(command, request) };
   });

@@ -1,5 +1,7 @@
 import { TAIL_LINES } from '../../../agents/cluster/logs/search.ts';
 import { MAX_PODS, MAX_SURVEY_PODS, SURVEY_LINES } from '../../../agents/cluster/logs/sources.ts';
+import { MAX_SECRET_CHARS } from '../../../agents/cluster/masking/cluster-mask.ts';
+import { LEARN_MS } from '../../../agents/cluster/masking/masked-reader.ts';
 import { MAX_NODE_RESULT_CHARS } from '../../../agents/context/tools/node-tool.ts';
 import { CODE_READ_TIMEOUT_MS } from '../../../agents/investigate/code/reader.ts';
 import { LOOK_BACK_DAYS } from '../../../agents/investigate/last-deployment.ts';
@@ -34,6 +36,7 @@ import {
   THREAD_READ_MS,
 } from '../../../operator/asking/mentions/intake.ts';
 import { UNREAD_LIMITS } from '../../../operator/asking/mentions/thread.ts';
+import { SHARING_CACHE_MS } from '../../../operator/notices/sharing.ts';
 import { MAX_HOPS } from '../../../protocols/effects/marker.ts';
 import { LIST_LIMITS } from '../../../protocols/events/event-constants.ts';
 import { MAX_QUESTION_CHARS } from '../../../protocols/work/question.ts';
@@ -81,6 +84,11 @@ export const ALERT_LIMITS: Limits = {
       'The asker gets a private hint. A restart of the aggregators resets the count.',
     ],
     ['Age of a Slack channel’s name', duration(CHANNEL_NAME_CACHE_MS), 'The next mention looks the name up again.'],
+    [
+      'Time until a Slack channel is seen to be shared',
+      duration(SHARING_CACHE_MS),
+      'Until then, it still gets results.',
+    ],
     ['Age of a mention in Slack', duration(MAX_MENTION_AGE_MS), 'The mention, or its edit, is ignored.'],
     ['Questions of one task, counted per cluster', count(MAX_CHILDREN), 'Further questions are rejected.'],
     ['Questions in a chain', count(MAX_HOPS), 'The last general cannot ask.'],
@@ -88,6 +96,16 @@ export const ALERT_LIMITS: Limits = {
   ],
   'Cluster tools': [
     ['Result of a tool', characters(MAX_NODE_RESULT_CHARS), 'The result is truncated.'],
+    [
+      'A Pod’s secret that is masked in other texts',
+      characters(MAX_SECRET_CHARS),
+      'Its start and its single lines are masked.',
+    ],
+    [
+      'Time to list Pods only to mask their secrets',
+      duration(LEARN_MS),
+      'The secrets of the unread Pods are not masked.',
+    ],
     ['Objects in a Kubernetes list', count(MAX_OBJECTS), 'The list ends with that page, and is marked as incomplete.'],
     [
       'Data that a Kubernetes list reads, and that it keeps',

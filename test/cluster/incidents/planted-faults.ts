@@ -157,7 +157,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
     object: /^NetworkPolicy \S+\/from-cart$/,
     evidence: [
       /calls of Deployment \S+\/cart to the Service storefront \(target port 8080\)/,
-      /timed out \(\d+ times since/,
+      /timed out” \(\d+ times since/,
     ],
     async plant(namespace) {
       const script = `httpd -p "$PORT" -h /etc; while sleep 1; do
@@ -175,7 +175,7 @@ export const PLANTED_FAULTS: Readonly<Record<string, PlantedFault>> = {
   setting: {
     fault: 'an edit of a mounted ConfigMap, while every Pod is ready',
     object: /^ConfigMap \S+\/prices$/,
-    evidence: [/kubectl-patch .*\(owns data\.currency\)/, /unknown currency \(\d+ times since/],
+    evidence: [/kubectl-patch .*\(owns data\.currency\)/, /unknown currency” \(\d+ times since/],
     async plant(namespace) {
       const script = `httpd -p "$PORT" -h /etc; while sleep 1; do
         if grep -q EUR /settings/currency; then echo "INFO priced a cart"; else echo "ERROR unknown currency"; fi; done`;

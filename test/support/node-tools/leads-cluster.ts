@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { type Focus, findLeads } from '../../../agents/cluster/leads/find.ts';
 import { formatLeads } from '../../../agents/cluster/leads/lead.ts';
+import { MaskedReader } from '../../../agents/cluster/masking/masked-reader.ts';
 import type { KubeRequest } from '../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../daemon/adapters/kube/cluster-errors.ts';
 import { KubeClusterReader } from '../../../daemon/adapters/kube/cluster-reader.ts';
@@ -68,7 +69,7 @@ function select(plural: string, { namespace, name, query }: KubeRequest, items: 
 
 /** Gathers the leads through the real reader, from an API server in memory that pages its lists. */
 export async function runLeads(items: readonly Item[], options: RunOptions = {}) {
-  const { namespaces = ['shop'], names, kind, logs = {}, readsLogs = true, maxLogs } = options;
+  const { namespaces = ['shop'], names, kind, alertedNamespaces, logs = {}, readsLogs = true, maxLogs } = options;
   const { allowed = [], forbidden = [], meddle } = options;
   const requests: KubeRequest[] = [];
   const hanging: KubeRequest[] = [];
@@ -105,9 +106,10 @@ export async function runLeads(items: readonly Item[], options: RunOptions = {})
   }
   const settings = { namespaces: allowed, readsAllGroups: true };
   const cluster = new PatientReader(settings, { connect: async () => ({ read, stream }) });
-  const reading = { cluster, redact: maskSecrets, signal: new AbortController().signal, now: NOW, readsLogs, maxLogs };
+  const masked = new MaskedReader(cluster, { redact: maskSecrets, readsLogs });
+  const reading = { cluster: masked, signal: new AbortController().signal, now: NOW, maxLogs };
   let isDone = false;
-  const finding = findLeads({ namespaces, names, kind }, reading).finally(() => {
+  const finding = findLeads({ namespaces, names, kind, alertedNamespaces }, reading).finally(() => {
     isDone = true;
   });
   while (meddle && !isDone) await cluster.passTime(() => !isDone && hanging.some(({ signal }) => !signal?.aborted));

@@ -10,6 +10,7 @@ import { type Draft, formatSubject, type Subject, toSubject } from '../draft.ts'
 import { formatAge } from '../format-age.ts';
 import { KINDS, type Resource } from '../inventory.ts';
 import { findCondition, formatFinalizers, getAge, SLOW_DELETION_MS, STUCK_DELETION_MS } from '../pod-faults.ts';
+import { quote } from '../quote.ts';
 import { type Other, readWrites } from '../reading/reduce.ts';
 import { refersTo } from '../references.ts';
 import type { Scene } from '../scene.ts';
@@ -138,7 +139,7 @@ function checkWarnings(subject: Subject, object: JsonObject, scene: Scene): Draf
   const warning = listRecentWarnings(subject, scene).find(({ reason }) => reason !== 'FailedCreate');
   const count = readNumber(warning, 'series.count') || readNumber(warning, 'count');
   if (warning === undefined || count < 2 || ('failure' in object && object.failure)) return undefined;
-  const state = `has the warning ${warning.reason}: ${warning.message}`;
+  const state = `has the warning ${warning.reason}: ${quote(readText(warning, 'message'))}`;
   return { subject, isStrong: false, layer: 'noise', state, evidence: scene.inventory.formatWarnings([subject]) };
 }
 

@@ -7,6 +7,7 @@ import { DNS_NAMESPACE, needsDns } from '../causes.ts';
 import { type Draft, formatSubject, toSubject } from '../draft.ts';
 import { type Connection, findBlocking } from '../network-policies.ts';
 import type { Examined, Scene } from '../scene.ts';
+import { quoteLine } from '../trouble.ts';
 import { formatLabels } from '../workloads.ts';
 import { quoteCall } from './services.ts';
 
@@ -65,7 +66,11 @@ function checkLookups(caller: Examined, from: JsonObject, scene: Scene): Draft[]
   return toDrafts(
     policies,
     what,
-    { isStrong: true, evidence: [`log of ${caller.name}: ${caller.errors[0]}`], affects: [caller] },
+    {
+      isStrong: true,
+      evidence: [quoteLine(caller.name, caller.log, caller.errors[0] ?? '', scene.inventory.now)],
+      affects: [caller],
+    },
     scene,
   );
 }

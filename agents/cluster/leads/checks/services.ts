@@ -3,9 +3,10 @@ import type { JsonObject } from '#lib/json.ts';
 import { formatSome } from '../../render.ts';
 import { listPortProblems } from '../../summaries/network.ts';
 import { readName } from '../../summaries/summary.ts';
+import type { Routine } from '../draft.ts';
 import { type Draft, formatSubject, formatWorkloads, type Subject, toSubject } from '../draft.ts';
 import type { Examined, Scene } from '../scene.ts';
-import { findMainError, formatError } from '../trouble.ts';
+import { findMainError, quoteLine } from '../trouble.ts';
 import { formatLabels, isManual, listEndpoints, selectByHand, selectByService } from '../workloads.ts';
 import { listRoutes } from './routes.ts';
 
@@ -151,11 +152,9 @@ function findCallError({ calls }: Examined, service: JsonObject): string | undef
 }
 
 /** Quotes the error of a caller that a failure of this Service explains, or else its main one. */
-export function quoteCall(caller: Examined, service: JsonObject, now: number): string | undefined {
-  const text = findCallError(caller, service);
-  const error = caller.log?.errors.find((each) => each.text === text) ?? findMainError(caller.log, now);
-  const line = error ? formatError(error, now) : text;
-  return line && `log of ${caller.name}: ${line}`;
+export function quoteCall(caller: Examined, service: JsonObject, now: number): string | Routine | undefined {
+  const text = findCallError(caller, service) ?? findMainError(caller.log, now)?.text;
+  return text && quoteLine(caller.name, caller.log, text, now);
 }
 
 /** Returns the running workload that a Service was probably meant for: one with its name, or a value of its selector. */

@@ -13,9 +13,10 @@ import { isRefusedByApi } from '../causes.ts';
 import { type Draft, toSubject } from '../draft.ts';
 import { listApplying } from '../network-policies.ts';
 import { findCondition } from '../pod-faults.ts';
+import { quote } from '../quote.ts';
 import { listOwners } from '../refusals.ts';
 import type { Examined, Scene } from '../scene.ts';
-import { findMainError, formatError } from '../trouble.ts';
+import { findMainError, formatError, quoteLine } from '../trouble.ts';
 import { describeDrift, describeRecentRollout } from './revisions.ts';
 import { listSecrets, REJECTED_LOGIN } from './secrets.ts';
 import { describeSpec } from './spec.ts';
@@ -77,7 +78,9 @@ function judge(workload: Examined, scene: Scene): Finding | undefined {
   }
   const [use] = pods.flatMap((pod) => listNearLimits(pod, inventory.podUsage));
   const [warning] = listLastingWarnings(workload, inventory);
-  const worst = trouble?.isSerious ? error : (use ?? (warning && `a Pod has the warning: ${warning.message}`));
+  const worst = trouble?.isSerious
+    ? error
+    : (use ?? (warning && `a Pod has the warning: ${quote(readText(warning, 'message'))}`));
   if (worst) return { isStrong: false, layer: 'program', state: `${state}, but ${worst}` };
   const isOver = main?.count === 1 && inventory.now - main.last > RECENT_WARNING_MS && !isNamed;
   if (error && !isOver)
@@ -117,11 +120,7 @@ function listEvidence(workload: Examined, { state }: Finding, scene: Scene): Dra
   const { fault, log, rollout, addresses, isNamed, errors } = workload;
   const [pod] = workload.failing;
   const subjects = [...(pod ? [toSubject('Pod', pod)] : []), ...listOwners(workload)];
-  const lines = errors.flatMap((text, at) => {
-    const error = log?.errors.find((each) => each.text === text);
-    if (error === undefined) return text;
-    return error.isResponse && at > 0 ? [] : formatError(error, inventory.now);
-  });
+  const lines = errors.filter((text, at) => at === 0 || !log?.errors.find((each) => each.text === text)?.isResponse);
   // A ConfigMap that has changed gets a lead of its own.
   const latest =
     rollout?.latest.filter((line, at, all) => !/^ConfigMap \S+ \(created/.test(line) || all[at + 1]?.startsWith(' ')) ??
@@ -131,7 +130,8 @@ function listEvidence(workload: Examined, { state }: Finding, scene: Scene): Dra
   const node = inventory.find('nodes', '', readText(pod, 'spec.nodeName'));
   const conditions = node ? listUnjudged(node).filter((text) => text.includes('=True')) : [];
   return [
-    ...lines.slice(0, MAX_LOG_LINES).map((line) => `log of ${log?.container}: ${line}`),
+    ...lines.slice(0, MAX_LOG_LINES).map((line) => quoteLine(log?.container ?? '', log, line, inventory.now)),
+    fault?.lastWords && { routine: `termination message: ${quote(fault.lastWords)}` },
     ...(fault ? inventory.formatWarnings(subjects) : []),
     ...changes.slice(0, MAX_ROLLOUT_LINES).map((line, at) => (at === 0 ? `last rollout: ${line}` : line)),
     changes.length > MAX_ROLLOUT_LINES && ` and ${changes.length - MAX_ROLLOUT_LINES} more lines`,

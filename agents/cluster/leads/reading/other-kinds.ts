@@ -22,6 +22,7 @@ export interface Scope {
   readonly namespaces: readonly string[];
   readonly names: readonly string[];
   readonly kind?: ClusterKind;
+  readonly alertedNamespaces?: readonly string[];
   readonly showValues: readonly ValueRule[];
 }
 

@@ -64,7 +64,7 @@ test('leads / changes / errors after a change of the workload itself are strong,
   const items = [withWrite(deployment ?? assert.fail(), 9, 'spec.template'), ...rest, ...WEB];
   const { leads, strong } = await runLeads(items, { logs: { api: ERRORS, web: buildLog('ERROR api said no', 8) } });
   assert.deepEqual(strong, ['Deployment shop/api']);
-  assert.match(leads[0]?.title ?? '', /has 1 of 1 Pod ready, but logs: ERROR syntax error/);
+  assert.match(leads[0]?.title ?? '', /has 1 of 1 Pod ready, but logs: “ERROR syntax error/);
 });
 
 test('leads / changes / a new Pod that has always logged an error is strong only if its requests fail', async () => {

@@ -22,7 +22,7 @@ test('leads / coverage / the result counts what it read, and the logs that it le
   const items = [...buildMany(30), buildCustom('Queue', 'orders')];
   const logs = { app29: buildLog('ERROR the pool is empty', 8) };
   const all = await runLeads(items, { logs, maxLogs: Infinity });
-  assert.match(all.text, /Deployment shop\/app29 .* the pool is empty \(49 times since 2026-01-02T02:52:00Z\)/);
+  assert.match(all.text, /Deployment shop\/app29 .* the pool is empty” \(49 times since 2026-01-02T02:52:00Z\)/);
   assert.match(all.text, /Examined 91 objects of \d+ kinds, and 30 logs\./);
   assert.ok(all.coverage?.kinds.includes('queues.acme.example'));
   const some = await runLeads(items, { logs });
@@ -42,8 +42,11 @@ test('leads / coverage / an earlier restart does not hide what a container logs 
   const items = buildApp('api', { container: { restartCount: 1, lastState } });
   const run = async (api: string | [string, number][]) =>
     (await runLeads(items, { logs: { api, previous: 'FATAL no disk' } })).text;
-  assert.match(await run(buildLog('ERROR the pool is empty', 8)), /restarted 1 time; it logs: ERROR the pool is empty/);
-  assert.match(await run('ERROR a client hung up'), /restarted 1 time; it logs: FATAL no disk/);
+  assert.match(
+    await run(buildLog('ERROR the pool is empty', 8)),
+    /restarted 1 time; it logs: “ERROR the pool is empty/,
+  );
+  assert.match(await run('ERROR a client hung up'), /restarted 1 time; it logs: “FATAL no disk/);
 });
 
 test('leads / coverage / the failing Pods are read even if the list of Pods ends before them', async () => {

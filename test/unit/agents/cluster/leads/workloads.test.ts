@@ -62,7 +62,7 @@ test('leads / a crash has its error line in the title, and the command that show
   });
   assert.equal(
     leads[0]?.title,
-    'Deployment shop/orders has 0 of 1 Pod ready: container app ended with Error (exit 1) and restarted 5 times; it logs: FATAL no price list for [address] (once, 60 s ago).',
+    'Deployment shop/orders has 0 of 1 Pod ready: container app ended with Error (exit 1) and restarted 5 times; it logs: “FATAL no price list for [address]” (once, 60 s ago).',
   );
   assert.equal(leads[0].command, 'kubectl -n shop logs orders-x-0 -c app --previous');
 });
@@ -70,7 +70,7 @@ test('leads / a crash has its error line in the title, and the command that show
 test('leads / a container that its probe stops is explained by the probe', async () => {
   const warning = buildWarning('Pod', 'orders-x-0', 'Unhealthy', 'Liveness probe failed: port 81 refused');
   const { leads } = await runLeads([...buildApp('orders', CRASH), warning], { logs: { orders: 'ERROR no tracing' } });
-  assert.match(leads[0]?.title ?? '', /restarted 5 times: Liveness probe failed: port 81 refused\.$/);
+  assert.match(leads[0]?.title ?? '', /restarted 5 times: “Liveness probe failed: port 81 refused”\.$/);
 });
 
 test('leads / without the right to read logs, none is requested', async () => {
@@ -218,5 +218,5 @@ test('leads / a title quotes the message of an error, without its times and ids,
     'time=2026-01-02T02:59:00Z level=info path=/cart status=500',
   ];
   const { leads } = await runLeads(buildApp('web'), { logs: { web: lines.map((line) => [line, 1] as const) } });
-  assert.match(leads[0]?.title ?? '', /logs: \{"level":"error","err":"no price list"\} \(once/);
+  assert.match(leads[0]?.title ?? '', /logs: “\{"level":"error","err":"no price list"\}” \(once/);
 });

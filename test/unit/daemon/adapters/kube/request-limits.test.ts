@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findLeads } from '../../../../../agents/cluster/leads/find.ts';
+import { MaskedReader } from '../../../../../agents/cluster/masking/masked-reader.ts';
 import type { KubeRequest } from '../../../../../daemon/adapters/kube/client.ts';
 import { toClusterError } from '../../../../../daemon/adapters/kube/cluster-errors.ts';
 import { KubeClusterReader } from '../../../../../daemon/adapters/kube/cluster-reader.ts';
@@ -122,7 +123,11 @@ async function runStorm(toNamespace: (at: number) => string) {
     if (found === undefined) throw toClusterError('GET', 404, 'not found');
     return found;
   });
-  const reading = { cluster, redact: maskSecrets, signal: SIGNAL, now: Date.parse(ago(0)), readsLogs: true };
+  const reading = {
+    cluster: new MaskedReader(cluster, { redact: maskSecrets, readsLogs: true }),
+    signal: SIGNAL,
+    now: Date.parse(ago(0)),
+  };
   const pending = times(400, (at) => findLeads({ namespaces: [toNamespace(at)] }, reading));
   await clock.advance(20_000);
   return { results: await Promise.all(pending), seen };
