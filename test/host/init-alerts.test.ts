@@ -33,6 +33,7 @@ test('host / init / the printed lines lead from an alert to its diagnosis, and o
   );
 
   const [first, last] = route.routes;
+  assert.equal(Object(first).repeat_interval, '4h');
   const dir = join(terminal.dir, 'alertmanager');
   const alertmanager = await startAlertmanager(dir, {
     route: {

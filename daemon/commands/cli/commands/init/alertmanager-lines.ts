@@ -44,6 +44,7 @@ function formatConfig(url: string, secretFile: string, otherReceivers: readonly 
     '  routes:',
     '    - receiver: mindmesh # before your routes',
     '      group_by: [cluster, namespace, alertname]',
+    '      repeat_interval: 4h # reminders show that an alert still fires',
     '      continue: true',
     '    - {} # after your routes: your default receiver still gets all other alerts',
     'receivers:',
