@@ -32,7 +32,9 @@ describe('an issue on its way to a deployment', () => {
     assert.equal(await lab.bare().text(['diff', `${branches[0]}`, 'main~', '--', 'src/total.js']), '');
     const route = 'GET /repos/{owner}/{repo}/issues/{issue_number}/comments';
     const comments = await alice.all(route, { issue_number: number });
-    assert.equal(comments.filter(({ body }) => String(body).includes('to `production` failed')).length, 1);
+    const notices = comments.map(({ body }) => String(body)).filter((body) => body.includes('to `production` failed'));
+    assert.equal(notices.length, 1);
+    assert.match(notices[0] ?? '', new RegExp(`#\\d+ reverts #${number}\\.`));
   });
 
   async function takingBack(number: number): Promise<readonly object[]> {

@@ -1,4 +1,5 @@
 import type { Permission } from '../../protocols/repositories/permission.ts';
+import type { DatedCommit } from '../../roles/ports/forge/activity.ts';
 import type {
   ChangedFile,
   Forge,
@@ -8,6 +9,7 @@ import type {
   ForgePullRequest,
   ForgeReview,
   Listing,
+  RepositoryActivity,
 } from '../../roles/ports/forge/forge.ts';
 
 /** Contents of one repository; anything else does not exist. */
@@ -24,6 +26,10 @@ export interface ForgeContent {
   readonly issue?: Partial<ForgeIssue>;
   /** Pull requests that brought any commit to its branch. */
   readonly pulls?: readonly ForgePullRequest[];
+  /** Replaces `pulls` where commits have different ones. */
+  readonly pullsOf?: (sha: string) => readonly ForgePullRequest[];
+  /** The commits of every range, newest first. Without them, the forge has no activity. */
+  readonly range?: readonly DatedCommit[];
   readonly pullRequest?: Partial<ForgePullRequest>;
   readonly reviews?: readonly ForgeReview[];
   readonly reviewComments?: readonly ForgeComment[];
@@ -33,10 +39,13 @@ export interface ForgeContent {
 export class MemoryForge implements Forge {
   /** `file src/a.ts`, `changedFiles`, … in the order of the calls. */
   readonly asked: string[] = [];
+  declare readonly activity?: Forge['activity'];
   readonly #content: ForgeContent;
 
   constructor(content: ForgeContent = {}) {
     this.#content = content;
+    const { range } = content;
+    if (range) this.activity = async () => ({ commits: async () => all(range) }) as unknown as RepositoryActivity;
   }
 
   async pullRequest({ repository, number }: { repository: string; number: number }): Promise<ForgePullRequest> {
@@ -111,7 +120,7 @@ export class MemoryForge implements Forge {
   reviewComments = async () => all(this.#content.reviewComments ?? []);
   reviews = async () => all(this.#content.reviews ?? []);
   commits = async () => all<never>([]);
-  pullRequestsOf = async () => all(this.#content.pulls ?? []);
+  pullRequestsOf = async ({ sha }: { sha: string }) => all(this.#content.pullsOf?.(sha) ?? this.#content.pulls ?? []);
   openPullRequest = async ({ head, base }: { head: string; base: string }) =>
     this.#content.pulls?.find((pull) => pull.state === 'open' && pull.head.ref === head && pull.base.ref === base);
 

@@ -11,8 +11,8 @@ import type { ToolContext } from '../../context/task/tool-context.ts';
 import { maskText } from '../../context/tools/node-tool.ts';
 import { formatTextResult } from '../../context/tools/tool-result.ts';
 import { formatShortList } from '../../repository/diff/page-text.ts';
+import { type Change, groupCommits, listCandidates } from '../../repository/group-commits.ts';
 import { formatDiffPart } from '../../runtime/tools/files/read-diff.ts';
-import { type Change, groupCommits, listCandidates } from './group-commits.ts';
 import { findSolePrefix, readPrefix } from './tags.ts';
 
 export interface RangeContext extends ToolContext {

@@ -14,7 +14,6 @@ import type { StepContext } from '../../context/task/step-context.ts';
 import { buildExplanationOutputs } from '../../runtime/outputs/explanation.ts';
 import { createSignature, hasFindingAtLeast, type Output, type PlannedEffect } from '../../runtime/outputs/output.ts';
 import { OUTPUT_BUILDERS, PULL_OUTPUT_BUILDERS } from '../../runtime/outputs/outputs.ts';
-import { revertFailedDeployment } from '../../runtime/outputs/release/outputs.ts';
 import { loadPublishedAnswers, withoutRepeats } from '../../runtime/outputs/repeated-findings.ts';
 import { buildReplyOutputs } from '../../runtime/outputs/reply.ts';
 import { minSeverityOf, withOpenFindings, withoutRemarked } from '../note.ts';
@@ -108,12 +107,6 @@ export function filterServedOutputs(outputs: readonly Output[], step: StepContex
 
 function canPublish({ task, parts }: StepContext): boolean {
   return task.assignment !== undefined && parts.effects !== undefined && task.event.hops + 1 <= MAX_HOPS;
-}
-
-/** Follows the plan and is no part of it, because a revert depends on the current state of its branch. */
-export async function proposeRevert(step: StepContext): Promise<void> {
-  if (canPublish(step) && allowedOutput(step.trust, step.manifest.output) === 'release-note')
-    await revertFailedDeployment(step);
 }
 
 /**

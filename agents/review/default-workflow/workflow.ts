@@ -35,7 +35,7 @@ import { consult } from './asking/consult.ts';
 import { describeDirectory } from './asking/directory-text.ts';
 import { adaptToQuestion, withAskTool, withInheritedBudget } from './asking/step.ts';
 import { withRequests, withRuleFindings } from './first-reviewer.ts';
-import { PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects, proposeRevert } from './publish.ts';
+import { PUBLISHED_ELSEWHERE, performPlan, planApproval, planEffects } from './publish.ts';
 import { analyseWithService, judgeChange } from './service-step.ts';
 import { type AnalysisState, decodeState } from './state.ts';
 import { mustCheckAll, noteUnreadSources } from './unchecked.ts';
@@ -178,7 +178,6 @@ async function publish(transcript: AnalysisState, step: StepContext): Promise<St
   const isDue = reviewing === undefined || plan.length === 0 || (await isHeadCurrent(reviewing, current));
   const refused = await performPlan(isDue ? plan : plan.filter((each) => each.isTold), current);
   if (isWait(refused)) return refused;
-  await proposeRevert(current);
   const isPublishedElsewhere = reviewing !== undefined && !refused.some(({ name }) => name === PUBLISHED_ELSEWHERE);
   const end = isPublishedElsewhere
     ? { ...analysis, ...(await buildReviewResult(analysis, reviewing, current)) }

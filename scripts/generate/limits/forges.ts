@@ -1,8 +1,10 @@
 import { LARGE_CHANGE } from '../../../agents/runtime/loop/model-class.ts';
+import { MAX_DEPLOYED_CHANGES } from '../../../agents/runtime/outputs/release/failed-deployment.ts';
+import { MAX_NOTIFIED_PULLS } from '../../../agents/runtime/outputs/release/outputs.ts';
 import { READ_LIMITS, WRITE_LIMITS } from '../../../daemon/adapters/forges/github/octokit.ts';
 import { MAX_CREATIONS_PER_HOUR } from '../../../daemon/adapters/forges/github/rate-limit.ts';
 import { MAX_MERGED_COMMITS } from '../../../daemon/adapters/forges/shared/branches/base-before-merge.ts';
-import { MAX_MERGED_BYTES } from '../../../daemon/adapters/forges/shared/branches/merge-revert.ts';
+import { MAX_MERGED_BYTES } from '../../../daemon/adapters/forges/shared/branches/revert-entries.ts';
 import { POLL_LIMITS } from '../../../daemon/adapters/forges/shared/polled-thread.ts';
 import { MAX_LENGTH } from '../../../daemon/adapters/forges/shared/truncate.ts';
 import { DEFAULT_BOUNDS } from '../../../daemon/adapters/git/diffs/git-clones.ts';
@@ -14,6 +16,7 @@ import { ALLOWANCE } from '../../../protocols/work/allowance.ts';
 import { DEFAULT_CONTEXT_TOKENS } from '../../../roles/models/context-windows.ts';
 import { MAX_RATE_WAIT_MS } from '../../../roles/models/paid-calls.ts';
 import { ANSWER_LIMITS, MAX_ANSWER_BYTES } from '../../../roles/policy/fit-answer.ts';
+import { MAX_ACTIVITY_ITEMS } from '../../../roles/ports/forge/activity.ts';
 import { characters, count, duration, filesAndSize, type Limits, size } from './limit.ts';
 
 export const FORGE_LIMITS: Limits = {
@@ -27,6 +30,16 @@ export const FORGE_LIMITS: Limits = {
     ['New posts on GitHub, per node', count(MAX_CREATIONS_PER_HOUR, 'an hour'), 'The work waits.'],
     ['Pull request to revert', count(MAX_MERGED_COMMITS - 1, 'commits'), 'The revert is refused.'],
     ['Files whose lines a revert merges, in total', size(MAX_MERGED_BYTES), 'The revert is refused.'],
+    [
+      'Changes that the notice of a failed deployment names',
+      `${MAX_DEPLOYED_CHANGES}, in a range of up to ${count(MAX_ACTIVITY_ITEMS, 'commits')}`,
+      'The notice says that its list is incomplete.',
+    ],
+    [
+      'Pull requests that get the notice of a deployment',
+      count(MAX_NOTIFIED_PULLS, 'pull requests'),
+      'Older ones get none.',
+    ],
     ['Text of a comment or review', characters(MAX_LENGTH), 'The text is truncated.'],
     [
       'Diff that is read with git',

@@ -6,27 +6,36 @@ import {
   type RevertRequest,
   revertChange,
 } from '../../../agents/runtime/outputs/release/revert-change.ts';
+import { MeshError } from '../../../protocols/errors.ts';
 import { assembleEffects } from '../../../roles/effects/assemble.ts';
 import type { EffectAdapters } from '../../../roles/ports/effects.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { peerNamed } from '../../fakes/cards.ts';
 import { meshEvent } from '../../fakes/events.ts';
 import { offerOf } from '../../fakes/general-node.ts';
-import { countingMeter, manualRuntime } from '../../fakes/manual-runtime.ts';
+import { countingMeter, manualRuntime, seeded } from '../../fakes/manual-runtime.ts';
 import { startedNode } from '../../fakes/replica-node.ts';
 import { type ForgeLab, type ForgeNode, nameBranch, openChange } from '../../support/forge-lab.ts';
 import type { Files } from '../../support/github-lab/bare-repository.ts';
+import { SEED } from '../../support/seeded-data.ts';
+import { drawHistory, revertWithGit } from './random-history.ts';
 
 const SIGNAL = new AbortController().signal;
+const MINUTE_MS = 60_000;
 
 export interface RevertDialect {
   readonly methods: readonly string[];
   deleteBranch(branch: string): Promise<unknown>;
+  /** Adds a rule that rejects new branches of reverts. @returns a function that removes it */
+  forbidBranches(): Promise<() => unknown>;
   /** Merges the base into a pull request. Absent if the forge cannot fast-forward. */
   updateBranch?(number: number): Promise<unknown>;
 }
 
-export function revertsSuite(lab: ForgeLab, { methods, deleteBranch, updateBranch }: RevertDialect): void {
+export function revertsSuite(
+  lab: ForgeLab,
+  { methods, deleteBranch, forbidBranches, updateBranch }: RevertDialect,
+): void {
   const { repository, forge } = lab;
   const [alice, bob] = [lab.as('alice'), lab.as('bob')];
   const push = (files: Files, message?: string) => bob.push({ branch: 'main', files, ...(message && { message }) });
@@ -82,6 +91,69 @@ export function revertsSuite(lab: ForgeLab, { methods, deleteBranch, updateBranc
         [{ url, number: opened.number, isNew: true, warnings: [] }, 'open', 'main'],
       );
     });
+
+  test('reverts / random histories give the tree of `git revert`, and only a conflict or a pick is refused', async (t) => {
+    const random = seeded(SEED);
+    // A pick matters only where no merge commit marks the start of the change.
+    const picked = ['last', 'earlier'].flatMap((pick) => ['squash', 'rebase'].map((method) => ({ pick, method })));
+    const rounds = [...picked, ...[...methods, ...methods].map((method) => ({ pick: undefined, method }))];
+    let opened = 0;
+    for (const { pick, method } of rounds) {
+      const head = nameBranch();
+      const { start, commits, later } = drawHistory(head, random);
+      const about = `SEED=${SEED}, ${method}, pick: ${pick}, ${JSON.stringify([...commits, later].map(Object.keys))}`;
+      await push(start);
+      const shas: string[] = [];
+      for (const files of commits)
+        shas.push(await alice.push({ branch: head, files, message: 'wip', at: Date.now() - 10 * MINUTE_MS }));
+      const number = await alice.openPull({ head });
+      if (pick !== undefined) {
+        const copy = { branch: 'main', files: commits[0] ?? {}, message: 'wip', picks: shas[0] };
+        await (random() < 0.5 ? alice : bob).push({ ...copy, at: Date.now() - MINUTE_MS });
+      }
+      if (pick === 'earlier' || (pick === undefined && method !== 'fast-forward-only' && random() < 0.5))
+        await push({ [`${head}.earlier`]: 'x\n' });
+      const before = (await tipOf('main')) ?? '';
+      const commit = await merge(number, method);
+      if (random() < 0.8) await push(later);
+
+      const expected = await revertWithGit(await lab.bare(), before, commit);
+      const outcome = await revert(number);
+      if ('opened' in outcome) {
+        assert.equal(await (await lab.bare()).text(['rev-parse', `revert/${number}^{tree}`]), expected, about);
+        opened++;
+      } else if (pick !== 'last' || method !== 'rebase') {
+        assert.equal(expected, undefined, `${about}: ${outcome.refusal}`);
+        assert.match(outcome.refusal, /it conflicts with a later commit/, about);
+      }
+    }
+    t.diagnostic(`${opened} of ${rounds.length} changes were reverted`);
+    assert.ok(opened > rounds.length / 2, `SEED=${SEED}: only ${opened} of ${rounds.length} changes were reverted`);
+  });
+
+  test('reverts / no branch if a deleted file would return to a directory that has moved', async () => {
+    await push({ 'from/guard': 'guard\n', 'from/kept': 'kept\n' });
+    const number = await mergeChange({ 'from/guard': null });
+    await push({ 'from/kept': null, 'to/kept': 'kept\n' });
+    await assertRefused(number, /conflicts with a later commit in to\/guard\./);
+  });
+
+  test('reverts / no branch for a file whose name is not UTF-8', async () => {
+    // Git unquotes the name.
+    const commit = await push({ '"caf\\351.js"': 'x\n' });
+    await assertRefused(commit, /the name of caf\uFFFD\.js is not UTF-8\. Revert it manually\.$/);
+    await push({ '"caf\\351.js"': null });
+  });
+
+  test('reverts / a failure of git is a refusal with its fix, and an outage is left to the task', async () => {
+    const number = await mergeChange();
+    const failWith = (problem: string) => {
+      const create = () => Promise.reject(new MeshError('git-failed', { what: 'fetch', problem }));
+      return revert(number, {}, { adapters: { ...lab.effects, branch: { class: 'exact', create } } });
+    };
+    assert.match(JSON.stringify(await failWith('spawn git ENOENT')), /"refusal".*ENOENT\. Check that git is installed/);
+    await assert.rejects(failWith('Connection refused'), { code: 'git-failed' });
+  });
 
   test('reverts / the pull request below a stacked one stays', async () => {
     const [lower, head] = [await openChange(lab), nameBranch()];
@@ -181,6 +253,12 @@ export function revertsSuite(lab: ForgeLab, { methods, deleteBranch, updateBranc
       await write(later, 3);
       await assertRefused(commit, expected);
     });
+
+  test('reverts / no branch if the forge forbids it, and the refusal names the branch', async (t) => {
+    const number = await mergeChange();
+    t.after(await forbidBranches());
+    await assertRefused(number, new RegExp(`revert/${number}\\b.*(bypass list|branch protection rules)\\.$`));
+  });
 
   test('reverts / no branch for a change that is not merged, or whose branch no longer exists', async () => {
     const { number, sha, head: base } = await openChange(lab);

@@ -71,6 +71,16 @@ describe('commands in the thread of an alert', async () => {
     assert.deepEqual(await listAll(), before);
   });
 
+  it('host / commands / a refusal by the forge is the answer, and no dead letter', async (t) => {
+    const { ops, pullRequest } = await startIncident('protected');
+    const path = '/repos/{owner}/{repo}/branch_protections';
+    await alice.request(`POST ${path}`, { rule_name: 'revert/*', enable_push: false });
+    t.after(() => alice.request(`DELETE ${path}/{name}`, { name: 'revert/*' }));
+    await mention('revert', ops);
+    const [reply] = await awaitReplies(ops.thread, /^No revert was opened/);
+    assert.match(reply?.text ?? '', new RegExp(`revert/${pullRequest}\\b.*branch protection rules`, 's'));
+  });
+
   it('host / commands / Slack and the CLI open one issue, and `investigate` posts a second diagnosis', async () => {
     const { ops, eventId } = await startIncident('ticket');
     await mention('issue', ops);

@@ -45,6 +45,8 @@ export class BareRepository {
   readonly isPrivate: boolean;
   readonly dir: string;
   readonly defaultBranch = DEFAULT_BRANCH;
+  /** As if a ruleset restricted the creation of branches through the API. */
+  areCreationsRestricted = false;
   /** Branches that the API does not move, as if they required a pull request. */
   readonly protectedBranches = new Set<string>();
   #turn: Promise<unknown> = Promise.resolve();
@@ -171,11 +173,14 @@ export class BareRepository {
     /** The parent in place of the branch's tip, as for a forced push. */
     onto?: string;
     at?: number;
+    /** A commit whose author and date are kept, as by a cherry-pick. */
+    picks?: string;
   }): Promise<string> {
     const { branch, files, message, person, from = DEFAULT_BRANCH, at = Date.now() } = of;
     const parent = of.onto ?? (await this.tip(branch)) ?? (await this.commitOf(from));
     const who = `${person.name} <${person.email}> ${Math.floor(at / 1000)} +0000`;
-    const parts = [`commit refs/heads/${branch}\n`, `author ${who}\ncommitter ${who}\n`, data(message)];
+    const author = of.picks ? await this.text(['log', '-1', '--date=raw', '--format=%an <%ae> %ad', of.picks]) : who;
+    const parts = [`commit refs/heads/${branch}\n`, `author ${author}\ncommitter ${who}\n`, data(message)];
     if (parent !== undefined) parts.push(`from ${parent}\n`);
     for (const [path, file] of Object.entries(files)) {
       if (file === null) parts.push(`D ${path}\n`);

@@ -100,6 +100,8 @@ async function rebase(of: BareRepository, { head, base }: Shas, committer: Recor
     const [name = '', email = '', date = '', message = ''] = fields.split('\0');
     const env = { ...committer, GIT_AUTHOR_NAME: name, GIT_AUTHOR_EMAIL: email, GIT_AUTHOR_DATE: date };
     const tree = await of.text(['merge-tree', '--write-tree', base, sha]);
+    // A commit that changes nothing is dropped.
+    if (tree === (await of.text(['rev-parse', `${tip}^{tree}`]))) continue;
     tip = await of.text(['commit-tree', tree, '-p', tip, '-m', message], { env });
   }
   return tip;

@@ -57,7 +57,14 @@ export class Person {
    * Pushes one commit to a branch; a new branch starts from `from` (default: `main`). Null deletes a file. @returns the
    * sha
    */
-  async push(commit: { branch: string; files: Files; message?: string; from?: string }): Promise<string> {
+  async push(commit: {
+    branch: string;
+    files: Files;
+    message?: string;
+    from?: string;
+    at?: number;
+    picks?: string;
+  }): Promise<string> {
     const of = this.#lab.repository(this.#repository);
     const ref = `refs/heads/${commit.branch}`;
     return of.exclusively(async () => {

@@ -41,6 +41,7 @@ export function refRoutes(parts: LabParts): Routes {
       if (!/^refs\/[^/]+\/./.test(ref))
         throw new LabProblem(422, 'Reference name must start with refs/ and contain at least two slashes');
       if ((await of.type(sha)) === undefined) throw new LabProblem(422, 'Object does not exist');
+      if (of.areCreationsRestricted) throw new LabProblem(422, 'Reference update failed');
       const isMade = await of.exclusively(() => of.moveRef(ref, sha, NO_SHA));
       if (!isMade)
         throw new LabProblem(422, (await of.refs()).has(ref) ? 'Reference already exists' : 'Reference is not valid');

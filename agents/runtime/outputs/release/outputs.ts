@@ -6,16 +6,12 @@ import { formatAnswerBody, formatFooter, formatHeading, joinBlocks } from '../..
 import type { StepContext } from '../../../context/task/step-context.ts';
 import { toIssueRef } from '../../../context/task/tool-context.ts';
 import { createSignature, hasFindingAtLeast, type Output } from '../output.ts';
-import { classifyDeployment, type Deployment, formatDeploymentNotice } from './deployment-notice.ts';
+import { type Deployment, formatDeploymentNotice } from './deployment-notice.ts';
+import { handleFailedDeployment } from './failed-deployment.ts';
 import { findBreakingChanges } from './notes.ts';
-import { findPreviousOutcome } from './previous-deployment.ts';
-import { decideRevert } from './revert.ts';
-import { canRevert, revertChange } from './revert-change.ts';
 
 /** A deployment may contain many changes; only this many pull requests are notified. */
-const MAX_NOTIFIED_PULLS = 10;
-/** GitHub reports `production: false` for such names unless the deployer sets it, so either one counts. */
-const PRODUCTION = /^prod(?:uction)?$/i;
+export const MAX_NOTIFIED_PULLS = 10;
 
 /** Reports the breaking changes of a merge and the outcome of a deployment. */
 export async function buildReleaseOutputs(analysis: Analysis, step: StepContext): Promise<readonly Output[]> {
@@ -39,34 +35,11 @@ async function buildDeploymentOutputs(
   const notice = formatDeploymentNotice(deployment, step.toolContext.redact);
   if (notice === undefined) return [];
   const pulls = (await listPullRequests(deployment.sha, step)).filter(({ merged }) => merged);
-  return pulls.slice(0, MAX_NOTIFIED_PULLS).map((pull) => buildNotice(pull, notice, analysis, step));
-}
-
-/** Opens a pull request that reverts the change whose deployment failed, if the event reports one. */
-export async function revertFailedDeployment(step: StepContext): Promise<void> {
-  const { task, parts, toolContext } = step;
-  const { event, assignment } = task;
-  const { deployment } = event.data;
-  const { effects, forge, redact } = parts;
-  if (deployment === undefined || classifyDeployment(deployment) !== 'failed') return;
-  if (!canRevert(effects) || forge === undefined || assignment === undefined) return;
-  const { environment, production = PRODUCTION.test(environment) } = deployment;
-  // Only production deployments are reverted.
-  const environments = production ? [environment] : [];
-  const before = await findPreviousOutcome(event, parts);
-  const pulls = await listPullRequests(deployment.sha, step);
-  const decision = decideRevert({ deployment, pulls, before, environments });
-  if ('leave' in decision) return;
-  const { repository, signal } = toolContext;
-  const reason = `${deployment.sha.slice(0, 7)} failed its health check in ${environment}.`;
-  const origin = { eventId: assignment.eventId, slot: assignment.slot, hops: event.hops + 1 };
-  const email = parts.addressesOf?.(repository).commitEmail('mindmesh');
-  const outcome = await revertChange(
-    { repository, change: { pullRequest: decision.revert.number }, reason, isReasonPublic: true, at: event.time },
-    { forge, effects, origin, email, redact, signal },
-  );
-  if ('refusal' in outcome)
-    parts.runtime.log.warn({ eventId: event.id, problem: outcome.refusal }, 'cannot revert a failed deployment');
+  // The revert is no part of the plan, because the notice reports its outcome. Its effects have shared keys (E1).
+  const failure = await handleFailedDeployment(deployment, pulls, step);
+  const text = joinBlocks([notice, failure?.text ?? '']);
+  const numbers = new Set([...pulls.map(({ number }) => number), ...(failure?.deployed ?? [])]);
+  return [...numbers].slice(0, MAX_NOTIFIED_PULLS).map((number) => buildNotice(number, text, analysis, step));
 }
 
 /** Comments only on breaking changes and a model's findings. The release notes are in the result (`withReleaseNotes`). */
@@ -90,15 +63,10 @@ async function listPullRequests(sha: string, { toolContext }: StepContext): Prom
   return (await forge.pullRequestsOf({ repository, sha }, signal)).items;
 }
 
-function buildNotice(pull: ForgePullRequest, text: string, analysis: Analysis, step: StepContext): Output {
+function buildNotice(number: number, text: string, analysis: Analysis, step: StepContext): Output {
   const { repository, since } = step.toolContext;
   const body = formatComment(text, analysis, step);
-  const target = { repository, number: pull.number, since };
-  return { name: noticeName(pull), intent: { kind: 'comment', target, body } };
-}
-
-function noticeName({ number }: ForgePullRequest): string {
-  return `notice-${number}`;
+  return { name: `notice-${number}`, intent: { kind: 'comment', target: { repository, number, since }, body } };
 }
 
 function formatComment(text: string, analysis: Analysis, step: StepContext): string {

@@ -5,18 +5,18 @@ import type { Tables } from '#roles/ports/store/tables.ts';
 import { loadStoredEvent } from '#roles/replica/queries/stored-records.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import { eachRow } from '#roles/replica/tables/rows.ts';
-import { classifyDeployment } from './deployment-notice.ts';
+import { classifyDeployment, type Deployment } from './deployment-notice.ts';
 
 export interface PreviousDeploymentParts {
   readonly journal: Journal;
   readonly tables: Tables;
 }
 
-/** Returns how the previous deployment of another commit to the same environment ended; undefined if unknown. */
-export async function findPreviousOutcome(
+/** Returns the last finished deployment of another commit to the same environment; undefined if none is known. */
+export async function findPreviousDeployment(
   event: MeshEvent,
   parts: PreviousDeploymentParts,
-): Promise<'done' | 'failed' | undefined> {
+): Promise<Deployment | undefined> {
   const { deployment } = event.data;
   if (deployment === undefined) return undefined;
   for await (const [, line] of eachRow(parts.tables, 'events')) {
@@ -26,8 +26,7 @@ export async function findPreviousOutcome(
     if (ended === undefined || ended.environment !== deployment.environment || ended.sha === deployment.sha) continue;
     // Events arrive in any order.
     if (other !== undefined && other.time > event.time) continue;
-    const outcome = classifyDeployment(ended);
-    if (outcome !== 'none') return outcome;
+    if (ended.sha !== '' && classifyDeployment(ended) !== 'none') return ended;
   }
   return undefined;
 }

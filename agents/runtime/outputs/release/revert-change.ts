@@ -3,6 +3,7 @@ import { sharedKey } from '#protocols/effects/effects.ts';
 import { parseEffectKey } from '#protocols/effects/marker.ts';
 import { hasCode, MeshError } from '#protocols/errors.ts';
 import { isPrivateRepository } from '#roles/policy/allowed-tools.ts';
+import { isUnavailable } from '#roles/policy/failure.ts';
 import type { Effect, EffectService } from '#roles/ports/effects.ts';
 import type { ChangedFile, Forge, Listing } from '#roles/ports/forge/forge.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
@@ -15,6 +16,8 @@ import { type Change, type ChangeName, findChange } from './find-change.ts';
 export interface RevertRequest {
   readonly repository: string;
   readonly change: ChangeName;
+  /** The commit that ran before the change. If anything else differs from it, the revert is refused. */
+  readonly lastGood?: string;
   /** One untrusted sentence. Like `link`, it is omitted in a public repository (T10), unless `isReasonPublic`. */
   readonly reason: string;
   /** True if the reason has nothing from a cluster or a model. */
@@ -48,28 +51,41 @@ export type RevertOutcome = { readonly opened: OpenedRevert } | { readonly refus
 export const REVERT_BRANCH_PREFIX = 'revert/';
 const MAX_TITLE_CHARS = 200;
 const MAX_REASON_CHARS = 1_000;
-
-export function canRevert(effects: EffectService | undefined): boolean {
-  return effects?.serves('branch') === true && effects.serves('pull-request');
-}
+const GIT_FIX = 'Check that git is installed on this node, and that its credential may read the repository’s contents.';
 
 /**
  * Opens the pull request that undoes a change. A change has only one, whichever node or event asks (E1). It is never
  * merged automatically, because it is not the work of a developer general.
- * @throws MeshError only if a repeat may succeed
+ * @throws MeshError only if the task must be repeated, as during an outage
  */
 export async function revertChange(request: RevertRequest, parts: RevertParts): Promise<RevertOutcome> {
   const { forge, effects, redact, signal } = parts;
-  if (effects === undefined || !canRevert(effects))
+  if (!effects?.serves('branch') || !effects.serves('pull-request'))
     return { refusal: 'This node may not open pull requests. Set `effects.pullRequests: on` in its configuration.' };
   try {
     const change = await findChange(request.repository, request.change, forge, signal);
-    return 'refusal' in change ? change : await openRevert(change, request, effects, parts);
+    if ('refusal' in change) return change;
+    if (request.lastGood !== undefined && request.lastGood !== change.before)
+      return {
+        refusal: `${change.name} is not the only difference from the last good deployment (${request.lastGood.slice(0, 7)}). Find the cause, and revert it manually.`,
+      };
+    return await openRevert(change, request, effects, parts);
   } catch (error) {
-    if (!(error instanceof MeshError) || error.retryable) throw error;
-    const problem = hasCode(error, 'effect-conflict') ? error.facts.problem : error.message;
-    return { refusal: redact(`Cannot revert the change: ${problem}. ${error.fix}`) };
+    return { refusal: redact(`Cannot revert the change: ${explainFailure(error, signal)}`) };
   }
+}
+
+/**
+ * Returns the problem and its fix for the person who expects a revert, and who would not see a dead letter.
+ * @throws the error if it is unexpected, or if the task continues later
+ */
+export function explainFailure(error: unknown, signal: AbortSignal): string {
+  if (!(error instanceof MeshError) || signal.aborted || isUnavailable(error)) throw error;
+  // The effect has already been tried several times.
+  if (hasCode(error, 'git-failed')) return `${error.message}. ${GIT_FIX}`;
+  if (error.retryable) throw error;
+  const problem = hasCode(error, 'effect-conflict') ? String(error.facts.problem) : error.message;
+  return `${problem.replace(/\.$/, '')}. ${error.fix}`;
 }
 
 async function openRevert(

@@ -19,21 +19,6 @@ export class CloneObjects implements GitObjects {
     this.#clone = clone;
   }
 
-  async commit(sha: string): ReturnType<GitObjects['commit']> {
-    await this.#fetch(sha);
-    // In a shallow clone, only the raw object lists the parents.
-    const [header = ''] = (await this.#clone.run(['cat-file', 'commit', sha])).split('\n\n', 1);
-    const [tree = '', ...parents] = header.match(/(?<=^(?:tree|parent) )\w+$/gm) ?? [];
-    return { tree: { sha: tree }, parents: parents.map((parent) => ({ sha: parent })) };
-  }
-
-  async files(tree: string): Promise<ReadonlyMap<string, TreeEntry>> {
-    const entries = (await this.#clone.run(['ls-tree', '-r', '-z', tree])).matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)/g);
-    return new Map(
-      [...entries].map(([, mode = '', type = '', sha = '', path = '']) => [path, { path, mode, type, sha }]),
-    );
-  }
-
   async writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string> {
     await this.#fetch(parent);
     await this.#clone.run(['read-tree', parent]);
@@ -46,7 +31,7 @@ export class CloneObjects implements GitObjects {
     await this.#clone.run(['update-index', '-z', '--index-info'], changes.join(''));
     const tree = (await this.#clone.run(['write-tree', '--missing-ok'])).trim();
     // Git skips a path like `.git/config` without failing.
-    const files = await this.files(tree);
+    const files = new Set((await this.#clone.run(['ls-tree', '-r', '-z', '--name-only', tree])).split('\0'));
     const skipped = entries.find(({ path, sha }) => sha !== null && !files.has(path));
     if (skipped !== undefined) throw invalidPathError(skipped.path);
     return tree;

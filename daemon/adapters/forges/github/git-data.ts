@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { hasCode } from '#protocols/errors.ts';
+import { hasCode, MeshError } from '#protocols/errors.ts';
 import type { Clone, Clones } from '#roles/ports/forge/clones.ts';
 import type { GitObjects, ListedCommit, NewCommit, TreeEntry } from '../shared/branches/git-objects.ts';
 import { ifFound } from '../shared/rest.ts';
@@ -14,7 +14,7 @@ interface RepoRef {
 }
 
 const ShaSchema = z.object({ sha: z.string() });
-const CommitSchema = z.object({ sha: z.string(), tree: ShaSchema, parents: z.array(ShaSchema) });
+const CommitSchema = z.object({ tree: ShaSchema });
 const CreatedCommitSchema = z.object({ sha: z.string(), author: z.object({ name: z.string(), email: z.string() }) });
 const ListedCommitSchema = z.object({
   sha: z.string(),
@@ -24,10 +24,6 @@ const ListedCommitSchema = z.object({
 const MAX_LISTED_COMMITS = 1_000;
 const RefSchema = z.object({ object: ShaSchema });
 const ComparisonSchema = z.object({ status: z.string() });
-const TreeSchema = z.object({
-  truncated: z.boolean(),
-  tree: z.array(z.object({ path: z.string(), mode: z.string(), type: z.string(), sha: z.string() })),
-});
 
 /**
  * Reads and writes git objects over REST.
@@ -49,19 +45,9 @@ export class GitData implements GitObjects {
     this.#signal = options.signal;
   }
 
-  commit(sha: string): Promise<z.infer<typeof CommitSchema>> {
-    return this.#request('GET /repos/{owner}/{repo}/git/commits/{commit_sha}', { commit_sha: sha }, CommitSchema);
-  }
-
-  async files(tree: string): Promise<ReadonlyMap<string, TreeEntry & { readonly sha: string }> | undefined> {
-    const query = { tree_sha: tree, recursive: '1' };
-    const listing = await this.#request('GET /repos/{owner}/{repo}/git/trees/{tree_sha}', query, TreeSchema);
-    if (listing.truncated) return undefined;
-    return new Map(listing.tree.filter(({ type }) => type !== 'tree').map((entry) => [entry.path, entry]));
-  }
-
   async writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string> {
-    const { tree: base } = await this.commit(parent);
+    const route = 'GET /repos/{owner}/{repo}/git/commits/{commit_sha}';
+    const { tree: base } = await this.#request(route, { commit_sha: parent }, CommitSchema);
     // GitHub rejects an empty list of entries.
     return entries.length === 0 ? base.sha : (await this.#createTree(base.sha, entries)).sha;
   }
@@ -115,7 +101,15 @@ export class GitData implements GitObjects {
   }
 
   async createBranch(branch: string, sha: string): Promise<void> {
-    await this.#request('POST /repos/{owner}/{repo}/git/refs', { ref: `refs/heads/${branch}`, sha }, RefSchema);
+    try {
+      await this.#request('POST /repos/{owner}/{repo}/git/refs', { ref: `refs/heads/${branch}`, sha }, RefSchema);
+    } catch (error) {
+      if (!hasCode(error, 'github-refused')) throw error;
+      // For a violated rule, GitHub may report only "Reference update failed".
+      const fix = `If a ruleset covers the branch ${branch}, exclude such branches from it, or add the App or the token’s role to its bypass list.`;
+      const { request = '', status = 0, problem = '' } = error.facts;
+      throw new MeshError('github-refused', { request, status, problem }, { cause: error.cause, fix });
+    }
   }
 
   /** Fast-forwards a branch: GitHub rejects a tip that is not a descendant of the current one. */

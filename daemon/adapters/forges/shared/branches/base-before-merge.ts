@@ -5,21 +5,26 @@ import type { RestApi } from '../rest.ts';
 
 /** GitHub lists no more commits of a pull request. */
 export const MAX_MERGED_COMMITS = 250;
+/** A rebase writes its commits at once. A copy that is older than the next commit by more than this was picked. */
+const REBASE_GAP_MS = 5_000;
 /** Gitea omits the costly fields, and each forge ignores the other's parameters. */
 const BARE = { stat: false, verification: false, files: false };
 
+const PersonSchema = z.object({ email: z.string(), date: z.string().transform(Date.parse) }).nullish();
 const CommitSchema = z
   .object({
     sha: z.string(),
     parents: z.array(z.object({ sha: z.string() })).nullish(),
-    commit: z.object({ message: z.string(), author: z.object({ email: z.string(), date: z.string() }).nullish() }),
+    commit: z.object({ message: z.string(), author: PersonSchema, committer: PersonSchema }),
   })
-  .transform(({ sha, parents, commit: { message, author } }) => ({
+  .transform(({ sha, parents, commit: { message, author, committer } }) => ({
     sha,
     parents: parents?.map((parent) => parent.sha) ?? [],
-    /** A rebase keeps these. */
-    identity: [author?.email, Date.parse(author?.date ?? ''), message.split('\n', 1)[0]].join(' '),
+    committer,
+    /** A rebase keeps these, and so does a cherry-pick. */
+    identity: [author?.email, author?.date, message.split('\n', 1)[0]].join(' '),
   }));
+type Commit = z.infer<typeof CommitSchema>;
 
 /** Implements `Forge.baseBeforeMerge`. No forge reports how a pull request was merged, so its commits must show that. */
 export async function findBaseBeforeMerge(
@@ -43,16 +48,28 @@ export async function findBaseBeforeMerge(
     return [...starts].find((sha) => starts.size === 1 || sha === base.sha);
   }
   const identities = new Set(own.map(({ identity }) => identity));
-  let [before, merged, ...others] = merge.parents;
+  const [before, merged, ...others] = merge.parents;
   // A merge commit. If a larger branch brought the pull request along, it also has the work of others.
   if (merged !== undefined)
     return others.length === 0 && identities.has((await read(merged)).identity) ? before : undefined;
-  // A squash or a rebase. A stacked pull request also lists the commits of the one that was merged before it.
-  for (let count = 1; count < own.length && before !== undefined; count++) {
-    const { sha, identity, parents } = await read(before);
+  // A squash or a rebase. Only a rebase ends with a copy of a commit, and writes the other copies together with it.
+  const isRebase = identities.has(merge.identity);
+  let first = merge;
+  for (let count = 1; count < own.length && first.parents[0] !== undefined; count++) {
+    const previous = await read(first.parents[0]);
+    const { sha, identity } = previous;
     if (!identities.has(identity)) break;
+    // A stacked pull request also lists the commits of the one that was merged before it.
     if ((await forge.pullRequestsOf({ repository, sha }, signal)).items.some((pull) => pull.mergeSha === sha)) break;
-    [before] = parents;
+    // The two signs disagree, so the copy may have been picked onto the base before the merge.
+    if (isRebase !== areWrittenTogether(previous, first)) return undefined;
+    if (!isRebase) break;
+    first = previous;
   }
-  return before;
+  return first.parents[0];
+}
+
+function areWrittenTogether({ committer: earlier }: Commit, { committer: later }: Commit): boolean {
+  if (!earlier || !later) return false;
+  return earlier.email === later.email && Math.abs(later.date - earlier.date) <= REBASE_GAP_MS;
 }

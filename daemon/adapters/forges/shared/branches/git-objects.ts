@@ -28,9 +28,6 @@ export interface ListedCommit extends ObjectRef {
 
 /** The objects and branches of one repository. A rejected branch update throws `refused` or `forbidden`. */
 export interface GitObjects {
-  commit(sha: string): Promise<{ readonly tree: ObjectRef; readonly parents: readonly ObjectRef[] }>;
-  /** Returns the entry of every file by path, or undefined if the forge truncates the list. */
-  files(tree: string): Promise<ReadonlyMap<string, TreeEntry> | undefined>;
   /** Returns the sha of the tree of a commit with these changes. */
   writeTree(parent: string, entries: readonly TreeEntry[]): Promise<string>;
   writeCommit(

@@ -33,7 +33,7 @@ export async function prepareTip(
     };
   }
   if ('commit' in body) return prepareCommit(body.commit, body.commit.files.map(toTreeEntry), signing, git);
-  const reverted = await buildRevertEntries(git, body.revert);
+  const reverted = await git.withClone((clone) => buildRevertEntries(clone, body.revert));
   if ('problem' in reverted) return reverted;
   const { write } = await prepareCommit(body.revert, reverted.entries, signing, git);
   // Another attempt may have reverted the same change on another tip of the base.

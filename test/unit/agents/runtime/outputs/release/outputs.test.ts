@@ -32,6 +32,8 @@ const MANIFEST = ManifestSchema.parse({
   output: 'release-note',
 });
 const SHA = 'd'.repeat(40);
+/** What `MemoryForge` reports as the base before any merge. */
+const GOOD_SHA = 'a'.repeat(40);
 
 const MERGED: ForgePullRequest = {
   repository: 'acme/app',
@@ -49,6 +51,15 @@ const MERGED: ForgePullRequest = {
   base: { ref: 'main', sha: 'a'.repeat(40) },
   head: { ref: 'totals', sha: 'b'.repeat(40), repository: 'acme/app' },
 };
+
+const commitOf = (sha: string, parent: string) => ({
+  sha,
+  parents: [parent],
+  message: 'x',
+  author: 'ada',
+  committedAt: 0,
+});
+const ONE_MERGE: ForgeContent = { pulls: [MERGED], range: [commitOf(SHA, GOOD_SHA)] };
 
 function deployed(state: string, over: Partial<MeshEvent> = {}, sha = SHA): MeshEvent {
   return meshEvent({
@@ -69,7 +80,7 @@ const GOOD = deployed(
     id: 'github:00000000-0000-4000-8000-00000000000c' as MeshEvent['id'],
     time: '2026-01-01T03:04:05Z',
   },
-  'c'.repeat(40),
+  GOOD_SHA,
 );
 
 interface Given {
@@ -175,7 +186,7 @@ test('general / release note / the prompt for a merge has a small diff, and a me
 });
 
 test('general / release note / where a deployment is, on the changes that it brought out', async () => {
-  const items = await seen({ event: deployed('success'), forge: { pulls: [MERGED] } });
+  const items = await seen({ event: deployed('success'), forge: ONE_MERGE });
   assert.deepEqual(
     items.map(({ target }) => target.number),
     [7],
@@ -184,16 +195,16 @@ test('general / release note / where a deployment is, on the changes that it bro
 });
 
 test('general / release note / of a deployment under way nothing is said', async () => {
-  assert.deepEqual(await seen({ event: deployed('in_progress'), forge: { pulls: [MERGED] } }), []);
+  assert.deepEqual(await seen({ event: deployed('in_progress'), forge: ONE_MERGE }), []);
 });
 
 test('general / release note / what breaks a production that was well is offered to be taken back', async () => {
-  const items = await seen({ event: deployed('failure'), forge: { pulls: [MERGED] }, earlier: [GOOD] });
+  const items = await seen({ event: deployed('failure'), forge: ONE_MERGE, earlier: [GOOD] });
   assert.deepEqual(
     items.map(({ target }) => target.branch ?? target.head ?? target.number),
-    [7, 'revert/7', 'revert/7'],
+    ['revert/7', 'revert/7', 7],
   );
-  assert.match(noted(items)[0] ?? '', /Deployment of `ddddddd` to `production` failed/);
+  assert.match(noted(items)[2] ?? '', /Deployment of `ddddddd` to `production` failed.*\*\*#2 reverts #7\.\*\*/s);
 });
 
 test('general / release note / whoever deploys may say what production is, whatever its name', async () => {
@@ -201,18 +212,20 @@ test('general / release note / whoever deploys may say what production is, whate
     const deployment = { ...event.data.deployment, environment: 'live', production: true } as const;
     return { ...event, data: { deployment: { ref: 'main', sha: SHA, ...deployment } } };
   };
-  const items = await seen({ event: live(deployed('failure')), forge: { pulls: [MERGED] }, earlier: [live(GOOD)] });
+  const items = await seen({ event: live(deployed('failure')), forge: ONE_MERGE, earlier: [live(GOOD)] });
   assert.deepEqual(
     items.map(({ target }) => target.branch ?? target.head ?? target.number),
-    [7, 'revert/7', 'revert/7'],
+    ['revert/7', 'revert/7', 7],
   );
 });
 
-const NO_WAY_BACK: readonly { id: string; given: Given }[] = [
-  { id: 'nobody knows that it was well before', given: { event: deployed('failure') } },
+const FAILURE: Given = { event: deployed('failure'), forge: ONE_MERGE, earlier: [GOOD] };
+const NO_REVERT: readonly { id: string; given: Partial<Given>; reason?: RegExp }[] = [
+  { id: 'no earlier deployment is known', given: { earlier: [] }, reason: /^No earlier deployment is known/ },
   {
-    id: 'it was broken before',
-    given: { event: deployed('failure'), earlier: [{ ...GOOD, data: deployed('failure', {}, 'c'.repeat(40)).data }] },
+    id: 'the previous deployment failed too',
+    given: { earlier: [{ ...GOOD, data: deployed('failure', {}, GOOD_SHA).data }] },
+    reason: /^The previous deployment failed too/,
   },
   {
     id: 'it is only staging',
@@ -220,19 +233,52 @@ const NO_WAY_BACK: readonly { id: string; given: Given }[] = [
       event: deployed('failure', {
         data: { deployment: { environment: 'staging', state: 'failure', ref: 'main', sha: SHA } },
       }),
-      earlier: [GOOD],
     },
   },
+  {
+    id: 'the last good deployment had a commit of another branch',
+    given: { earlier: [{ ...GOOD, data: deployed('success', {}, 'c'.repeat(40)).data }] },
+    reason: /^#\u200B7 is not the only difference from the last good deployment \(ccccccc\)/,
+  },
+  { id: 'it was a rollback', given: { forge: { ...ONE_MERGE, range: [] } }, reason: /^Nothing was added since/ },
+  { id: 'the changes cannot be listed', given: { forge: { pulls: [MERGED] } }, reason: /cannot be listed/ },
+  {
+    id: 'the commit is not the merge of its pull request',
+    given: { forge: { ...ONE_MERGE, pulls: [{ ...MERGED, mergeSha: 'c'.repeat(40) }] } },
+    reason: /^The deployed commit is not the merge of one pull request/,
+  },
+  {
+    id: 'the change is a revert',
+    given: { forge: { ...ONE_MERGE, pulls: [{ ...MERGED, head: { ...MERGED.head, ref: 'revert/5' } }] } },
+    reason: /^#7 is itself a revert/,
+  },
 ];
-for (const { id, given } of NO_WAY_BACK) {
-  test(`general / release note / nothing is taken back where ${id}`, async () => {
-    const items = await seen({ ...given, forge: { pulls: [MERGED] } });
+for (const { id, given, reason = /^$/ } of NO_REVERT) {
+  test(`general / release note / there is only a notice if ${id}`, async () => {
+    const items = await seen({ ...FAILURE, ...given });
     assert.deepEqual(
       items.map(({ target }) => target.number),
       [7],
     );
+    assert.match(noted(items)[0]?.split('**No revert was opened.** ')[1] ?? '', reason);
   });
 }
+
+test('general / release note / a failed deployment of several changes names them all on each, and reverts none', async () => {
+  const [earlier, pushed] = ['e'.repeat(40), 'f'.repeat(40)];
+  const pulls = [MERGED, { ...MERGED, number: 6, mergeSha: earlier }];
+  const range = [commitOf(SHA, pushed), commitOf(pushed, earlier), commitOf(earlier, GOOD_SHA)];
+  const items = await seen({
+    ...FAILURE,
+    forge: { range, pullsOf: (sha) => pulls.filter((pull) => pull.mergeSha === sha) },
+  });
+  assert.deepEqual(
+    items.map(({ target }) => target.number),
+    [7, 6],
+  );
+  for (const notice of noted(items))
+    assert.match(notice, /No revert was opened.*\(`aaaaaaa`\), 3 changes were deployed: #6, fffffff, #7\./);
+});
 
 const SUITE = meshEvent({
   kind: 'check_completed',
@@ -387,7 +433,7 @@ const WHOLE = 'accepted1 intended effect intended effect intended effect done1';
 for (let record = 2; record <= WHOLE.split(' ').length; record++) {
   test(`general / release note / killed before record ${record} of a way back: one notice, one branch, one pull request`, async () => {
     const world = new OutsideWorld();
-    const given = { event: deployed('failure'), forge: { pulls: [MERGED] }, world };
+    const given = { event: deployed('failure'), forge: ONE_MERGE, world };
     // The event before it is a record as well.
     const first = await boot({ ...given, earlier: [GOOD], death: { when: 'before', record } });
     await until('it dies', () => !first.isAlive());
@@ -398,9 +444,9 @@ for (let record = 2; record <= WHOLE.split(' ').length; record++) {
 }
 
 test('general / pull requests / an approved revert whose checks passed is not merged, even where merges are wanted', async () => {
-  const first = await boot({ event: deployed('failure'), forge: { pulls: [MERGED] }, earlier: [GOOD] });
+  const first = await boot({ event: deployed('failure'), forge: ONE_MERGE, earlier: [GOOD] });
   await until('it is done', async () => (await storyOn(first.disk)).includes('done'));
-  const { key, body } = first.world.items.at(-1) ?? assert.fail('no pull request');
+  const { key, body } = first.world.items.at(-2) ?? assert.fail('no pull request');
   const text = withMarker(Object(body).text, { hops: 1, key });
   assert.match(text, /^This reverts #7\./);
   const pull = { ...OURS, number: 8, draft: false, body: text, head: { ...OURS.head, ref: 'revert/7' } };

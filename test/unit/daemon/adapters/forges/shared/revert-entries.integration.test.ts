@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { CloneObjects } from '../../../../../../daemon/adapters/forges/gitea/clone-objects.ts';
 import { buildRevertEntries } from '../../../../../../daemon/adapters/forges/shared/branches/revert-entries.ts';
 import { Git } from '../../../../../../daemon/adapters/git/git.ts';
+import type { Clone } from '../../../../../../roles/ports/forge/clones.ts';
 import { seeded } from '../../../../../fakes/manual-runtime.ts';
 import { SEED } from '../../../../../support/seeded-data.ts';
 
@@ -32,11 +33,12 @@ test('reverts / random edits give the tree of `git revert`, or its conflict', as
   const git = new Git({ home: dir, gitDir: join(dir, '.git'), workTree: dir, protocol: 'https', env });
   const run = async (...args: [string, ...string[]]) => (await git.run(args)).trim();
   // All objects are local.
-  const objects = new CloneObjects({
+  const clone: Clone = {
     run: (args, input) => git.run(args, { input }),
     attempt: (args) => git.attempt(args),
     fetch: async () => {},
-  });
+  };
+  const objects = new CloneObjects(clone);
   await run('init', '--quiet');
   const random = seeded(SEED);
   const outcomes = new Set<string>();
@@ -51,7 +53,7 @@ test('reverts / random edits give the tree of `git revert`, or its conflict', as
     const { code } = await git.attempt(['revert', '--no-commit', commit]);
     const reverted = code === 0 ? await run('write-tree') : 'it conflicts with a later commit in file';
     await run('reset', '--hard');
-    const result = await buildRevertEntries(objects, { commit, parent });
+    const result = await buildRevertEntries(clone, { commit, parent });
     const actual = 'problem' in result ? result.problem : await objects.writeTree(parent, result.entries);
     const expected = reverted === tree ? 'it is already reverted' : reverted;
     assert.equal(actual, expected, `SEED=${SEED}, case ${i}: ${JSON.stringify(versions)}`);
