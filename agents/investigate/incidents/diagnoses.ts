@@ -24,6 +24,8 @@ export interface Diagnosis {
   readonly isAnswered: boolean;
   /** Set for the leads of a task that still waits for its model. */
   readonly isInterim: boolean;
+  /** When its task started. It has seen the alerts until then, at least as context. */
+  readonly startedAt: number;
   /** The alerts that its investigation was to explain. */
   readonly examined: readonly TrackedAlert[];
 }
@@ -57,8 +59,8 @@ export function listAllDiagnoses(
       const ids = new Set([investigation.notificationId, ...(result.examined ?? [])]);
       const examined = near.filter(({ notification }) => ids.has(notification.row.eventId));
       const isAnswered = own.some((each) => !each.result.isFromLeads);
-      const isInterim = task.done === undefined;
-      return examined.length > 0 ? { investigation, slot: task.slot, result, at, isAnswered, isInterim, examined } : [];
+      const state = { isAnswered, isInterim: task.done === undefined, startedAt: task.attempts[0]?.startedAt ?? at };
+      return examined.length > 0 ? { investigation, slot: task.slot, result, at, ...state, examined } : [];
     });
   });
   return diagnoses.sort(compareDiagnoses);
@@ -100,10 +102,10 @@ function isDiagnosis(result: Result): boolean {
  */
 export function diagnoseAlerts(alerts: readonly TrackedAlert[], diagnoses: readonly Diagnosis[]): DiagnosedAlert[] {
   const candidates = diagnoses.map((diagnosis) => {
-    const { examined, investigation } = diagnosis;
+    const { examined, startedAt } = diagnosis;
     const [own, isNear] = [new Set(examined), matchSamePlace(examined)];
     const isAbout = (alert: TrackedAlert) =>
-      own.has(alert) || (alert.notification.row.at <= (investigation.receivedAt ?? 0) && isNear(alert));
+      own.has(alert) || (alert.notification.row.at <= startedAt && isNear(alert));
     return { diagnosis, isAbout };
   });
   return alerts.map((alert) => ({ ...alert, diagnosis: candidates.find(({ isAbout }) => isAbout(alert))?.diagnosis }));

@@ -11,14 +11,14 @@ import { getRow } from '../../../roles/replica/tables/rows.ts';
 import { MemoryForge } from '../../fakes/memory-forge.ts';
 import { replyWith } from '../../fakes/scripted-model.ts';
 import { SimChat } from '../../fakes/sim-chat.ts';
-import { Transcript, type Webhook } from '../../support/alerting/transcript.ts';
+import { type ModelRequest, Transcript, type Webhook } from '../../support/alerting/transcript.ts';
 import { bearerRequest } from '../../support/alerts.ts';
 import { requestOf, SECRET } from '../../support/deliveries.ts';
 import { type Chance, chanceOf } from '../whole/chance.ts';
 import { SimClock } from '../whole/clock.ts';
 import type { Probe } from '../whole/probe.ts';
 import type { NodeSpec } from '../whole/schedule.ts';
-import { type SimNode, sweep } from '../whole/sim-node.ts';
+import { type Office, type SimNode, sweep } from '../whole/sim-node.ts';
 import { wallAt } from '../whole/sim-runtime.ts';
 import { Trace } from '../whole/trace.ts';
 import { World } from '../whole/world.ts';
@@ -44,6 +44,15 @@ const SWEEP_MS = 11 * HOUR_MS;
 
 const { templates, manifests } = await loadGenerals();
 
+interface MeshOptions {
+  readonly hasChat?: boolean;
+  readonly keepMs?: number;
+  readonly expiresOpenSubjects?: boolean;
+  /** Returns what differs in the model's answer to an investigation, or throws as the model. */
+  readonly judge?: (request: ModelRequest) => object;
+  readonly journal?: Office['journal'];
+}
+
 /** Whole simulated nodes with default settings, between a sender of alerts, a channel and a scripted model. */
 export class AlertMesh {
   readonly clock = new SimClock();
@@ -62,15 +71,18 @@ export class AlertMesh {
 
   readonly #hasChat: boolean;
 
-  constructor(seed: number, { hasChat = true, keepMs = 7 * DAY_MS, expiresOpenSubjects = false } = {}) {
+  constructor(seed: number, options: MeshOptions = {}) {
+    const { hasChat = true, keepMs = 7 * DAY_MS, expiresOpenSubjects = false, judge, journal } = options;
     this.#hasChat = hasChat;
     const { clock, transcript } = this;
     this.#chance = chanceOf(seed).fork('outside');
     const model: Model = {
       turn: async (request) => {
         const answer = transcript.answer(request.messages.map(({ text }) => text).join('\n'));
+        const asked = transcript.requests.at(-1);
+        const changes = asked?.diagnosis === undefined ? {} : judge?.(asked);
         await new Promise<void>((resolve) => clock.after(this.#chance.whole(1_000, 20_000), resolve));
-        return replyWith(request, answer);
+        return replyWith(request, { value: { ...answer.value, ...changes } });
       },
     };
     const probe: Probe = {
@@ -91,6 +103,7 @@ export class AlertMesh {
       ),
       adapters: {},
       skipsTime: true,
+      journal,
       expiresOpenSubjects: () => expiresOpenSubjects,
       forge: new MemoryForge({}),
       generals: { model, templates, manifests },

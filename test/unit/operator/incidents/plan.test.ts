@@ -19,7 +19,7 @@ function diagnose(change: ChangeVerdict, cluster = 'eu'): Diagnosis {
   const event = alertEvent([{ repository: 'acme/api' }]);
   const investigation = { event, eventId: event.id, notificationId: event.id, tasks: [], retries: 0 };
   const slot = buildSlotId(by.general, cluster);
-  return { investigation, slot, result, at: 0, isAnswered: true, isInterim: false, examined: [] };
+  return { investigation, slot, result, at: 0, startedAt: 0, isAnswered: true, isInterim: false, examined: [] };
 }
 
 /** Returns where the command would write and for which task, or why it is refused. */
