@@ -36,8 +36,10 @@ export function listChannels({ notices, discord, git }: NoticeConfig): readonly 
 
 /** Returns the Slack channels, also those without askers: they are exceptions to a pattern. */
 export function listAskingChannels(config: NoticeConfig): readonly AskingChannel[] {
-  return listChannels(config).flatMap(({ id, name, chat, target, askers = [], commands = [] }) =>
-    id === undefined || chat !== 'slack' ? [] : { entry: id, name, channel: String(target.channel), askers, commands },
+  return listChannels(config).flatMap(({ id, name, chat, target, askers = [], commands = [], labels }) =>
+    id === undefined || chat !== 'slack'
+      ? []
+      : { entry: id, name, channel: String(target.channel), askers, commands, labels },
   );
 }
 

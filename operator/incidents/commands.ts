@@ -9,6 +9,7 @@ import type { NodeCard } from '#protocols/presence.ts';
 import { timestamp } from '#protocols/time.ts';
 import { buildQuestionId, type QuestionThread, SLACK_CONVERSATION } from '#protocols/work/question.ts';
 import { FORGE_COMMAND_TYPE, INVESTIGATE_ID_PREFIX, type ThreadCommand } from '#protocols/work/thread-command.ts';
+import { selectsAlert } from '#roles/policy/alert-selection.ts';
 import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
@@ -21,6 +22,8 @@ export interface CommandRequest {
   /** Makes the id of the event. */
   readonly unique: string;
   readonly thread?: QuestionThread;
+  /** Those of its channel. */
+  readonly labels?: readonly string[];
 }
 
 /** The ids of the commands from Slack begin alike, and differ from those of any conversation. */
@@ -34,13 +37,13 @@ export function buildCommandId(name: ThreadCommand, unique: string, isFromChat: 
  * @throws MeshError `command-refused`
  */
 export async function createCommandEvent(
-  { name, by, unique, thread }: CommandRequest,
+  { name, by, unique, thread, labels }: CommandRequest,
   alert: MeshEvent,
   self: NodeCard,
   parts: AskParts & IncidentParts,
 ): Promise<MeshEvent> {
   const id = buildCommandId(name, unique, thread !== undefined);
-  const incident = await loadAlertIncident(alert, parts);
+  const incident = await loadAlertIncident(alert, parts, labels);
   if (name === 'investigate') {
     const refusal = checkInvestigate(incident, alert);
     if (refusal !== undefined) throw refusal;
@@ -78,8 +81,15 @@ export async function runCommand(
   return { eventId: event.id, asked: event.data.asked?.generals ?? ['triage-general'], notAsked: [] };
 }
 
-export async function loadAlertIncident({ id }: MeshEvent, parts: IncidentParts): Promise<Incident> {
-  return loadIncident((await findIncidentId(id, parts)) ?? id, parts);
+/** @param labels those of a channel, whose commands must not act on the diagnosis of another team's alert */
+export async function loadAlertIncident(
+  { id }: MeshEvent,
+  parts: IncidentParts,
+  labels?: readonly string[],
+): Promise<Incident> {
+  return loadIncident((await findIncidentId(id, parts)) ?? id, parts, {
+    selects: (alert) => selectsAlert(labels, alert),
+  });
 }
 
 /** The details of a diagnosis may name a replay of its alert. */

@@ -1,12 +1,10 @@
 import type { EventId } from '#protocols/ids.ts';
-import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { ENDING_LIMITS, type KeptEnding } from '#protocols/records/alert-ending.ts';
 import { DAY_MS, MINUTE_MS, timestamp } from '#protocols/time.ts';
 import { Follower } from '#roles/background/follower.ts';
 import type { FollowerParts } from '#roles/orchestrator/capability.ts';
 import { FLAP_WINDOW_MS, isQuiet } from '#roles/policy/alerts.ts';
 import type { CommittedRecord } from '#roles/ports/store/journal.ts';
-import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import { appendOutcomeItems } from '#roles/replica/retention/append-outcome-items.ts';
 import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
 import { isAlertNotification } from '#roles/replica/tables/events.ts';
@@ -44,9 +42,10 @@ export class EndingRecorder extends Follower {
   onCommit({ decoded }: CommittedRecord): void {
     if (!decoded.ok) return;
     const { record } = decoded;
-    const isNews = record.type === 'done' || record.type === 'settled';
-    const event = record.type === 'event' ? record.event : isNews && getEventRow(record.eventId, this.#parts.tables);
-    if (event && isMonitoringAlert(event)) this.#follow('id' in event ? event.id : event.eventId);
+    if (record.type === 'event' && isAlertNotification(record.event.id)) this.#follow(record.event.id);
+    // The result of a task may arrive before the decision that it belongs to, but the event settles after both.
+    const id = record.type === 'done' || record.type === 'settled' ? record.eventId : undefined;
+    if (id !== undefined && (isAlertNotification(id) || id.startsWith('replay:'))) this.#follow(id);
   }
 
   #follow(eventId: EventId): void {

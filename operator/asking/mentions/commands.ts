@@ -42,7 +42,7 @@ export async function findStoredCommand(mention: Mention, parts: AskParts): Prom
 /** Returns the event of a command, or undefined if the mention is a question. */
 export async function prepareCommand(
   mention: Mention,
-  { entry, commands }: AskingChannel,
+  { entry, commands, labels }: AskingChannel,
   self: NodeCard,
   parts: AskParts & { describeAuthor(): Promise<string> },
 ): Promise<MeshEvent | Refusal | undefined> {
@@ -56,7 +56,7 @@ export async function prepareCommand(
   if (!commands.includes(name))
     return { hint: `This channel does not allow ${name}. Whoever runs mindmesh can add it to the channel’s commands.` };
   if (mention.isEdited) return { hint: `An edited message is no command. Send ${name} as a new message.` };
-  const request = { name, unique: digestHalf(channel, message), thread: { entry, channel, root, message } };
+  const request = { name, labels, unique: digestHalf(channel, message), thread: { entry, channel, root, message } };
   try {
     return await createCommandEvent({ ...request, by: await parts.describeAuthor() }, alert, self, parts);
   } catch (error) {

@@ -17,6 +17,8 @@ export interface AskingChannel {
   readonly channel: string;
   readonly askers: readonly string[];
   readonly commands: readonly ThreadCommand[];
+  /** They select the alerts that it gets. */
+  readonly labels?: readonly string[];
 }
 
 /** A renamed channel is judged by its previous name for this long. */

@@ -21,13 +21,13 @@ import { mayEndRevert } from './recent-events.ts';
 
 /** Returns the line below a diagnosis that names the commands which will work in the thread of an alert, if there are any. */
 export async function offerCommands(alertId: EventId, scope: MessageScope): Promise<string[]> {
-  const { id = '', askers = [], commands = [] } = scope.channel;
+  const { id = '', askers = [], commands = [], labels } = scope.channel;
   const members = scope.roster.members().map(({ presence }) => presence.card);
   const self = members.find(({ takesMentions, notices }) => takesMentions && notices?.includes(id));
   const alert = self && askers.length > 0 ? (await loadNotification(alertId, scope))?.event : undefined;
   if (self === undefined || alert === undefined) return [];
   const parts = { ...scope, runtime: { wall: () => scope.now } };
-  const open = await listCommands(await loadAlertIncident(alert, scope), alert, self, parts);
+  const open = await listCommands(await loadAlertIncident(alert, scope, labels), alert, self, parts);
   const words = commands.flatMap((name) => (open.includes(name) ? `\`${name}\`` : [])).join(', ');
   return words === '' ? [] : [`Mention me here with a question, or with a command: ${words}.`];
 }
