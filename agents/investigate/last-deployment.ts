@@ -16,7 +16,13 @@ const SERVICE_LABELS = ['service', 'app', 'deployment', 'statefulset', 'containe
 const ENVIRONMENT_LABELS = ['environment', 'env', 'namespace'];
 
 /** A deployment in one of these states has not touched its environment. */
-const IDLE_STATES: ReadonlySet<string | undefined> = new Set([undefined, 'queued', 'pending', 'waiting', 'inactive']);
+export const IDLE_STATES: ReadonlySet<string | undefined> = new Set([
+  undefined,
+  'queued',
+  'pending',
+  'waiting',
+  'inactive',
+]);
 
 type Deployment = MeshEvent & { readonly data: { readonly deployment: NonNullable<MeshEvent['data']['deployment']> } };
 

@@ -2,6 +2,7 @@ import type { MeshEvent } from '#protocols/events/event.ts';
 import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { identifyChange, isOriginal } from '#roles/replica/tables/listed-change.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
 
@@ -19,9 +20,6 @@ export interface ChangeQuery {
   readonly since: number;
   /** Default: no limit. */
   readonly until?: number;
-  /** Merges and deployments that arrived later are not read. */
-  readonly receivedBefore?: number;
-  readonly omitsAlerts?: boolean;
 }
 
 export interface RecentChanges {
@@ -46,36 +44,26 @@ export async function listRecentChanges(query: ChangeQuery, parts: EventHistoryP
   }
   changes.sort((a, b) => Date.parse(b.event.time) - Date.parse(a.event.time));
   const latest = new Map<string, RecentChange>();
-  for (const change of changes) latest.getOrInsertComputed(identify(change.event), () => change);
+  for (const change of changes) latest.getOrInsertComputed(identifyChange(change.event), () => change);
   return { changes: [...latest.values()], ...scan };
 }
 
-async function findRows(
-  { repository, since, receivedBefore, omitsAlerts }: ChangeQuery,
-  { tables }: EventHistoryParts,
-) {
+async function findRows({ repository, since }: ChangeQuery, { tables }: EventHistoryParts) {
   const rows: { readonly kind: RecentChange['kind']; readonly row: Row<'events'> }[] = [];
   const counts = { deployment: 0, merge: 0, alert: 0 };
-  const after = receivedBefore === undefined ? undefined : { at: receivedBefore, eventId: '' };
   let hasDeployments = false;
-  for await (const row of eachListed(EVENT_LISTS.changes, tables, after)) {
+  for await (const row of eachListed(EVENT_LISTS.changes, tables)) {
     if (row.at < since) break;
     const kind = isDeploymentStatus(row) ? 'deployment' : 'merge';
     hasDeployments ||= kind === 'deployment';
     const isWanted = repository === undefined || isInRepository({ repository: row.repository }, repository, tables);
     if (isWanted && ++counts[kind] <= MAX_LOADED_EVENTS) rows.push({ kind, row });
   }
-  for await (const row of omitsAlerts ? [] : eachListed(EVENT_LISTS.notifications, tables)) {
+  for await (const row of eachListed(EVENT_LISTS.notifications, tables)) {
     if (row.at < since || ++counts.alert > MAX_LOADED_EVENTS) break;
     rows.push({ kind: 'alert', row });
   }
   return { rows, isCut: Math.max(...Object.values(counts)) > MAX_LOADED_EVENTS, hasDeployments };
-}
-
-/** Whether the event is neither a replay nor from a partner. */
-function isOriginal({ causationid, data }: MeshEvent): boolean {
-  const hasFacts = (data.deployment ?? data.pullRequest ?? data.alert) !== undefined;
-  return hasFacts && causationid === undefined && data.lentTo === undefined;
 }
 
 function matches(event: MeshEvent, { repository, service = '', since, until = Infinity }: ChangeQuery): boolean {
@@ -87,8 +75,4 @@ function matches(event: MeshEvent, { repository, service = '', since, until = In
   if (alert !== undefined && repository !== undefined && !labels.includes(repository.toLowerCase())) return false;
   const texts = [event.repository, deployment?.environment, pullRequest?.title, ...labels];
   return texts.some((text) => text?.toLowerCase().includes(service.toLowerCase()));
-}
-
-function identify({ repository, subject, data: { deployment } }: MeshEvent): string {
-  return deployment === undefined ? subject : JSON.stringify([repository, deployment.environment, deployment.sha]);
 }

@@ -28,8 +28,23 @@ export const MESH_ROWS = {
   }),
   /** Subject of a group of alerts whose newest event says that it fires → nothing. */
   firing_groups: z.literal(true),
-  /** (list, time, event id) → that id. */
-  event_lists: EventIdSchema,
+  /** (list, time, event id) → the event; for a merge or a deployment, also what an ending selects it by. */
+  event_lists: z.object({
+    eventId: EventIdSchema,
+    change: z
+      .object({
+        org: z.string(),
+        repository: z.string(),
+        /** The same for all states of a deployment. */
+        identity: z.string(),
+        /** When it has happened. */
+        at: z.number(),
+        /** Of a deployment. */
+        state: z.string().optional(),
+        isRevert: z.literal(true).optional(),
+      })
+      .optional(),
+  }),
   /** Event id → its keys in `event_lists`. */
   listed_events: z.array(z.string()),
   /** Subject of a group of alerts → time of its last recorded reminder. */

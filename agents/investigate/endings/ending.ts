@@ -1,10 +1,10 @@
 import { nameChange } from '#protocols/display/change-text.ts';
-import type { MeshEvent } from '#protocols/events/event.ts';
 import { compareText } from '#protocols/ids.ts';
 import { type AlertEnding, ENDING_LIMITS, type EndingChange } from '#protocols/records/alert-ending.ts';
 import { withoutHost } from '#protocols/repositories/repository-name.ts';
 import { readRepositoryName } from '#protocols/repositories/repository-pattern.ts';
 import type { Result } from '#protocols/work/result.ts';
+import { isRevert } from '#roles/replica/tables/listed-change.ts';
 import { summarizeDiagnosis } from '../diagnosis.ts';
 import { type DiagnosedAlert, findCurrent } from '../incidents/diagnoses.ts';
 import { isDeployment } from '../last-deployment.ts';
@@ -32,8 +32,7 @@ export async function loadEnding(
   const spans = alerts.flatMap(({ startedAt, end }) => (end ? { startedAt, endedAt: end.at } : []));
   if (alerts.length === 0 || spans.length < alerts.length) return undefined;
   const span = joinSpans([...spans, ...(earlier ? [earlier] : [])]);
-  const events = await loadChangeEvents(span.startedAt, span.endedAt, parts);
-  return buildEnding(span, alerts, hidesListed ? events.map(({ event }) => ({ event, isListed: false })) : events);
+  return describeEnding(span, alerts, parts, hidesListed);
 }
 
 function joinSpans(spans: readonly Span[]): Span {
@@ -45,32 +44,25 @@ function joinSpans(spans: readonly Span[]): Span {
   return { startedAt, endedAt, ...(hasPauses && { hasPauses }) };
 }
 
-/** Of too many changes it keeps reverts, then those of the alerts' and the suspect's repositories, then the latest. */
-export function buildEnding(
+export async function describeEnding(
   span: Span,
   alerts: readonly Pick<DiagnosedAlert, 'labels' | 'diagnosis'>[],
-  events: readonly ChangeEvent[],
-): AlertEnding {
+  parts: ChangeParts,
+  hidesListed?: boolean,
+): Promise<AlertEnding> {
   const current = findCurrent(alerts);
   const result = current.diagnoses[0]?.result;
   const suspect = current.suspect?.result.change?.suspect;
   const named = alerts.map(({ labels }) => readRepositoryName(labels.repository ?? ''));
   const own = new Set([...named, ...named.map(withoutHost), suspect?.repository].map((name) => name?.toLowerCase()));
-  const all = events
-    .flatMap(({ event, isListed }) => {
-      const isOwn = own.has(event.repository.toLowerCase());
-      const change = isOwn || isListed ? toChange(event, isListed) : undefined;
-      const isMeanwhile = change !== undefined && change.at >= span.startedAt && change.at <= span.endedAt;
-      return isMeanwhile ? [{ change, rank: (change.kind === 'revert' ? 2 : 0) + Number(isOwn) }] : [];
-    })
-    .sort((a, b) => b.rank - a.rank || compareChanges(b.change, a.change));
-  const changes = all.slice(0, ENDING_LIMITS.changes).map(({ change }) => change);
+  const { events, total } = await loadChangeEvents({ ...span, own, hidesListed }, parts);
+  const changes = events.flatMap((each) => toChange(each) ?? []);
   return {
     ...span,
     ...(result && { diagnosis: formatDiagnosis(result) }),
     ...(suspect && { suspect: toLink(nameChange(suspect), suspect.url) }),
     changes: changes.sort(compareChanges),
-    ...(all.length > changes.length && { omitted: all.length - changes.length }),
+    ...(total > changes.length && { omitted: total - changes.length }),
   };
 }
 
@@ -84,7 +76,7 @@ function compareChanges(a: EndingChange, b: EndingChange): number {
 }
 
 /** The label of an alert can name any repository, so it reveals no text of a private one. */
-function toChange(event: MeshEvent, isListed: boolean): EndingChange | undefined {
+function toChange({ event, isListed }: ChangeEvent): EndingChange | undefined {
   const { repository, data } = event;
   const at = Date.parse(event.time);
   const isReadable = isListed || data.private === false;
@@ -94,11 +86,9 @@ function toChange(event: MeshEvent, isListed: boolean): EndingChange | undefined
     return { at, kind: 'deployment', ...toLink(name, isReadable ? url : undefined) };
   }
   if (data.pullRequest === undefined || event.kind !== 'pr_merged') return undefined;
-  const { number, title, url, head } = data.pullRequest;
-  // Anybody can name a branch of a fork.
-  const isRevert = head.ref.startsWith('revert/') && (head.repository ?? repository) === repository;
+  const { number, title, url } = data.pullRequest;
   const link = toLink(`${repository}#${number}`, url);
-  return { at, kind: isRevert ? 'revert' : 'merge', ...link, ...(isReadable && { title: toPlainLine(title) }) };
+  return { at, kind: isRevert(event) ? 'revert' : 'merge', ...link, ...(isReadable && { title: toPlainLine(title) }) };
 }
 
 /** A URL that would be masked or truncated leads nowhere. */

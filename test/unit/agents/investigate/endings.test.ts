@@ -1,15 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ChangeEvent } from '../../../../agents/investigate/endings/changes.ts';
-import { buildEnding } from '../../../../agents/investigate/endings/ending.ts';
+import { describeEnding } from '../../../../agents/investigate/endings/ending.ts';
 import { loadEndings } from '../../../../agents/investigate/endings/table.ts';
 import { computeRecallKey } from '../../../../agents/investigate/incidents/same-place.ts';
 import { formatEnding } from '../../../../protocols/display/ending-text.ts';
 import type { EventData } from '../../../../protocols/events/event.ts';
 import { ENDING_LIMITS } from '../../../../protocols/records/alert-ending.ts';
+import type { EventRecord } from '../../../../protocols/records/record.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import { rangeRows } from '../../../../roles/replica/tables/rows.ts';
+import { memberOf } from '../../../fakes/members.ts';
 import { eventRecord } from '../../../fakes/records.ts';
+import { startedNode } from '../../../fakes/replica-node.ts';
 import { SimReplicas } from '../../../fakes/sim-replicas.ts';
 import { Sweeps } from '../../../fakes/sweeps.ts';
 
@@ -17,10 +19,27 @@ const START = Date.parse('2027-01-05T23:30:00Z');
 const SPAN = { startedAt: START, endedAt: START + HOUR_MS };
 const ALERT = { labels: { repository: 'acme/shop' } };
 
-function change(repository: string, minute: number, data: EventData, isListed = false): ChangeEvent {
-  const time = new Date(START + minute * MINUTE_MS).toISOString();
-  const kind = data.deployment ? 'deployment_status' : 'pr_merged';
-  return { event: eventRecord(1, {}, { repository, time, kind, data: { private: true, ...data } }).event, isListed };
+let events = 0;
+
+function change(repository: string, minute: number, data: EventData): EventRecord {
+  const at = START + Math.round(minute * MINUTE_MS);
+  const origin = data.deployment
+    ? ({ kind: 'deployment_status', type: 'com.github.deployment_status.created' } as const)
+    : ({ kind: 'pr_merged', subject: `${repository}#${data.pullRequest?.number}` } as const);
+  const time = new Date(at).toISOString();
+  return eventRecord(++events, { at }, { repository, time, ...origin, data: { private: true, ...data } });
+}
+
+/** `alerts.repositories` lists `acme/manifests` and `acme/other`. */
+async function describeWith(records: readonly EventRecord[]) {
+  const { replica: journal } = await startedNode('a');
+  await Promise.all(records.map((record) => journal.append(record)));
+  const member = memberOf('a', {
+    org: records[0]?.event.org,
+    asksGitHub: true,
+    servesCode: ['acme/manifests', 'acme/other'],
+  });
+  return describeEnding(SPAN, [ALERT], { journal, tables: journal.tables, roster: { members: () => [member] } });
 }
 
 function pull(number: number, ref = 'work', repository?: string): EventData {
@@ -35,7 +54,7 @@ function pull(number: number, ref = 'work', repository?: string): EventData {
   return { pullRequest: { number, ...texts, ...sides, draft: false, merged: true, labels: [] } };
 }
 
-test('endings / lists changes in their order, and no text of a private repository that is not listed', () => {
+test('endings / lists changes in their order, and no text of a private repository that is not listed', async () => {
   const deployment = {
     environment: 'prod',
     ref: 'main',
@@ -44,13 +63,15 @@ test('endings / lists changes in their order, and no text of a private repositor
     url: 'https://ci.test/1',
   };
   const events = [
+    change('acme/shop', 39, { deployment: { ...deployment, state: 'success' } }),
     change('acme/shop', 40, { deployment }),
+    change('acme/shop', 41, { deployment: { ...deployment, environment: 'test', state: 'queued' } }),
     change('acme/shop', 10, pull(1, 'revert/0', 'eve/shop')),
-    change('acme/manifests', 20, pull(2), true),
+    change('acme/manifests', 20, pull(2)),
     change('acme/payroll', 21, pull(3)),
     change('acme/shop', 61, pull(4)),
   ];
-  assert.deepEqual(formatEnding(buildEnding(SPAN, [ALERT], events)), [
+  assert.deepEqual(formatEnding(await describeWith(events)), [
     'Fired for 60 min, from 2027-01-05 23:30 to 2027-01-06 00:30 UTC.',
     'Meanwhile, in this order:',
     '23:40 Merged acme/shop#1 https://git.test/1',
@@ -59,11 +80,11 @@ test('endings / lists changes in their order, and no text of a private repositor
   ]);
 });
 
-test('endings / among too many changes, the revert and those of the alert’s repository stay', () => {
-  const noise = Array.from({ length: 20 }, (_, i) => change('acme/other', 10 + i, pull(100 + i), true));
-  const own = [change('acme/manifests', 1, pull(1, 'revert/7'), true), change('acme/shop', 2, pull(2))];
-  const { changes, omitted } = buildEnding(SPAN, [ALERT], [...noise, ...own]);
-  assert.deepEqual([changes[0]?.kind, changes[1]?.name, changes.length, omitted], ['revert', 'acme/shop#2', 8, 14]);
+test('endings / among too many changes, the revert and those of the alert’s repository stay', async () => {
+  const noise = Array.from({ length: 400 }, (_, i) => change('acme/other', 10 + i / 10, pull(100 + i)));
+  const own = [change('acme/manifests', 1, pull(1, 'revert/7')), change('acme/shop', 2, pull(2))];
+  const { changes, omitted } = await describeWith([...noise, ...own]);
+  assert.deepEqual([changes[0]?.kind, changes[1]?.name, changes.length, omitted], ['revert', 'acme/shop#2', 8, 394]);
 });
 
 test('endings / new Pods are the same alert, and another name, cluster, namespace, workload or node is not', () => {

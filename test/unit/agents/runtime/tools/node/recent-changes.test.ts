@@ -34,7 +34,8 @@ async function remember(events: readonly (readonly [number, MeshEvent])[], forge
   const { replica, disk } = await bootGeneral();
   for (const [index, [minutes, given]] of events.entries()) {
     const at = NOW - minutes * 60_000;
-    const event = meshEvent({ ...given, id: `github:event-${index}`, time: new Date(at).toISOString() });
+    const source = given.data.alert ? 'alertmanager' : 'github';
+    const event = meshEvent({ ...given, id: `${source}:event-${index}`, time: new Date(at).toISOString() });
     await replica.append({ at, type: 'event', event });
   }
   const node = { history: { journal: replica, tables: disk }, now: () => NOW };
