@@ -1,6 +1,6 @@
 import type { EventId } from '#protocols/ids.ts';
 import { ENDING_LIMITS, type KeptEnding } from '#protocols/records/alert-ending.ts';
-import { DAY_MS, MINUTE_MS, timestamp } from '#protocols/time.ts';
+import { DAY_MS, HOUR_MS, MINUTE_MS, timestamp } from '#protocols/time.ts';
 import { Follower } from '#roles/background/follower.ts';
 import type { FollowerParts } from '#roles/orchestrator/capability.ts';
 import { FLAP_WINDOW_MS, isQuiet } from '#roles/policy/alerts.ts';
@@ -13,7 +13,10 @@ import { loadIncident } from '../incidents/incident.ts';
 import { findIncidentId, listIncidentIds } from '../incidents/members.ts';
 import { computeRecallKey, digestLabels } from '../incidents/same-place.ts';
 import { loadEnding } from './ending.ts';
-import { type EndingKey, loadEndings } from './table.ts';
+import { type EndingKey, findLastEnd, loadEndings } from './table.ts';
+
+/** An ending is recorded within seconds, but another orchestrator may have recorded a later one first. */
+const CATCH_UP_MARGIN_MS = HOUR_MS;
 
 /** A time in which alerts with the same labels fired, with pauses that count as flapping. */
 interface Outage {
@@ -36,7 +39,15 @@ export class EndingRecorder extends Follower {
   }
 
   protected async catchUp(): Promise<void> {
-    for await (const { eventId } of eachListed(EVENT_LISTS.notifications, this.#parts.tables)) this.#follow(eventId);
+    const { tables, runtime } = this.#parts;
+    const since = (await findLastEnd(runtime.wall(), tables)) - CATCH_UP_MARGIN_MS;
+    const ids: EventId[] = [];
+    for await (const { eventId, at } of eachListed(EVENT_LISTS.notifications, tables)) {
+      if (at < since) break;
+      ids.push(eventId);
+    }
+    // The oldest first, so that the next start continues here if this one is interrupted.
+    for (const id of ids.toReversed()) this.#follow(id);
   }
 
   onCommit({ decoded }: CommittedRecord): void {

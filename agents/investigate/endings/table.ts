@@ -61,6 +61,15 @@ export async function loadEndings(
   );
 }
 
+/** Returns the time of the latest end that can be recalled, or 0. */
+export async function findLastEnd(now: number, tables: Tables): Promise<number> {
+  const endings = (await rangeRows(tables, 'alert_endings')).map(([, { ending }]) => ending);
+  return endings.reduce(
+    (last, { endedAt, labelsDigest }) => (labelsDigest && endedAt <= now ? Math.max(last, endedAt) : last),
+    0,
+  );
+}
+
 /** Omits an ending that lies within another, which has replaced it. */
 function selectKept(endings: readonly KeptEnding[], now: number): KeptEnding[] {
   return endings
