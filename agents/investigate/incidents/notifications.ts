@@ -9,6 +9,7 @@ import {
   listResolvedAlerts,
   listStartedAlerts,
 } from '#roles/policy/alerts.ts';
+import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
@@ -36,13 +37,13 @@ export interface Notification {
 
 const MAX_CACHED = 5_000;
 /** For each node, because every change in a storm needs all its notifications. */
-const CACHES = new WeakMap<Tables, BoundedMap<EventId, Notification>>();
+const CACHES = new WeakMap<Journal, BoundedMap<EventId, Notification>>();
 
 /** Undefined if the event is neither a notification nor a replay of one, or is not here. */
 export async function loadNotification(id: EventId, parts: EventHistoryParts): Promise<Notification | undefined> {
   const row = getEventRow(id, parts.tables);
   if (row === undefined || !isMonitoringAlert(row)) return undefined;
-  const cache = CACHES.getOrInsertComputed(parts.tables, () => new BoundedMap(MAX_CACHED));
+  const cache = CACHES.getOrInsertComputed(parts.journal, () => new BoundedMap(MAX_CACHED));
   const cached = cache.get(id);
   if (cached?.row.at === row.at) return cached;
   const [fact] = await loadFacts(id, parts, { types: ['event'] });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { createIncidentsApi } from '../../../../operator/incidents/incidents.ts';
 import { EventIdSchema } from '../../../../protocols/ids.ts';
-import { DAY_MS } from '../../../../protocols/time.ts';
+import { DAY_MS, MINUTE_MS } from '../../../../protocols/time.ts';
 import type { Journal } from '../../../../roles/ports/store/journal.ts';
 import type { Tables } from '../../../../roles/ports/store/tables.ts';
 import { Retention } from '../../../../roles/replica/retention/retention.ts';
@@ -27,6 +27,7 @@ function openApi({ replica, runtime, card }: ReplicaNode) {
   };
   const tables: Tables = {
     get: (...args) => count(replica.tables.get(...args)),
+    watch: (...args) => replica.tables.watch?.(...args) ?? { hasChanged: true },
     range: (...args) => replica.tables.range(...args).then((rows) => count(rows, 1 + rows.length)),
   };
   const journal = { read: (position) => count(replica.read(position)) } satisfies Partial<Journal> as Journal;
@@ -65,6 +66,32 @@ describe('incidents among other events', async () => {
       assert.ok(large <= 1.5 * small, `${large} reads against ${small}`);
     });
   }
+
+  test('a repeated list reads little, and still follows new records and the time', async () => {
+    const node = await startedNode('a');
+    const { api, counter } = openApi(node);
+    const stored = new StoredIncidents(node.peer);
+    const at = node.runtime.wall() - MINUTE_MS;
+    stored.add({ name: 'Standing', at, groups: 2 });
+    stored.add({ name: 'Brief', at, endedAt: at + 1 });
+    const list = async () =>
+      (await api.incidents({ all: true, limit: 50 })).incidents
+        .map(({ title, state, total, diagnosis }) => `${title} ${state} ${total} ${diagnosis !== undefined}`)
+        .sort();
+    const seen = new Set<string>();
+    for (const record of stored.records) {
+      await node.replica.append(record);
+      for (const line of await list()) seen.add(line);
+    }
+    assert.ok(
+      ['Standing firing 1 false', 'Standing firing 1 true', 'Brief firing 1 true'].every((line) => seen.has(line)),
+    );
+    counter.reads = 0;
+    assert.deepEqual(await list(), ['Brief resolved 1 true', 'Standing firing 2 true']);
+    assert.ok(counter.reads < 30, `${counter.reads} reads`);
+    await node.runtime.advance(2 * DAY_MS);
+    assert.deepEqual(await list(), ['Brief resolved 1 true', 'Standing unreported 2 true']);
+  });
 
   test('the rows of their lists expire with the events', async () => {
     const { node } = await storeWeek(20);
