@@ -1,6 +1,7 @@
 import { findNewestCampaign } from '#agents/automate/campaigns/lookup.ts';
 import { loadCampaignView } from '#agents/automate/campaigns/view.ts';
 import { loadEnding } from '#agents/investigate/endings/ending.ts';
+import { findIncidentId } from '#agents/investigate/incidents/members.ts';
 import { getInterimResult } from '#agents/investigate/interim-result.ts';
 import { loadEventJudgements } from '#agents/review/queries/judgements.ts';
 import { looksLikeSubject } from '#protocols/api/explain-any.ts';
@@ -177,6 +178,8 @@ export class Queries {
       judgements: history.event ? await loadEventJudgements(history.event, this.#parts.tables) : [],
       campaign: await loadCampaignView(history, this.#parts, this.#parts.runtime.wall() - this.#retentionMs),
       ending: incident && (await loadEnding(incident.alerts, this.#parts)),
+      // An incident without alerts has no page.
+      incidentId: incident?.alerts.length === 0 ? undefined : (incident?.id ?? (await findIncidentId(eventId, parts))),
       owner,
     });
     return view && review && isUnfinished(review) ? { ...view, review } : view;

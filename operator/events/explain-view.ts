@@ -44,6 +44,7 @@ export interface ExplainFacts {
   /** Verdicts on remarks for this event. */
   readonly judgements?: readonly Judgement[];
   readonly campaign?: ExplainView['campaign'];
+  readonly incidentId?: ExplainView['incidentId'];
   readonly ending?: ExplainView['ending'];
   readonly followUps?: ExplainView['followUps'];
   /** Current owner of the subject; absent if there is none, or this node does not know it. */
@@ -66,6 +67,7 @@ export function buildExplainView(history: EventHistory, facts: ExplainFacts): Ex
     ...describeRequester(event),
     ...(describeCommand(history) ?? describeQuestion(event)),
     ...omitUndefined({ campaign: facts.campaign, ending: facts.ending, campaignId: getCampaignId(event) }),
+    ...(facts.incidentId && { incidentId: facts.incidentId }),
     ...(facts.followUps && { followUps: facts.followUps }),
     ...(event.data.truncated && { truncated: [...event.data.truncated] }),
     receivedAt: receivedAt ?? 0,

@@ -60,8 +60,7 @@ export function toIncidentLine(incident: Incident, parts: LineParts): IncidentLi
     endedAt: state === 'resolved' ? Math.max(...alerts.map(({ end }) => end?.at ?? 0)) : undefined,
     firing: state === 'firing' ? countAlerts(leading) : 0,
     total: countAlerts(alerts),
-    // Masked first, because a part of a secret is not recognised.
-    symptom: truncate(parts.redact(readSymptom(worst)), MAX_SYMPTOM_CHARS),
+    symptom: readSymptom(worst, MAX_SYMPTOM_CHARS, parts),
     diagnosis: diagnosis && toDiagnosisLine(diagnosis, incident, parts),
     progress: describeProgress(incident, worst, parts.tables),
   };
@@ -90,6 +89,9 @@ function nameAlerts(alerts: readonly DiagnosedAlert[]): string {
 }
 
 /** The list of a notification's alerts has only the start of their texts. */
-function readSymptom({ text = '', id, notification: { event, started } }: DiagnosedAlert): string {
-  return (started.length > 1 && id !== undefined ? text : event.data.alert?.summary) ?? '';
+export function readSymptom(alert: DiagnosedAlert, maxChars: number, { redact }: LineParts): string {
+  const { event, started } = alert.notification;
+  const text = started.length > 1 && alert.id !== undefined ? alert.text : event.data.alert?.summary;
+  // Masked first, because a part of a secret is not recognised.
+  return truncate(redact(text ?? ''), maxChars);
 }

@@ -3,6 +3,7 @@ import type { DiagnosedAlert } from '#agents/investigate/incidents/diagnoses.ts'
 import type { Incident } from '#agents/investigate/incidents/incident.ts';
 import { getAlertDecision } from '#agents/investigate/incidents/queries.ts';
 import { describeLimit, REPETITION } from '#protocols/display/alert-text.ts';
+import { getAnswerer } from '#protocols/work/answerer.ts';
 import { formatCause } from '#protocols/work/incomplete.ts';
 import { isQuiet } from '#roles/policy/alerts.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -35,6 +36,9 @@ export function describeProgress(incident: Incident, worst: DiagnosedAlert, tabl
     const hasFailed = incomplete !== undefined && (isFromLeads || incomplete.state === 'not-done');
     return hasFailed ? `The latest investigation has no diagnosis, because ${formatCause(incomplete)}.` : undefined;
   }
+  // The summary of fixed rules only repeats the alert.
+  if (done && !getAnswerer(done.result).judges && done.result.incomplete === undefined)
+    return 'No diagnosis, because no model investigated the alert.';
   if (done) return `No diagnosis. ${done.result.answer.summary}`;
   if (decisions.some(({ reason }) => reason === 'repeated')) return `Not investigated, because ${REPETITION}.`;
   if (worst.notification.started.length === 0) return 'The start of this alert is not stored.';

@@ -10,11 +10,13 @@ import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import type { AskParts } from '../asking/ask.ts';
 import { loadFollowUpIds } from '../asking/follow-up.ts';
 import { listLinks, loadTimeline, type TimelineParts } from '../results/timeline.ts';
-import { type LineParts, listStatedAlerts, locate, toDiagnosisLine, toIncidentLine } from './line.ts';
+import { type LineParts, listStatedAlerts, locate, readSymptom, toDiagnosisLine, toIncidentLine } from './line.ts';
 import { listGroupIncidents } from './list.ts';
 import { listCommands } from './plan.ts';
 
 export type IncidentViewParts = AskParts & LineParts & TimelineParts;
+
+const MAX_ALERT_CHARS = 120;
 
 /**
  * Returns the incident of the notification `event`, or else of a subject: the latest of a group of alerts, or that of a
@@ -62,6 +64,7 @@ export async function loadIncidentView(
       name: `${each.labels.alertname ?? ''}${each.unlisted ? ` (${each.unlisted} more)` : ''}`,
       severity: each.severity,
       place: formatPlace(locate([each], parts)),
+      symptom: readSymptom(each, MAX_ALERT_CHARS, parts),
       startedAt: each.startedAt,
       endedAt: each.end?.at,
       state: each.state,

@@ -1,9 +1,12 @@
+import { findIncidentId } from '#agents/investigate/incidents/members.ts';
 import { loadReviewState, type ReviewStateParts } from '#agents/review/queries/review-state.ts';
 import type { Page } from '#protocols/api/page.ts';
 import type { SubjectLine, SubjectsQuery } from '#protocols/api/results.ts';
 import type { Severity } from '#protocols/events/event.ts';
 import { isAtLeast, SEVERITIES } from '#protocols/events/event-constants.ts';
+import type { EventId } from '#protocols/ids.ts';
 import { parseSubjectSuffix } from '#protocols/repositories/subject-name.ts';
+import { isQuestionSubject } from '#protocols/work/question.ts';
 import { resolveKnownName, resolveKnownSubject } from '#roles/replica/tables/repository-names.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { paginate } from '../paging.ts';
@@ -14,7 +17,7 @@ export type SubjectSearchParts = SearchParts & ReviewStateParts;
 
 /** Lists subjects by the time of their line, newest first. Each filter applies to the subject as a whole. */
 export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts): Promise<Page<SubjectLine>> {
-  const { severity, unfixed, dismissed, status, review } = query;
+  const { severity, unfixed, dismissed, status, review, incidents } = query;
   const list = severity !== undefined || unfixed || dismissed || status === 'firing' ? 'severe' : 'all';
   return paginate('subjects', query, async function* (after) {
     const filters = [matchLine(query, parts), await matchTerms(query, parts), await matchEvent(query, parts)];
@@ -24,13 +27,20 @@ export function searchSubjects(query: SubjectsQuery, parts: SubjectSearchParts):
         const { key, line, campaignTask } = listed;
         if (isForgotten(listed) || !filters.every((matches) => matches(listed))) continue;
         if (review !== undefined && !(await isInReviewState(line.subject, review, parts))) continue;
-        yield [key, campaignTask === undefined ? line : await withCampaignState(listed, parts)] as const;
+        if (await belongsToIncident(line.subject, parts)) {
+          if (incidents !== false) yield [key, { ...line, isOfIncident: true }] as const;
+        } else yield [key, campaignTask === undefined ? line : await withCampaignState(listed, parts)] as const;
       }
     }
   });
 }
 
 type Filter = (listed: ListedLine) => boolean;
+
+async function belongsToIncident(subject: string, parts: SubjectSearchParts): Promise<boolean> {
+  if (isQuestionSubject(subject)) return (await findIncidentId(subject as EventId, parts)) !== undefined;
+  return getRow(parts.tables, 'alert_groups', subject) !== undefined;
+}
 
 async function isInReviewState(subject: string, state: string, parts: ReviewStateParts): Promise<boolean> {
   return (

@@ -10,6 +10,7 @@ import { describeTeamwork } from '#protocols/display/specialist-text.ts';
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { hasTrait } from '#protocols/generals.ts';
 import type { PeerId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { sumCosts } from '#protocols/work/cost.ts';
 import { formatCause, NOT_NEEDED } from '#protocols/work/incomplete.ts';
 import type { OfflineHolder } from '#protocols/work/offline-holder.ts';
@@ -98,7 +99,10 @@ function describeOrigin(actor: string, { event, command }: EventHistory): Pick<T
   // The developer answers the empty review around a reply, not the reply itself.
   if (isReply(event)) return { actor, label: 'reply in a thread' };
   const { alert } = event.data;
-  return alert ? { actor: '', label: [alert.status, alert.summary].filter(Boolean).join(': ') } : { actor };
+  if (alert === undefined) return { actor };
+  // The timeline of an incident has alerts of several names.
+  const name = isMonitoringAlert(event) ? `${alert.name} ` : '';
+  return { actor: '', label: [name + alert.status, alert.summary].filter(Boolean).join(': ').trim() };
 }
 
 /** Returns what a person wrote. An echo would repeat an answer, and viewers may not read what partners sent. */

@@ -65,6 +65,8 @@ export const IncidentViewSchema = IncidentLineSchema.extend({
       name: z.string(),
       severity: SeveritySchema,
       place: z.string(),
+      /** The start of what it says. Plain text, which may be empty. */
+      symptom: z.string(),
       startedAt: z.int(),
       /** Absent until its end is reported. */
       endedAt: z.int().optional(),

@@ -545,6 +545,8 @@ export const ExplainViewSchema = z.object({
   reviewedFor: z.array(z.object({ general: z.string(), eventId: EventIdSchema })).optional(),
   /** For an alert: its incident, and whether it is investigated. */
   alert: AlertOutcomeSchema.optional(),
+  /** For an alert, a follow-up or a command: the id of its incident. */
+  incidentId: EventIdSchema.optional(),
   /** For an alert whose incident has ended: what happened while it fired. */
   ending: AlertEndingSchema.optional(),
   /** The latest questions that follow this question or alert, oldest first. */

@@ -32,6 +32,7 @@ const SubjectsQuerySchema = SearchQuerySchema.omit({ before: true }).extend({
     .optional()
     .describe(`Current status in the source system: ${STATUS_CHOICES}.`),
   review: ReviewStateSchema.shape.state.optional().describe('Only open pull requests whose review is in this state.'),
+  incidents: z.stringbool().optional().describe('`false` omits the alerts, follow-ups and commands of incidents.'),
   unfixed: z
     .stringbool()
     .optional()
@@ -57,6 +58,8 @@ const SubjectLineSchema = z.object({
   severity: SeveritySchema.optional(),
   /** Of a group of alerts that fires: how many do. */
   firing: z.int().optional(),
+  /** Only in a list: an alert of Alertmanager or Grafana, or a question or command about one. */
+  isOfIncident: z.literal(true).optional(),
   author: z.string().optional(),
   /** Time of its newest event. Routine events count only if it has no others. */
   at: z.int(),

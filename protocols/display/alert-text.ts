@@ -1,6 +1,7 @@
 import { plural } from '#lib/plural.ts';
-import type { AlertPlace } from '../api/incidents.ts';
+import type { AlertPlace, DiagnosisLine, IncidentLine, IncidentList } from '../api/incidents.ts';
 import type { EventLine } from '../api/operator.ts';
+import type { TimelineEntry } from '../api/timeline.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
 import { toDisplayState } from '../work/incomplete.ts';
 
@@ -19,6 +20,51 @@ export function listPlaceFacts({ clusters, namespaces, workloads, pods, hosts }:
   return Object.entries({ Cluster: clusters, Namespace: namespaces, Workload: workloads, Pod: pods, Host: hosts })
     .filter(([, names]) => names.length > 0)
     .map(([label, names]) => [label, formatNames(names, 3)]);
+}
+
+/** Number of an incident's alerts that are listed without being asked for. */
+export const SHOWN_ALERTS = 5;
+const MIN_FOLDED_NOTIFICATIONS = 3;
+
+/** `HighErrorRate in eu/shop/api`. The objects of several namespaces are omitted. */
+export function nameIncident({ title, place }: IncidentLine): string {
+  const shown = place.namespaces.length > 1 ? { ...place, workloads: [], pods: [], hosts: [] } : place;
+  return [title, formatPlace(shown)].filter(Boolean).join(' in ');
+}
+
+/** Says how far a diagnosis can be trusted, and which alerts it is about unless it is about all. */
+export function labelDiagnosis({ label, about }: DiagnosisLine): string {
+  return about ? `${label} of ${about}` : label;
+}
+
+/** `2 of 3 alerts firing`, or `3 alerts` if none is. */
+export function describeAlertCount({ firing, total }: IncidentLine): string {
+  const alerts = plural(total, 'alert');
+  return firing === 0 ? alerts : `${firing < total ? `${firing} of ` : ''}${alerts} firing`;
+}
+
+/** `3 firing incidents (1 critical), with 12 firing alerts.` */
+export function describeFiring({ firing, critical, alerts }: IncidentList): string {
+  if (firing === 0) return 'No incident is firing.';
+  const worst = critical > 0 ? ` (${critical} critical)` : '';
+  return `${plural(firing, 'firing incident')}${worst}, with ${plural(alerts, 'firing alert')}.`;
+}
+
+/** The label of a group's notification has a line for each alert, which is too much for a heading. */
+export function splitLabel(entry: TimelineEntry): Pick<TimelineEntry, 'label' | 'text'> & { readonly isLong: boolean } {
+  const [, label = entry.label, lines] = /^(.*?): (.*\n[\s\S]*)$/.exec(entry.label ?? '') ?? [];
+  return { label, text: lines ?? entry.text, isLong: (lines?.split('\n').length ?? 0) > SHOWN_ALERTS };
+}
+
+/** Collects each run of notifications that started no task, after its first, so that a storm does not bury the rest. */
+export function foldNotifications(entries: readonly TimelineEntry[]): (TimelineEntry | TimelineEntry[])[] {
+  const isIdle = (entry?: TimelineEntry) => entry?.kind === 'needs_attention' && entry.tasks.length === 0;
+  const runs: TimelineEntry[][] = [];
+  for (const [at, entry] of entries.entries()) {
+    if (isIdle(entry) && isIdle(entries[at - 1])) runs.at(-1)?.push(entry);
+    else runs.push([entry]);
+  }
+  return runs.flatMap((run) => (run.length > MIN_FOLDED_NOTIFICATIONS ? [...run.slice(0, 1), run.slice(1)] : run));
 }
 
 /** Returns the display state of an event. An alert that another investigation covers is `grouped`, not `done`. */

@@ -1,19 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { runCli } from '../../daemon/commands/cli/cli.ts';
-import { NODE, testNode } from '../e2e/mesh.ts';
 import { ANSWER } from '../fakes/scripted-model.ts';
 import { startApiServer } from '../support/alerting/api-server.ts';
 import { buildBrokenShop, CRASH_LINE, serveObjects } from '../support/alerting/broken-shop.ts';
-import { type GivenAlert, notification } from '../support/alerts.ts';
-import { openBrowser } from '../support/browser.ts';
+import type { GivenAlert } from '../support/alerts.ts';
 import { completeChat } from '../support/model-servers/chat.ts';
 import { Refusal, startModelServer } from '../support/model-servers/model-server.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { fakeTerminal } from '../unit/daemon/commands/cli/fake-terminal.ts';
-import { DashboardPage } from './dashboard-page.ts';
+import { openAlertDashboard } from './alert-dashboard.ts';
 import { clickTwice } from './double-click.ts';
-import { needTool } from './need.ts';
 
 const RECOVERY_MS = 120_000;
 const PODS = ['orders-7d9f8b6c5-x2x4z', 'orders-7d9f8b6c5-b7k9q'] as const;
@@ -28,7 +23,6 @@ const DIAGNOSIS = {
 };
 
 test('host / dashboard / an incident is shown from its leads to its ending, and takes follow-ups', async (t) => {
-  needTool('chromium');
   let isDown = true;
   const model = await startModelServer(
     ({ body }, mind) => (isDown ? Promise.reject(new Refusal(503, {})) : completeChat({ body, mind })),
@@ -40,32 +34,10 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
   const objects = buildBrokenShop(Date.now());
   const cluster = await startApiServer((path) => serveObjects(objects, path));
   t.after(cluster.stop);
-  const { mesh, end } = await testNode({
+  const { client, view, send, mindmesh } = await openAlertDashboard(t, {
     env: { KUBECONFIG: cluster.kubeconfig, OPENAI_API_KEY: 'key', OPENAI_BASE_URL: model.url },
-    overrides: {
-      generals: [{ name: 'triage-general' }],
-      node: { cluster: 'eu' },
-      tools: { kubernetes: { enabled: true } },
-    },
+    overrides: { tools: { kubernetes: { enabled: true } } },
   });
-  t.after(end);
-  mesh.startAll();
-  await mesh.waitUntilReady();
-  const browser = await openBrowser();
-  t.after(() => browser.close());
-  const client = mesh.client(NODE);
-  const startsAt = new Date().toISOString();
-  const send = async (alertname: string, shared: object, alerts: readonly GivenAlert[] = [{}]) => {
-    const labels = { alertname, cluster: 'eu', service: 'kube-state-metrics', severity: 'critical', ...shared };
-    const all = alerts.map((each) => ({ ...each, startsAt, labels: { ...labels, ...each.labels } }));
-    const group = { groupKey: JSON.stringify(labels), groupLabels: labels, commonLabels: labels };
-    const response = await fetch(`${mesh.url(NODE)}/webhook/alertmanager`, {
-      method: 'POST',
-      headers: { authorization: `Bearer ${mesh.secret}`, 'content-type': 'application/json' },
-      body: JSON.stringify(notification(all, group)),
-    });
-    assert.equal(response.status, 202);
-  };
   const crash = (...states: readonly GivenAlert['status'][]) =>
     send(
       'KubePodCrashLooping',
@@ -76,7 +48,6 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     send('KubeDeploymentReplicasMismatch', { namespace: 'shop', deployment: 'orders', severity: 'warning' }, [
       { status },
     ]);
-  const view = await DashboardPage.open(browser, (await client.signInLink()).url);
   const { page } = view;
   const top = page.locator('.diagnosis');
   const row = (text: string) => page.locator('.alerts li').filter({ hasText: text });
@@ -97,8 +68,8 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await crash('firing', 'firing');
     await mismatch('firing');
     await view.show('Overview');
-    await view.card('Needs attention').getByRole('link', { name: '3 firing alerts', exact: true }).click();
-    await page.getByText('KubePodCrashLooping in eu/shop/orders').click();
+    await view.card('Needs attention').getByRole('link', { name: '1 firing incident (1 critical)' }).click();
+    await page.getByRole('link', { name: /^KubePodCrashLooping.* in eu\/shop\/orders.*3 alerts firing/ }).click();
     await top.getByText(/The investigation waits, and continues automatically/).waitFor({ timeout: RECOVERY_MS });
     assert.match(
       await top.innerText(),
@@ -111,20 +82,25 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await view.checkLooks('incident-leads');
     const states = (await client.subjects({ type: 'alert' })).map(({ state }) => state);
     assert.ok(!states.includes('failed'), states.join());
+    await view.show('Results');
+    const result = page.getByRole('link', { name: 'KubePodCrashLooping' });
+    assert.match(await result.innerText(), /\scritical\s+2 firing alerts, investigation (pending|running)/);
+    await result.click();
   });
 
-  await t.test('the diagnosis replaces the leads, also on the page of a grouped alert', async () => {
+  await t.test('the diagnosis replaces the leads, also for those who open a grouped alert', async () => {
     isDown = false;
     await top.getByText('The price list is missing.').waitFor({ timeout: RECOVERY_MS });
-    await row('KubeDeploymentReplicasMismatch').getByRole('link').click();
-    await page.getByRole('heading', { name: 'KubeDeploymentReplicasMismatch' }).waitFor();
+    await view.show('Results');
+    await page.getByText('KubeDeploymentReplicasMismatch in eu/shop/orders').click();
+    await page.getByRole('heading', { level: 1, name: 'KubePodCrashLooping' }).waitFor();
     await top.getByText('kubectl -n shop rollout undo deployment/orders').waitFor();
     await view.card('Both Pods exit with code 1').waitFor();
     await top.getByRole('button', { name: 'Investigate again' }).waitFor({ timeout: RECOVERY_MS });
     assert.deepEqual(await top.getByRole('button').allInnerTexts(), ['Investigate again']);
   });
 
-  await t.test('a follow-up gets the incident so far, and every alert of the incident shows its answer', async () => {
+  await t.test('a follow-up gets the incident so far, and its result leads to the incident', async () => {
     await page.getByLabel('Follow-up question').fill('Since when?');
     assert.deepEqual(await clickTwice(page.getByRole('button', { name: 'Ask', exact: true }), 800), ['/v1/ask']);
     await view.card('Since when?').getByText('For five minutes.').waitFor();
@@ -133,8 +109,12 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
       .findLast((text) => text.includes('Since when?'));
     for (const part of ['The price list is missing.', PODS[1], 'deployment=orders'])
       assert.ok(prompt?.includes(part), part);
-    await row(PODS[0]).getByRole('link').click();
-    await page.getByRole('heading', { name: 'KubePodCrashLooping' }).waitFor();
+    await page.locator('.timeline').getByText('Since when?').waitFor();
+    await view.show('Results');
+    const followUp = page.getByRole('link', { name: 'Since when?' });
+    assert.match(await followUp.innerText(), /^Since when\?\n.*\npart of an incident\s/);
+    await followUp.click();
+    await page.getByRole('heading', { level: 1, name: 'KubePodCrashLooping' }).waitFor();
     await view.card('Since when?').getByText('For five minutes.').waitFor();
     const first = await client.ask({ question: 'Is the disk full?' });
     const next = await client.ask({ question: 'And the memory?', follows: first.eventId });
@@ -156,17 +136,23 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     assert.ok(!(await top.innerText()).includes(PODS[0]));
     await view.checkLooks('incident');
     const [{ subject } = assert.fail()] = await client.subjects({ type: 'alert', search: 'KubePodCrashLooping' });
-    const terminal = fakeTerminal({ env: { MINDMESH_SOCKET: mesh.sockets[NODE] ?? '' } });
-    await runCli(['explain', subject], terminal);
     assert.match(
-      terminal.out(),
-      /b7k9q: firing.*x2x4z: resolved\s+cause +Diagnosis: The price list is missing\.\s+next +Run/s,
+      await mindmesh('explain', subject),
+      /cause +Diagnosis[^\n]* ago: The price list is missing\.\s+next +Run.*b7k9q: firing.*x2x4z: resolved/s,
     );
     await crash('resolved', 'resolved');
     await mismatch('resolved');
     await page.getByText(/^Fired for /).waitFor();
     assert.deepEqual(await page.locator('.alerts .state').allInnerTexts(), ['resolved', 'resolved', 'resolved']);
     await view.checkLooks('incident-ended');
+    await view.show('Results');
+    const result = page.getByRole('link', { name: 'KubePodCrashLooping' });
+    assert.deepEqual((await result.innerText()).match(/resolved/g), ['resolved']);
+    await view.show('Overview');
+    await page
+      .locator('.latest')
+      .getByRole('link', { name: /resolved 3 alerts/ })
+      .click();
   });
 
   await t.test('another investigation does not make a resolved alert fire again', async () => {

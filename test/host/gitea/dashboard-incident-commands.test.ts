@@ -14,7 +14,7 @@ test('host / gitea / dashboard / the commands of an incident open a revert and a
   t.after(() => browser.close());
   const { pullRequest } = await startIncident('cart');
   const view = await DashboardPage.open(browser, (await mesh.client('orchestrator').signInLink()).url);
-  await view.page.getByText('Fails_cart in cart/cart').click();
+  await view.page.locator('.open-incidents').getByText('Fails_cart in cart/cart').click();
   // Only one text above the timeline may match.
   await view.page
     .locator('.incident > .markdown')

@@ -69,7 +69,7 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   it('the overview counts what was found, fixed, built and left undone, over the chosen range', async () => {
     await view.card('Pull requests opened').getByRole('img', { name: '1 opened' }).waitFor();
     await view.checkLooks('overview');
-    await view.picture('overview', 1_060);
+    await view.picture('overview', 1_205);
     // Past midnight, seven days would lack the first one.
     await follow('30 days');
     await see('Only the cost covers the whole range');
@@ -126,7 +126,8 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   it('an incident that fires shows its cause, its suspect, its alerts, and who asked whom', async () => {
     await view.show('Overview');
     await follow('HighErrorRate');
-    await see(FIRING.diagnosis);
+    await view.page.locator('.diagnosis').getByText(FIRING.diagnosis).waitFor();
+    await view.page.locator('.diagnosis').getByText('7 % of checkouts fail').waitFor();
     await view.checkLooks('incident');
     await view.picture('incident', 1_015);
     await see('Retry failed payments');
@@ -148,10 +149,9 @@ describe('host / the dashboard after a week', { timeout: 1_800_000 }, () => {
   });
 
   it('an incident that has ended says how long it fired', async () => {
-    await view.show('Overview');
-    await follow('Alerts investigated');
+    await view.show('Incidents');
     await follow('InvoicesDown');
-    await see(ENDED.diagnosis);
+    await view.page.locator('.diagnosis').getByText(ENDED.diagnosis).waitFor();
     await view.checkLooks('incident-ended');
     await see(/2[34] min/);
   });

@@ -23,6 +23,8 @@ const ENDPOINTS = {
   subject: ['GET', '/v1/subjects/show'],
   explain: ['GET', '/v1/explain'],
   ask: ['POST', '/v1/ask'],
+  incidents: ['GET', '/v1/incidents'],
+  incident: ['GET', '/v1/incidents/show'],
   revert: ['POST', '/v1/incidents/revert'],
   issue: ['POST', '/v1/incidents/issue'],
   investigate: ['POST', '/v1/incidents/investigate'],

@@ -6,6 +6,7 @@ export const isHelpOpen = signal(false);
 /** Second key after `g`. */
 export const VIEW_KEYS: Readonly<Record<string, string>> = {
   o: 'overview',
+  i: 'incidents',
   r: 'results',
   p: 'repositories',
   e: 'events',

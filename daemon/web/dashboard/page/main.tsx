@@ -16,6 +16,8 @@ import { Cost } from './views/cost.tsx';
 import { EventPage } from './views/event.tsx';
 import { Events } from './views/events.tsx';
 import { Health } from './views/health.tsx';
+import { IncidentPage } from './views/incident/incident.tsx';
+import { Incidents } from './views/incident/incidents.tsx';
 import { Learning } from './views/learning/learning.tsx';
 import { GeneralPage } from './views/mesh/general.tsx';
 import { Mesh } from './views/mesh/mesh.tsx';
@@ -35,6 +37,7 @@ import { Work } from './views/work.tsx';
 
 const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
   overview: Overview,
+  incidents: Incidents,
   results: Subjects,
   repositories: Repositories,
   events: Events,
@@ -51,6 +54,7 @@ const LIST_VIEWS: Readonly<Record<string, ComponentType>> = {
 };
 /** Views of a single item. */
 const DETAIL_VIEWS: Readonly<Record<string, ComponentType<{ readonly id: string }>>> = {
+  incidents: IncidentPage,
   results: SubjectPage,
   events: EventPage,
   sessions: Session,

@@ -26,6 +26,11 @@ export function buildHref(view: string, id = '', query: Readonly<Record<string, 
   return `${BASE}${view}${id === '' ? '' : `/${encodeURIComponent(id)}`}${search === '' ? '' : `?${search}`}`;
 }
 
+/** Returns the URL of an event's own page. Without the parameter, an event of an incident leads to that incident. */
+export function buildEventHref(id: string): string {
+  return buildHref('events', id, { view: 'event' });
+}
+
 /** Returns the URL of a list with the filters that it had last. */
 export function buildReturnHref(view: string): string {
   return [...visits.keys()].findLast((href) => new URL(href).pathname === buildHref(view)) ?? buildHref(view);
@@ -42,11 +47,15 @@ export function navigate(href: string): void {
   scrollTo(0, 0);
 }
 
+export function replaceUrl(href: string): void {
+  history.replaceState(null, '', href);
+  showUrl();
+}
+
 /** Changes the filters of this view. Adds no history entry, because it is called on every keystroke. */
 export function setFilters(changes: Readonly<Record<string, string>>): void {
   const { view, id, query } = route.value;
-  history.replaceState(null, '', buildHref(view, id, { ...query, ...changes }));
-  showUrl();
+  replaceUrl(buildHref(view, id, { ...query, ...changes }));
 }
 
 /** Handles internal links without a page reload. */

@@ -23,6 +23,7 @@ const KEYS: readonly (readonly [string, string])[] = [
 
 const VIEWS = {
   overview: 'Overview',
+  incidents: 'Incidents',
   results: 'Results',
   repositories: 'Repositories',
   automations: 'Automations',

@@ -5,13 +5,15 @@ import { BY, GENERAL, QUERY_OPTIONS } from '../options.ts';
 const INCIDENT = {
   about:
     'Waits for the outcome, and exits with 6 if nothing was done. See docs/asking.md#commands-in-an-incidents-thread.',
-  operands: [{ name: 'event', help: 'id of an alert of the incident, or a unique prefix or suffix', required: true }],
+  operands: [
+    { name: 'event', help: 'id of the incident or of one of its alerts, or a unique prefix or suffix', required: true },
+  ],
   options: [
     { name: 'wait', type: 'text', value: 'TIME', help: 'how long to wait for the outcome', fallback: '10m' },
     BY,
     ...QUERY_OPTIONS,
   ],
-  listedBy: 'events',
+  listedBy: 'incidents',
 } as const;
 
 function defineIncidentCommand(name: ThreadCommand, summary: string): Command {
@@ -46,7 +48,7 @@ export const ASK_COMMANDS: CommandTable = [
     ],
     load: () => import('./ask.ts'),
   },
-  { name: 'incident', summary: 'Act on the diagnosis of an alert' },
+  { name: 'incident', summary: 'Act on the diagnosis of an incident' },
   defineIncidentCommand('revert', 'Open a pull request that reverts the suspect change'),
   defineIncidentCommand('issue', 'Open an issue with the latest diagnosis'),
   defineIncidentCommand('investigate', 'Investigate an alert again, within the hourly limit'),

@@ -73,13 +73,14 @@ const DEAD_LETTERS = {
 export const WORK_COMMANDS: CommandTable = [
   {
     name: 'explain',
-    summary: 'Show what happened to an event, pull request, issue or alert',
+    summary: 'Show what happened to an event, pull request, issue or incident',
     featured: 'work',
     operands: [{ ...EVENT, help: `${EVENT.help}; or a pull request or issue, e.g. acme/api#7` }],
     options: WATCHABLE_QUERY_OPTIONS,
     examples: [
       ['mindmesh explain acme/api#7', 'Show the findings, timeline and cost of a pull request'],
       ['mindmesh explain github:72d3162e-cc78-11e3-81ab-4c9367dc0958', 'Show the full history of an event'],
+      ['mindmesh explain 5f0c1a9e', 'Show the cause and the next step of an incident, by the id of any of its alerts'],
       ['mindmesh explain upgrade-node', 'Show the newest campaign of a general, by repository'],
     ],
     listedBy: 'events',
@@ -97,6 +98,18 @@ export const WORK_COMMANDS: CommandTable = [
         async () => (await import('./explain/subject-view.ts')).eventOrSubjectRendering,
       )();
     },
+  },
+  {
+    name: 'incidents',
+    summary: 'List incidents, the most severe first',
+    about: 'Pass the id of an incident to `mindmesh explain` to see it, or to `mindmesh incident` to act on it.',
+    isList: true,
+    options: [
+      { name: 'all', type: 'switch', help: 'include incidents that have ended' },
+      { ...LIMIT, fallback: '50' },
+      ...WATCHABLE_QUERY_OPTIONS,
+    ],
+    load: () => import('./incidents.ts'),
   },
   {
     name: 'events',

@@ -1,6 +1,6 @@
 import type { AskedTree } from '#protocols/api/ask.ts';
 import { formatUsd } from '#protocols/work/cost.ts';
-import { buildHref } from '../router.ts';
+import { buildEventHref } from '../router.ts';
 import { count } from './format.ts';
 import { Markdown } from './markdown.tsx';
 import { State } from './state.tsx';
@@ -13,7 +13,7 @@ export function AskedQuestions({ tree }: { readonly tree: AskedTree }) {
       <ul class="plain asked">
         {tree.children.map((child) => (
           <li key={child.eventId} style={{ '--depth': child.depth - 1 }}>
-            asked <a href={buildHref('events', child.eventId)}>{child.asked}</a> <State is={child.state} />{' '}
+            asked <a href={buildEventHref(child.eventId)}>{child.asked}</a> <State is={child.state} />{' '}
             <span class="quiet">· {formatCost(child)}</span>
             <q>
               <Text>{child.question}</Text>

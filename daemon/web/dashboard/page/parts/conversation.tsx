@@ -4,7 +4,7 @@ import type { AskResult } from '#protocols/api/ask.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import { formatCommand } from '#protocols/display/event-text.ts';
 import { runAction } from '../actions.ts';
-import { buildHref } from '../router.ts';
+import { buildEventHref } from '../router.ts';
 import { isAboutEvents, type QueryState, useQuery } from '../use-query.ts';
 import { ActionForm } from './action-form.tsx';
 import { AskedQuestions } from './asked-questions.tsx';
@@ -75,7 +75,7 @@ function ExchangeCard({ view }: { readonly view: ExplainView }) {
     <section class="card exchange">
       <p class="quiet">
         <Text>{command === undefined ? actor : formatCommand(command, actor)}</Text> · <Ago at={receivedAt} /> ·{' '}
-        <a href={buildHref('events', eventId)}>details</a>
+        <a href={buildEventHref(eventId)}>details</a>
       </p>
       {command === undefined && <Prose>{question?.text ?? title}</Prose>}
       <div aria-live="polite">

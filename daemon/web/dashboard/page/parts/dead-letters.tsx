@@ -1,6 +1,6 @@
 import type { DeadLetter, DeadLetterChange } from '#protocols/api/work.ts';
 import { runAction } from '../actions.ts';
-import { buildHref } from '../router.ts';
+import { buildEventHref } from '../router.ts';
 import { ActionButton } from './action-button.tsx';
 import { Fix } from './fix.tsx';
 import { count } from './format.ts';
@@ -102,7 +102,7 @@ function Letter({ letter, isMain }: { readonly letter: DeadLetter; readonly isMa
   return (
     <>
       <p class="quiet">
-        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={buildHref('events', eventId)}>view event</a>
+        after {count(attempts, 'attempt')}, <Ago at={at} /> · <a href={buildEventHref(eventId)}>view event</a>
       </p>
       <DeadLetterActions id={eventId} slot={slot} isMain={isMain} />
     </>

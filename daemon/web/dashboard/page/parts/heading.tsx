@@ -2,7 +2,7 @@ import { buildReturnHref } from '../router.ts';
 import { Text } from './text.tsx';
 
 interface HeadingProps {
-  readonly parent: 'Results' | 'Mesh';
+  readonly parent: 'Incidents' | 'Results' | 'Mesh';
   readonly place: string;
   readonly title: string;
 }

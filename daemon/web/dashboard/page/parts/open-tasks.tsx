@@ -1,5 +1,5 @@
 import type { TaskLine } from '#protocols/api/work.ts';
-import { buildHref } from '../router.ts';
+import { buildEventHref } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { count } from './format.ts';
 import { LongList } from './long-list.tsx';
@@ -34,7 +34,7 @@ export function OpenTasks({ general, peer }: { readonly general?: string; readon
 function renderTaskRow(line: TaskLine) {
   const { eventId, slot, subject, state, hold, since, nodeName, note, offline, nextAttemptAt } = line;
   return (
-    <a class="row" href={buildHref('events', eventId)}>
+    <a class="row" href={buildEventHref(eventId)}>
       <span class="title">
         {slot} · <Text>{subject}</Text>
       </span>

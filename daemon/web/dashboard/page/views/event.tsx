@@ -14,11 +14,12 @@ import { Facts } from '../parts/facts.tsx';
 import { count, formatElapsed, formatEventState, formatKind } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 import { QueryResult } from '../parts/query-result.tsx';
+import { Redirect } from '../parts/redirect.tsx';
 import { ReviewCard } from '../parts/review-card.tsx';
 import { State } from '../parts/state.tsx';
 import { Text } from '../parts/text.tsx';
 import { Ago } from '../parts/time.tsx';
-import { buildHref, buildReturnHref, navigate } from '../router.ts';
+import { buildEventHref, buildHref, buildReturnHref, navigate, route } from '../router.ts';
 import { useQuery } from '../use-query.ts';
 import { EventTask } from './event-task.tsx';
 
@@ -34,6 +35,9 @@ export function EventPage({ id }: { readonly id: string }) {
           : message.type === 'changed' && message.lists.some((list) => WATCHED_LISTS.has(list)),
     },
   );
+  const incidentId = query.answer?.incidentId;
+  if (incidentId !== undefined && route.value.query.view !== 'event')
+    return <Redirect to={buildHref('incidents', incidentId)} />;
   return <QueryResult asked={query}>{(view) => <EventDetails view={view} />}</QueryResult>;
 }
 
@@ -41,7 +45,18 @@ export function EventPage({ id }: { readonly id: string }) {
 const WATCHED_LISTS: ReadonlySet<string> = new Set(['tasks', 'runs', 'effects', 'approvals']);
 
 function EventDetails({ view }: { readonly view: ExplainView }) {
-  const { eventId, title, subject, repository, receivedAt, receivedBy, campaign, campaignId, names = {} } = view;
+  const {
+    eventId,
+    title,
+    subject,
+    repository,
+    receivedAt,
+    receivedBy,
+    campaign,
+    campaignId,
+    incidentId,
+    names = {},
+  } = view;
   const results = view.tasks.flatMap(({ result }) => result ?? []);
   const proposal = results.find((result) => result.proposal)?.proposal;
   const dead = view.tasks.filter((task) => task.state === 'dead');
@@ -64,6 +79,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
       <Facts
         rows={[
           ['Kind', <EventKind key="what" view={view} />],
+          ['Incident', incidentId && <a href={buildHref('incidents', incidentId)}>its diagnosis and alerts</a>],
           ['Subject', <EventSubject key="about" subject={subject} repository={repository} />],
           [
             'Received',
@@ -82,7 +98,7 @@ function EventDetails({ view }: { readonly view: ExplainView }) {
           confirm="Creates a new event with the same content. Anything published for the original is kept."
           run={async () => {
             const replayed = await runAction('replay', { id: eventId }, 'Replayed as a new event.');
-            if (replayed?.eventId !== undefined) navigate(buildHref('events', replayed.eventId));
+            if (replayed?.eventId !== undefined) navigate(buildEventHref(replayed.eventId));
           }}
         >
           Replay
@@ -174,10 +190,6 @@ function buildDecisionRows(view: ExplainView): readonly (readonly [string, Compo
     ...describeLearning(view, ['Variant', 'Weights']),
     ['Generals', isUnrouted && `none: ${explainNoGeneral(view)}`],
     ['Skipped', !isUnrouted && view.notStarted?.map(explainWithheld).join('; ')],
-    [
-      'Incident',
-      alert && <a href={buildHref('results', view.subject, { event: view.eventId })}>its diagnosis and alerts</a>,
-    ],
     ['Investigated', alert && explainInvestigation(alert, view.eventId)],
     ...reviewedFor.map(({ general, eventId }): [string, ComponentChildren] => [
       general,

@@ -1,10 +1,12 @@
+import type { IncidentView } from '#protocols/api/incidents.ts';
 import type { LentText } from '#protocols/api/lent.ts';
 import type { ExplainView } from '#protocols/api/operator.ts';
 import { errorMessage } from '#protocols/errors.ts';
 import type { OperatorClient } from '../../../client/client.ts';
 
-/** The view, with the reason why another org's texts are withheld. */
+/** The view, with its incident, or the reason why another org's texts are withheld. */
 export interface ExplainViewWithText extends ExplainView {
+  readonly incident?: IncidentView;
   readonly withheld?: string;
   /** Everything that the other org sent. */
   readonly sent?: LentText['data'];
@@ -21,6 +23,7 @@ export function createExplainer(): (client: OperatorClient, id: string) => Promi
     // A suffix costs the node a scan of all events, so `--watch` resolves it once.
     const view = await client.explain(fullId?.endsWith(id) ? fullId : id);
     fullId = view.eventId;
+    if (view.incidentId !== undefined) return { ...view, incident: await client.incident({ id: view.eventId }) };
     if (view.askedBy === undefined) return view;
     const answers = view.tasks.filter(({ result }) => result !== undefined).length;
     if (cached?.answers !== answers)

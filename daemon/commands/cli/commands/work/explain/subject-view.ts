@@ -1,6 +1,6 @@
 import { plural } from '#lib/plural.ts';
-import type { Cost, ReviewLine, SubjectFinding, SubjectView } from '#protocols/api/results.ts';
-import type { TimelineEntry, TimelineTask } from '#protocols/api/timeline.ts';
+import type { IncidentView } from '#protocols/api/incidents.ts';
+import type { ReviewLine, SubjectFinding, SubjectView } from '#protocols/api/results.ts';
 import {
   describeDismissal,
   describeFindingOverride,
@@ -15,29 +15,38 @@ import {
   REVIEW_STATE_LABELS,
   UNKNOWN_FINDINGS,
 } from '#protocols/display/results-text.ts';
-import { formatAmount, formatNanoUsd } from '#protocols/work/cost.ts';
 import { REVIEW_CAUSES } from '#protocols/work/review-state.ts';
 import { renderFacts } from '../../../output/facts.ts';
-import { formatElapsed, formatTimestamp } from '../../../output/humanize.ts';
 import type { Display, Rendering } from '../../../output/rendering.ts';
 import { sanitize } from '../../../output/sanitize.ts';
 import { textWidth, wrap } from '../../../output/wrap.ts';
-import { listTreeLines } from '../../../views/asked-tree.ts';
 import { formatCode, formatDetail, formatLocation } from '../../../views/review.ts';
 import { listReviewFacts } from '../../../views/review-state.ts';
 import { renderNotes } from '../../../views/status.ts';
-import { effectLine, paintState } from '../../../views/task.ts';
 import { explainRendering } from './event-view.ts';
 import type { ExplainViewWithText } from './explain-text.ts';
-import { listIncidentFacts } from './incident-facts.ts';
+import { renderIncident, renderIncidentHistory } from './incident-view.ts';
+import { formatCost, formatEntry, indentLines } from './timeline-view.ts';
 
 const PAUSED = 'the applied routes.yaml pauses this repository, so its events go to no general';
 
 /** Renders what `explain` has found: an event, or a subject. */
 export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectView> = {
   names: (view) => ('timeline' in view ? view.timeline.map(({ eventId }) => eventId) : explainRendering.names(view)),
-  table: (view, display) => ('timeline' in view ? renderSubject(view, display) : explainRendering.table(view, display)),
+  table: (view, display) => {
+    if (view.incident) return renderWithIncident(view, view.incident, display);
+    return 'timeline' in view ? renderSubject(view, display) : explainRendering.table(view, display);
+  },
 };
+
+/** The incident comes first, because the event's own investigation may have been replaced. */
+function renderWithIncident(view: ExplainViewWithText | SubjectView, incident: IncidentView, display: Display): string {
+  const details =
+    'timeline' in view
+      ? renderIncidentHistory(incident, display) + renderNotes('effects', view.unposted, display)
+      : explainRendering.table({ ...view, ending: undefined }, display);
+  return `${renderIncident(incident, display)}\n${details}`;
+}
 
 function renderSubject(view: SubjectView, display: Display): string {
   const {
@@ -55,7 +64,6 @@ function renderSubject(view: SubjectView, display: Display): string {
   } = view;
   const facts: [string, string][] = [
     ['what', [type.replace('-', ' '), view.severity, status, author && `by ${author}`].filter(Boolean).join(', ')],
-    ...(view.incident ? listIncidentFacts(view.incident) : []),
     ['work', state],
     ...(view.isPaused ? [['paused', PAUSED] satisfies [string, string]] : []),
     ...listReviewFacts(view.review, display),
@@ -111,12 +119,6 @@ function formatReviewState({ head, state }: ReviewLine, review: SubjectView['rev
   return state === 'done' && isByRules ? 'only fixed rules checked it' : REVIEW_STATE_LABELS[state ?? 'none'];
 }
 
-function formatCost(cost: Cost): string {
-  const tokens = plural(cost.tokens, 'token');
-  if (cost.nanoUsd === 0 && !cost.isUnpriced) return tokens;
-  return `${formatAmount(cost, formatNanoUsd)}, ${tokens}`;
-}
-
 function formatFinding(finding: SubjectFinding, display: Display): string[] {
   const { paint } = display;
   const { id, severity, state, title, detail, generals, codeProblem, proof, dismissal } = finding;
@@ -129,28 +131,6 @@ function formatFinding(finding: SubjectFinding, display: Display): string[] {
   return [paint.bold(head), ...indentLines([origin, ...code, ...formatDetail(detail, width), ...proved])];
 }
 
-function formatEntry(
-  { at, kind, label = kind, actor, text, eventId, tasks, effects }: TimelineEntry,
-  display: Display,
-): string[] {
-  const { bold, dim } = display.paint;
-  const head = `${formatTimestamp(at)}  ${bold(sanitize(label))}${actor && ` by ${sanitize(actor)}`}  ${dim(eventId)}`;
-  const written = effects.map((effect) => effectLine({ ...effect, intended: [], doneBy: undefined }, {}));
-  const said = text ? wrap(sanitize(text), textWidth(display, 4)).map((line) => `> ${line}`) : [];
-  return [head, ...indentLines([...said, ...tasks.flatMap((task) => formatTask(task, display)), ...written])];
-}
-
-function formatTask(task: TimelineTask, display: Display): string[] {
-  const { general, state, node, startedAt, endedAt, attempts, problem, summary, tree } = task;
-  const width = textWidth(display, 4);
-  const took =
-    startedAt === undefined || endedAt === undefined ? '' : ` in ${formatElapsed(Math.max(0, endedAt - startedAt))}`;
-  const tried = attempts === undefined ? '' : `, ${attempts} attempts`;
-  const head = `${sanitize(general)} ${paintState(state, display.paint)(sanitize(state))}${node ? ` on ${sanitize(node)}` : ''}${took}${tried}`;
-  const texts = [problem, summary].flatMap((text) => (text ? wrap(sanitize(text), width) : []));
-  return [head, ...indentLines([...texts, ...(tree ? listTreeLines(tree, display, width) : [])])];
-}
-
 function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
   const parts = [
     ...(hidden > 0 ? [`${plural(hidden, 'event')} from housekeeping or caused by the mesh itself`] : []),
@@ -158,8 +138,4 @@ function formatOmissions({ subject, hidden, omitted }: SubjectView): string[] {
   ];
   if (parts.length === 0) return [];
   return [`Not shown: ${parts.join(', and ')}. List all: mindmesh events --subject ${sanitize(subject)}`];
-}
-
-function indentLines(lines: readonly string[]): string[] {
-  return lines.map((line) => `  ${line}`.trimEnd());
 }

@@ -1,10 +1,7 @@
 import type { IncidentView } from '#protocols/api/incidents.ts';
-import type { SubjectView } from '#protocols/api/results.ts';
-import { listPlaceFacts } from '#protocols/display/alert-text.ts';
+import { describeAlertCount, labelDiagnosis, listPlaceFacts } from '#protocols/display/alert-text.ts';
 import { formatChangeVerdict } from '#protocols/display/change-text.ts';
 import { formatEnding } from '#protocols/display/ending-text.ts';
-import { formatCause } from '#protocols/work/incomplete.ts';
-import type { Result } from '#protocols/work/result.ts';
 import { runAction } from '../../actions.ts';
 import { ActionButton } from '../../parts/action-button.tsx';
 import { FollowUps } from '../../parts/conversation.tsx';
@@ -13,14 +10,19 @@ import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
 import { Markdown } from '../../parts/markdown.tsx';
-import { SeverityTag } from '../../parts/severity.tsx';
-import { State } from '../../parts/state.tsx';
+import { QueryResult } from '../../parts/query-result.tsx';
 import { Prose, Text } from '../../parts/text.tsx';
 import { Ago } from '../../parts/time.tsx';
-import { buildHref } from '../../router.ts';
+import { isAboutEvents, useQuery } from '../../use-query.ts';
 import { formatCost } from '../results/review-costs.tsx';
 import { Timeline } from '../results/timeline.tsx';
+import { Alerts } from './alerts.tsx';
+import { Evidence } from './evidence.tsx';
 import './incident.css';
+import { IncidentTag } from './incidents.tsx';
+
+/** The command line accepts such a suffix. */
+const SHORT_ID_CHARS = 8;
 
 const COMMANDS = {
   revert: ['Propose a revert', 'Opens a pull request that reverts the suspect change. A person merges it.'],
@@ -28,73 +30,40 @@ const COMMANDS = {
   investigate: ['Investigate again', 'Starts a new investigation, which counts against the hourly limit.'],
 } as const;
 
-/** An alert with its incident: where it fires, why, and what to do. */
-export function IncidentPage({ view, incident }: { readonly view: SubjectView; readonly incident: IncidentView }) {
-  const { eventId, alerts, omitted, diagnosis, ending } = incident;
-  const own = alerts.find(({ subject }) => subject === view.subject);
-  const firing = alerts.filter(({ state }) => state === 'firing');
-  const change = diagnosis?.result.change && formatChangeVerdict(diagnosis.result.change);
+/** One incident: what is wrong, why, and what to do. */
+export function IncidentPage({ id }: { readonly id: string }) {
+  const query = useQuery('incident', { id }, { changes: isAboutEvents });
+  return <QueryResult asked={query}>{(incident) => <IncidentDetails incident={incident} />}</QueryResult>;
+}
+
+function IncidentDetails({ incident }: { readonly incident: IncidentView }) {
+  const { id, eventId, title, state, diagnosis, otherDiagnoses, change, ending, omittedEvents } = incident;
+  const verdict = change && formatChangeVerdict(change);
   return (
     <article class="subject incident">
-      <Heading parent="Results" place={view.subject} title={own?.name || view.title} />
-      <ul class="byline">
-        <li>{own?.state === 'firing' ? <SeverityTag is={own.severity} /> : <State is={own?.state ?? 'resolved'} />}</li>
-        {firing.length > 0 && (
-          <li>
-            {alerts.length > 1 && omitted === 0 ? `${firing.length} of ${alerts.length} alerts firing` : 'firing'}
-          </li>
-        )}
-        <li>
-          {formatCost({
-            tokens: view.tokens,
-            nanoUsd: Math.round(view.costUsd * 1e9),
-            isUnpriced: view.isUnpriced === true,
-          })}
-        </li>
-        {view.links.map(({ name, url }) => (
-          <li key={name}>
-            <Link to={url}>{`${name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
-          </li>
-        ))}
-      </ul>
-      {own?.state === 'unreported' && (
-        <p class="banner">This alert has sent no end, and no reminder for more than a day. It may be silenced.</p>
+      <Heading parent="Incidents" place={id.slice(-SHORT_ID_CHARS)} title={title} />
+      <Byline incident={incident} />
+      {state === 'unreported' && (
+        <p class="banner">Its alerts have sent no end, and no reminder for more than a day. They may be silenced.</p>
       )}
-      <Summary
-        incident={incident}
-        tone={alerts.every(({ state }) => state === 'resolved') ? 'clear' : (firing[0]?.severity ?? 'info')}
-      />
-      {diagnosis && <Evidence {...diagnosis} />}
-      {change && (
+      <Summary incident={incident} />
+      {verdict && (
         <>
-          <h2>{diagnosis?.result.change?.suspect ? 'Suspect change' : 'Changes'}</h2>
-          <Markdown>{change}</Markdown>
+          <h2>{change.suspect ? 'Suspect change' : 'Changes'}</h2>
+          <Markdown>{verdict}</Markdown>
         </>
       )}
-      <h2>{count(alerts.length + omitted, 'alert')}</h2>
-      <ul class="alerts">
-        {alerts.map(({ subject, name, place, severity, state, startedAt, endedAt }, at) => (
-          <li key={at}>
-            <span>
-              {subject === view.subject ? (
-                <Text>{name}</Text>
-              ) : (
-                <a href={buildHref('results', subject)}>
-                  <Text>{name}</Text>
-                </a>
-              )}
-            </span>
-            <span>
-              {state === 'firing' && <SeverityTag is={severity} />} <State is={state} />
-            </span>
-            <Text>{place}</Text>
-            <span>
-              {endedAt === undefined ? 'started' : 'ended'} <Ago at={endedAt ?? startedAt} />
-            </span>
-          </li>
-        ))}
-      </ul>
-      {omitted > 0 && <p class="quiet">The list omits {count(omitted, 'alert')}.</p>}
+      {otherDiagnoses.length > 0 && <h2>Other diagnoses</h2>}
+      {otherDiagnoses.map((other) => (
+        <section key={`${other.at} ${other.about}`} class="card">
+          <small class="quiet">
+            <Text>{labelDiagnosis(other)}</Text> · <Ago at={other.at} />
+          </small>
+          <Markdown>{other.cause}</Markdown>
+        </section>
+      ))}
+      {diagnosis && <Evidence {...diagnosis} />}
+      <Alerts incident={incident} />
       {ending && (
         <>
           <h2>Ending</h2>
@@ -104,17 +73,42 @@ export function IncidentPage({ view, incident }: { readonly view: SubjectView; r
       <h2>Questions and commands</h2>
       <FollowUps follows={eventId} questions={incident.questions} />
       <h2>Timeline</h2>
-      {view.omitted > 0 && <p class="banner">The timeline omits {count(view.omitted, 'older event')}.</p>}
-      <Timeline entries={view.timeline} />
+      {omittedEvents > 0 && <p class="banner">The timeline omits {count(omittedEvents, 'older event')}.</p>}
+      <Timeline entries={incident.timeline} />
     </article>
   );
 }
 
-function Summary({ incident, tone }: { readonly incident: IncidentView; readonly tone: string }) {
-  const { eventId: id, place, diagnosis, progress, commands } = incident;
-  const steps = diagnosis?.result.answer.recommendations ?? [];
+function Byline({ incident }: { readonly incident: IncidentView }) {
+  const { startedAt, endedAt, cost, links } = incident;
   return (
-    <section class={`card diagnosis ${tone}`}>
+    <ul class="byline">
+      <li>
+        <IncidentTag line={incident} />
+      </li>
+      <li>{describeAlertCount(incident)}</li>
+      <li>
+        started <Ago at={startedAt} />
+      </li>
+      {endedAt !== undefined && (
+        <li>
+          ended <Ago at={endedAt} />
+        </li>
+      )}
+      <li>{formatCost(cost)}</li>
+      {links.map(({ name, url }) => (
+        <li key={name}>
+          <Link to={url}>{`${name} on ${URL.parse(url)?.hostname ?? 'its source'}`}</Link>
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+function Summary({ incident }: { readonly incident: IncidentView }) {
+  const { eventId: id, state, severity, place, symptom, diagnosis, progress, nextSteps, commands } = incident;
+  return (
+    <section class={`card diagnosis ${{ firing: severity, unreported: 'info', resolved: 'clear' }[state]}`}>
       <dl>
         {listPlaceFacts(place).map(([label, names]) => (
           <div key={label}>
@@ -125,19 +119,31 @@ function Summary({ incident, tone }: { readonly incident: IncidentView; readonly
           </div>
         ))}
       </dl>
-      <h2>{diagnosis?.label ?? 'Diagnosis'}</h2>
-      {diagnosis && (
-        <div class="cause">
-          {diagnosis.result.isFromLeads ? <Text>{diagnosis.cause}</Text> : <Markdown>{diagnosis.cause}</Markdown>}
-        </div>
+      {symptom && (
+        <>
+          <h2>Symptom</h2>
+          <Prose>{symptom}</Prose>
+        </>
+      )}
+      {diagnosis ? (
+        <>
+          <h2>
+            <Text>{labelDiagnosis(diagnosis)}</Text> · <Ago at={diagnosis.at} />
+          </h2>
+          <div class="cause">
+            {diagnosis.result.isFromLeads ? <Text>{diagnosis.cause}</Text> : <Markdown>{diagnosis.cause}</Markdown>}
+          </div>
+        </>
+      ) : (
+        <h2>Diagnosis</h2>
       )}
       {progress && (
         <p class="banner" role="status">
           <CodeText>{progress}</CodeText>
         </p>
       )}
-      {steps.length > 0 && <h2>{steps.length > 1 ? 'Next steps' : 'Next step'}</h2>}
-      {steps.map((text) => (
+      {nextSteps.length > 0 && <h2>{nextSteps.length > 1 ? 'Next steps' : 'Next step'}</h2>}
+      {nextSteps.map((text) => (
         <Markdown key={text}>{text}</Markdown>
       ))}
       <div class="acts">
@@ -152,43 +158,5 @@ function Summary({ incident, tone }: { readonly incident: IncidentView; readonly
         ))}
       </div>
     </section>
-  );
-}
-
-function Evidence({ cause, result }: { readonly cause: string; readonly result: Result }) {
-  const { answer, general, cluster, caveats = [], isFromLeads, change, incomplete } = result;
-  // The summary includes the verdict on changes, which has its own section.
-  const text = answer.summary.replace(change ? formatChangeVerdict(change) : '', '').trim();
-  const gap = incomplete && !isFromLeads && `The diagnosis is partial, because ${formatCause(incomplete)}.`;
-  return (
-    <>
-      <h2>Evidence</h2>
-      <Markdown>
-        {[text.startsWith(cause) ? text.slice(cause.length) : text, gap, ...caveats].filter(Boolean).join('\n\n')}
-      </Markdown>
-      {answer.findings.map(({ title, where, detail }, at) => (
-        <section key={at} class="card evidence">
-          <h3>
-            <Text>{title}</Text>
-          </h3>
-          {where && (
-            <small class="quiet">
-              <Text>{where}</Text>
-            </small>
-          )}
-          {/* The evidence of a lead is lines of logs and events, not Markdown. */}
-          {isFromLeads ? (
-            detail.split('\n').map((line, at) => <Prose key={at}>{line}</Prose>)
-          ) : (
-            <Markdown>{detail}</Markdown>
-          )}
-        </section>
-      ))}
-      <p class="quiet">
-        <small>
-          <Text>{`From ${general} in ${cluster}.${answer.omitted ? ` ${count(answer.omitted, 'more finding')} did not fit.` : ''}`}</Text>
-        </small>
-      </p>
-    </>
   );
 }

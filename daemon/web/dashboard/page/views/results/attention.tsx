@@ -1,4 +1,5 @@
 import { sumBy } from '#lib/sum.ts';
+import type { IncidentList } from '#protocols/api/incidents.ts';
 import type { SubjectLine } from '#protocols/api/results.ts';
 import { countSerious, hasUnknownSerious } from '#protocols/display/results-text.ts';
 import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
@@ -7,7 +8,7 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';
 import { SERIOUS } from '../../parts/severity.tsx';
 import { buildHref } from '../../router.ts';
-import { SCANNING, useQuery } from '../../use-query.ts';
+import { type QueryState, SCANNING, useQuery } from '../../use-query.ts';
 import { useWaitingLists } from '../../use-waiting-lists.ts';
 
 const REFRESH_MS = 15_000;
@@ -24,16 +25,21 @@ interface Item {
   readonly isCut?: boolean;
 }
 
+interface AttentionProps {
+  readonly incidents: QueryState<IncidentList>;
+  readonly isFiltered: boolean;
+}
+
 /** Everything that needs attention. Shows the all-clear only when every list has loaded. */
-export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
+export function Attention({ incidents, isFiltered }: AttentionProps) {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
   const pulls = useQuery('subjects', { ...SERIOUS, status: SERIOUS_STATUSES, limit: 1_000 }, SCANNING);
+  const { firing = 0, critical = 0 } = incidents.answer ?? {};
   const alerts = useQuery('subjects', { ...FIRING, limit: 200 }, SCANNING);
-  const firing = alerts.answer ?? [];
-  // Prometheus keeps one such alert firing all the time, so that its absence is noticed.
-  const quiet = countFiring(firing.filter(({ severity }) => severity === 'info' || severity === 'low'));
-  const queries = [status, alerts, pulls, ...Object.values(lists)];
+  // These start no incident. Prometheus keeps one firing all the time, so that its absence is noticed.
+  const quiet = countFiring((alerts.answer ?? []).filter(({ severity }) => severity === 'info' || severity === 'low'));
+  const queries = [status, incidents, alerts, pulls, ...Object.values(lists)];
   const problem = queries.find((query) => query.problem)?.problem;
   const { concerns = [], unreported = [] } = status.answer ?? {};
   const errors = concerns.filter(({ level }) => level === 'error').length;
@@ -41,9 +47,13 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const warnings = concerns.filter(({ level, about }) => level !== 'error' && about !== 'reviews').length;
   const reviews = lists['unfinished review'].answer ?? [];
   const health = buildHref('health');
-  const firingHref = buildHref('results', '', FIRING);
   const all: readonly Item[] = [
-    { href: firingHref, name: 'firing alert', number: countFiring(firing) - quiet, isCut: alerts.more !== undefined },
+    {
+      href: buildHref('incidents'),
+      name: 'firing incident',
+      place: critical > 0 ? ` (${critical} critical)` : '',
+      number: firing,
+    },
     { href: health, name: 'error', number: errors },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({
       href: buildHref('waiting'),
@@ -58,7 +68,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
   const items = all.filter(({ number }) => number > 0);
   const heading = isFiltered ? 'Needs attention, in all repositories' : 'Needs attention';
   const calm = quiet > 0 ? 'No node reports a problem.' : 'Nothing needs attention, and no node reports a problem.';
-  const isUrgent = errors > 0 || firing.some(({ severity }) => severity === 'critical');
+  const isUrgent = errors > 0 || critical > 0;
   const isKnown = items.length > 0 || queries.every(({ answer }) => answer !== undefined);
   return (
     <QueryResult asked={problem ? { problem } : isKnown ? { answer: items } : {}}>
@@ -73,7 +83,7 @@ export function Attention({ isFiltered }: { readonly isFiltered: boolean }) {
                 {place}
               </a>
             ))}
-            {quiet > 0 && <a href={firingHref}>{count(quiet, 'firing alert')} of low severity</a>}
+            {quiet > 0 && <a href={buildHref('results', '', FIRING)}>{count(quiet, 'firing alert')} of low severity</a>}
           </p>
           {reviews.slice(0, MAX_SHOWN_REVIEWS).map((review) => (
             <ReviewCard key={review.subject} review={review} />

@@ -1,38 +1,88 @@
+import type { IncidentLine, IncidentList } from '#protocols/api/incidents.ts';
 import type { Overview as OverviewView, SubjectLine } from '#protocols/api/results.ts';
+import { count } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { RangePicker, readScope, type Scope } from '../../parts/range-picker.tsx';
 import { UnpricedNote } from '../../parts/unpriced-note.tsx';
 import { buildHref } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
+import { IncidentRow, IncidentRows, useIncidents } from '../incident/incidents.tsx';
 import { Attention } from './attention.tsx';
 import { FigureCharts } from './figures.tsx';
 import './results.css';
-import { SubjectRows } from './subjects.tsx';
+import { SubjectRow } from './subjects.tsx';
 
 const LATEST = 8;
+const OPEN_INCIDENTS = 8;
 /** The day and the hour change without a message. */
 const REFRESH_MS = 60_000;
 
 /** The first view: is it working, what has it found, and what does it cost? */
 export function Overview() {
   const { range, repository } = readScope();
-  const { more: _, ...latest } = useQuery('subjects', { limit: 2 * LATEST, repository }, SCANNING);
+  const incidents = useIncidents(OPEN_INCIDENTS + LATEST);
   return (
     <>
       <h1>Overview</h1>
-      <Attention isFiltered={repository !== ''} />
+      <Attention incidents={incidents} isFiltered={repository !== ''} />
+      {incidents.answer && <OpenIncidents list={incidents.answer} />}
       <RangePicker range={range} repository={repository} />
       <Range range={range} repository={repository} />
+      {/* An incident has no repository. */}
+      <Latest repository={repository} incidents={repository === '' ? incidents.answer?.incidents : undefined} />
+    </>
+  );
+}
+
+function OpenIncidents({ list: { incidents, firing } }: { readonly list: IncidentList }) {
+  const open = incidents.filter(({ state }) => state !== 'resolved').slice(0, OPEN_INCIDENTS);
+  if (open.length === 0) return null;
+  return (
+    <section class="open-incidents">
+      <header class="headline">
+        <h2>Incidents</h2>
+        <a href={buildHref('incidents')}>All incidents</a>
+      </header>
+      <IncidentRows lines={open} />
+      {firing > open.length && (
+        <p>
+          <a href={buildHref('incidents')}>{count(firing - open.length, 'more firing incident')}</a>
+        </p>
+      )}
+    </section>
+  );
+}
+
+interface LatestProps {
+  readonly repository: string;
+  readonly incidents?: readonly IncidentLine[];
+}
+
+/** The newest results, with one row for each incident that has ended. */
+function Latest({ repository, incidents = [] }: LatestProps) {
+  const { more: _, ...query } = useQuery('subjects', { limit: 2 * LATEST, repository, incidents: 'false' }, SCANNING);
+  const rows = [
+    ...mergeProposals(query.answer ?? []).map((line) => ({
+      at: line.at,
+      row: <SubjectRow key={line.subject} line={line} />,
+    })),
+    ...incidents.flatMap((line) =>
+      line.endedAt === undefined ? [] : { at: line.endedAt, row: <IncidentRow key={line.id} line={line} /> },
+    ),
+  ];
+  const latest = rows.sort((a, b) => b.at - a.at).slice(0, LATEST);
+  return (
+    <section class="latest">
       <header class="headline">
         <h2>Latest</h2>
         <a href={buildHref('results', '', { repository })}>All results</a>
       </header>
-      <QueryResult asked={latest}>
-        {(lines) =>
-          lines.length > 0 ? (
-            <SubjectRows lines={mergeProposals(lines).slice(0, LATEST)} />
+      <QueryResult asked={query}>
+        {() =>
+          latest.length > 0 ? (
+            <ul class="rows subjects">{latest.map(({ row }) => row)}</ul>
           ) : repository === '' ? (
-            <Empty title="No results yet.">
+            <Empty title={incidents.length > 0 ? 'No other results yet.' : 'No results yet.'}>
               Connect a repository with <code>mindmesh init</code>, and open a pull request.
             </Empty>
           ) : (
@@ -40,7 +90,7 @@ export function Overview() {
           )
         }
       </QueryResult>
-    </>
+    </section>
   );
 }
 

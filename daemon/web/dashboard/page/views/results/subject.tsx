@@ -11,27 +11,27 @@ import { count } from '../../parts/format.ts';
 import { Heading } from '../../parts/heading.tsx';
 import { Link } from '../../parts/link.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { Redirect } from '../../parts/redirect.tsx';
 import { ReviewCard } from '../../parts/review-card.tsx';
 import { RoutineSwitch } from '../../parts/search-form.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
-import { route } from '../../router.ts';
+import { buildHref, route } from '../../router.ts';
 import { isAboutEvents, useQuery } from '../../use-query.ts';
-import { IncidentPage } from '../incident/incident.tsx';
 import { FindingCard } from './finding.tsx';
 import { formatCost, ReviewCosts } from './review-costs.tsx';
 import { describeSubject } from './subjects.tsx';
 import { Timeline } from './timeline.tsx';
 
-/** One pull request, issue or alert. */
+/** One pull request, issue or alert. An alert or a follow-up of an incident leads to that incident. */
 export function SubjectPage({ id }: { readonly id: string }) {
   const { all, event } = route.value.query;
   const query = useQuery('subject', { subject: id, all, event }, { changes: isAboutEvents, isSearch: true });
   return (
     <QueryResult asked={query}>
       {(view) =>
-        view.incident ? <IncidentPage view={view} incident={view.incident} /> : <SubjectDetails view={view} />
+        view.incident ? <Redirect to={buildHref('incidents', view.incident.id)} /> : <SubjectDetails view={view} />
       }
     </QueryResult>
   );

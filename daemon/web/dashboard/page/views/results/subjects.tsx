@@ -14,6 +14,11 @@ import { buildHref, route } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
 
 const TYPES: readonly SubjectType[] = ['pull-request', 'issue', 'alert', 'other'];
+/** A failed attempt is repeated. */
+const INVESTIGATION_STATES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(['received', 'offered', 'accepted', 'waiting', 'failed'].map((state) => [state, 'pending'])),
+  dead: 'failed permanently',
+};
 
 /** Pull requests, issues and alerts, with their results. */
 export function Subjects() {
@@ -55,37 +60,57 @@ function NoResults() {
   );
 }
 
-export function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] }) {
+function SubjectRows({ lines }: { readonly lines: readonly SubjectLine[] }) {
   return (
     <ul class="rows subjects">
       {lines.map((line) => (
-        <li key={line.subject}>
-          <a class="row" href={buildHref('results', line.subject)}>
-            <span class="title">
-              <Text>{line.title || line.subject}</Text>
-            </span>
-            <span>
-              <Gravity line={line} />{' '}
-              {line.state && (line.state !== 'done' || !hasGravity(line)) && <State is={line.state} />}
-            </span>
-            <span class="about named">
-              {line.type !== 'other' && (
-                <Text>{`${describeSubject(line)}${line.author ? ` by ${line.author}` : ''} · `}</Text>
-              )}
-              <span class="name">
-                <Text>{line.subject}</Text>
-              </span>
-            </span>
-            <Ago at={line.at} />
-          </a>
-        </li>
+        <SubjectRow key={line.subject} line={line} />
       ))}
     </ul>
   );
 }
 
-function hasGravity({ type, findings, unknownUpTo }: SubjectLine): boolean {
-  return type === 'alert' || Object.keys(findings).length > 0 || unknownUpTo !== undefined;
+export function SubjectRow({ line }: { readonly line: SubjectLine }) {
+  return (
+    <li>
+      <a class="row" href={buildHref('results', line.subject)}>
+        <span class="title">
+          <Text>{line.title || line.subject}</Text>
+        </span>
+        <span>
+          <Gravity line={line} /> {line.state && showsState(line) && <State is={line.state} />}
+        </span>
+        <About line={line} />
+        <Ago at={line.at} />
+      </a>
+    </li>
+  );
+}
+
+function About({ line }: { readonly line: SubjectLine }) {
+  const { type, subject, author, isOfIncident } = line;
+  if (type === 'other' && isOfIncident) return <span class="about">part of an incident</span>;
+  const kind = type === 'alert' ? describeAlert(line) : describeSubject(line);
+  return (
+    <span class="about named">
+      {kind && <Text>{`${kind}${author ? ` by ${author}` : ''} · `}</Text>}
+      <span class="name">
+        <Text>{subject}</Text>
+      </span>
+    </span>
+  );
+}
+
+/** Beside the severity of an alert, the state of its tasks would read as its own. */
+function showsState({ type, state, findings, unknownUpTo }: SubjectLine): boolean {
+  return type !== 'alert' && (state !== 'done' || (Object.keys(findings).length === 0 && unknownUpTo === undefined));
+}
+
+/** `firing alert, investigation pending`. `Gravity` says if it no longer fires. */
+function describeAlert(line: SubjectLine): string {
+  const { status, state = 'done' } = line;
+  const alert = status === 'resolved' || status === 'unreported' ? 'alert' : describeSubject(line);
+  return state === 'done' ? alert : `${alert}, investigation ${INVESTIGATION_STATES[state] ?? state}`;
 }
 
 function Gravity({ line: { status, severity, findings, unknownUpTo } }: { readonly line: SubjectLine }) {

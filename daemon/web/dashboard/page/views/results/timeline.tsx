@@ -1,33 +1,59 @@
+import { useState } from 'preact/hooks';
 import type { TimelineEntry, TimelineTask } from '#protocols/api/timeline.ts';
+import { foldNotifications, splitLabel } from '#protocols/display/alert-text.ts';
 import { AskedQuestions } from '../../parts/asked-questions.tsx';
 import { Effects } from '../../parts/effects.tsx';
-import { formatElapsed, formatKind } from '../../parts/format.ts';
+import { count, formatElapsed, formatKind } from '../../parts/format.ts';
 import { Markdown } from '../../parts/markdown.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 import { Ago } from '../../parts/time.tsx';
-import { buildHref } from '../../router.ts';
+import { buildEventHref } from '../../router.ts';
 
 /** Who did what, and for how long. Each entry leads to its event. */
 export function Timeline({ entries }: { readonly entries: readonly TimelineEntry[] }) {
   return (
     <ol class="timeline">
-      {entries.map((entry) => (
-        <Entry key={entry.eventId} entry={entry} />
-      ))}
+      {foldNotifications(entries).map((item) =>
+        Array.isArray(item) ? (
+          <Notifications key={item[0]?.eventId} entries={item} />
+        ) : (
+          <Entry key={item.eventId} entry={item} />
+        ),
+      )}
     </ol>
+  );
+}
+
+function Notifications({ entries }: { readonly entries: readonly TimelineEntry[] }) {
+  const [isExpanded, setExpanded] = useState(false);
+  return (
+    <>
+      <li>
+        <p>
+          <button type="button" class="plain" aria-expanded={isExpanded} onClick={() => setExpanded(!isExpanded)}>
+            {isExpanded ? 'Hide' : 'Show'} {count(entries.length, 'more notification')}
+          </button>
+        </p>
+      </li>
+      {isExpanded && entries.map((entry) => <Entry key={entry.eventId} entry={entry} />)}
+    </>
   );
 }
 
 function Entry({ entry }: { readonly entry: TimelineEntry }) {
   const { eventId, at, kind, actor, tasks, effects } = entry;
-  // The label of an alert group has a line for each alert, which is too much for a link.
-  const [, label = entry.label, text = entry.text] = /^(\w+): (.*\n[\s\S]*)$/.exec(entry.label ?? '') ?? [];
+  const { label, text, isLong } = splitLabel(entry);
+  const quote = text && (
+    <blockquote class="comment">
+      <Markdown>{text}</Markdown>
+    </blockquote>
+  );
   const end = Math.max(at + 1, ...tasks.map(({ startedAt, endedAt }) => endedAt ?? (startedAt ? Date.now() : at)));
   return (
     <li>
       <p>
-        <a href={buildHref('events', eventId)}>
+        <a href={buildEventHref(eventId)}>
           <Text>{label ?? formatKind(kind)}</Text>
         </a>
         {actor && <Text>{` by ${actor}`}</Text>}{' '}
@@ -35,10 +61,13 @@ function Entry({ entry }: { readonly entry: TimelineEntry }) {
           · <Ago at={at} />
         </span>
       </p>
-      {text && (
-        <blockquote class="comment">
-          <Markdown>{text}</Markdown>
-        </blockquote>
+      {isLong ? (
+        <details>
+          <summary>Text of the notification</summary>
+          {quote}
+        </details>
+      ) : (
+        quote
       )}
       {tasks.map((task, index) => (
         <TaskSpan key={index} task={task} from={at} to={end} isAlone={tasks.length === 1} />

@@ -1,0 +1,98 @@
+import { truncate } from '#lib/truncate.ts';
+import type { INCIDENT_VIEW_LIMITS, IncidentLine, IncidentList } from '#protocols/api/incidents.ts';
+import { describeAlertCount, describeFiring, nameIncident } from '#protocols/display/alert-text.ts';
+import { Empty, More, QueryResult } from '../../parts/query-result.tsx';
+import { SeverityTag } from '../../parts/severity.tsx';
+import { State } from '../../parts/state.tsx';
+import { Text } from '../../parts/text.tsx';
+import { Ago } from '../../parts/time.tsx';
+import { buildHref, route, setFilters } from '../../router.ts';
+import { isAboutEvents, type QueryState, useQuery } from '../../use-query.ts';
+import './incident.css';
+
+const FIRST_LINES = 50;
+/** Repeated here, because importing it would bundle the schemas. */
+const MAX_LINES: typeof INCIDENT_VIEW_LIMITS.lines = 500;
+const MAX_TEXT_CHARS = 200;
+/** An alert becomes unreported without a message. */
+const REFRESH_MS = 60_000;
+const PAUSE_MS = 2_000;
+
+/** Fetches the incidents, the most severe first and the ended ones last. */
+export function useIncidents(limit: number): QueryState<IncidentList> {
+  return useQuery(
+    'incidents',
+    { all: 'true', limit },
+    { changes: isAboutEvents, everyMs: REFRESH_MS, pauseMs: PAUSE_MS, isSearch: true },
+  );
+}
+
+export function Incidents() {
+  const isLong = route.value.query.more === 'true';
+  return (
+    <>
+      <h1>Incidents</h1>
+      <QueryResult asked={useIncidents(isLong ? MAX_LINES : FIRST_LINES)}>
+        {(list) =>
+          list.incidents.length === 0 ? (
+            <Empty title="No incidents.">
+              Alerts from Alertmanager or Grafana appear here, with their diagnosis, until their events expire.
+            </Empty>
+          ) : (
+            <>
+              <p class="quiet">{describeFiring(list)}</p>
+              <IncidentRows lines={list.incidents} />
+              {list.hasMore && !isLong && <More load={() => setFilters({ more: 'true' })} />}
+              {list.hasMore && list.incidents.length === MAX_LINES && (
+                <p class="quiet">
+                  The list ends after {MAX_LINES} incidents. Search the alerts of the others in{' '}
+                  <a href={buildHref('results', '', { type: 'alert' })}>Results</a>.
+                </p>
+              )}
+            </>
+          )
+        }
+      </QueryResult>
+    </>
+  );
+}
+
+export function IncidentRows({ lines }: { readonly lines: readonly IncidentLine[] }) {
+  return (
+    <ul class="rows subjects incidents">
+      {lines.map((line) => (
+        <IncidentRow key={line.id} line={line} />
+      ))}
+    </ul>
+  );
+}
+
+export function IncidentRow({ line }: { readonly line: IncidentLine }) {
+  const { id, symptom, diagnosis, progress, startedAt, endedAt } = line;
+  const cause = diagnosis ? `${diagnosis.label}: ${diagnosis.cause}` : progress;
+  return (
+    <li>
+      <a class="row" href={buildHref('incidents', id)}>
+        <span class="title">
+          <Text>{nameIncident(line)}</Text>
+        </span>
+        <span>
+          <IncidentTag line={line} />
+        </span>
+        <span class="about sentence">
+          <Text>{[describeAlertCount(line), truncate(symptom, MAX_TEXT_CHARS)].filter(Boolean).join(' · ')}</Text>
+        </span>
+        <Ago at={endedAt ?? startedAt} />
+        {cause && (
+          <span class="about sentence whole">
+            <Text>{truncate(cause.replaceAll('`', ''), MAX_TEXT_CHARS)}</Text>
+          </span>
+        )}
+      </a>
+    </li>
+  );
+}
+
+export function IncidentTag({ line: { state, severity } }: { readonly line: IncidentLine }) {
+  return state === 'firing' ? <SeverityTag is={severity} /> : <State is={state} />;
+}
