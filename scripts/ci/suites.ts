@@ -221,7 +221,7 @@ const TABLE = {
   },
   releases: {
     about: 'mixed meshes and rolling upgrades with the previous release; work that each release began',
-    minutes: 4,
+    minutes: 5,
     isForRelease: true,
     paths: [
       'protocols/',
