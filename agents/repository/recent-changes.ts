@@ -1,7 +1,8 @@
 import type { MeshEvent } from '#protocols/events/event.ts';
 import { isDeploymentStatus } from '#roles/policy/forges/forges.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { eachListed } from '#roles/replica/queries/listed-events.ts';
+import { EVENT_LISTS } from '#roles/replica/tables/event-lists.ts';
 import { identifyChange, isOriginal } from '#roles/replica/tables/listed-change.ts';
 import { isInRepository } from '#roles/replica/tables/repository-names.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';

@@ -22,7 +22,7 @@ export interface LineParts {
 
 export type StatedAlert = DiagnosedAlert & { readonly state: AlertState };
 
-export const STATE_ORDER: readonly AlertState[] = ['firing', 'unreported', 'resolved'];
+const STATE_ORDER: readonly AlertState[] = ['firing', 'unreported', 'resolved'];
 const MAX_SYMPTOM_CHARS = 600;
 
 /** Returns each alert once: firing ones first, then the most severe, then the oldest. */

@@ -6,9 +6,10 @@ import { sumBy } from '#lib/sum.ts';
 import type { IncidentLine, IncidentList, IncidentsQuery } from '#protocols/api/incidents.ts';
 import type { EventId } from '#protocols/ids.ts';
 import { isQuiet } from '#roles/policy/alerts.ts';
+import { eachListed } from '#roles/replica/queries/listed-events.ts';
 import { Remembered } from '#roles/replica/queries/remembered.ts';
 import { isUnreported } from '#roles/replica/tables/alert-reminders.ts';
-import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { EVENT_LISTS } from '#roles/replica/tables/event-lists.ts';
 import { getRow } from '#roles/replica/tables/rows.ts';
 import { compareUrgency, type LineParts, toIncidentLine } from './line.ts';
 

@@ -3,7 +3,7 @@ import { ENDING_LIMITS } from '#protocols/records/alert-ending.ts';
 import { HOUR_MS } from '#protocols/time.ts';
 import type { Roster } from '#roles/ports/mesh/roster.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
-import { listChanges } from '#roles/replica/tables/event-lists.ts';
+import { loadListedChanges } from '#roles/replica/queries/listed-events.ts';
 import type { ListedChange } from '#roles/replica/tables/listed-change.ts';
 import { servesRepository } from '../code/listed.ts';
 import { IDLE_STATES } from '../last-deployment.ts';
@@ -42,7 +42,7 @@ export async function loadChangeEvents(selection: ChangeSelection, parts: Change
     );
   const isOwn = ({ repository }: ListedChange) => own.has(repository.toLowerCase());
   const rank = (change: ListedChange) => (change.isRevert ? 2 : 0) + Number(isOwn(change));
-  const meanwhile = (await listChanges(startedAt, endedAt + CHANGE_DELAY_MS, parts.tables))
+  const meanwhile = (await loadListedChanges(startedAt, endedAt + CHANGE_DELAY_MS, parts.tables))
     .filter((each) => each.at >= startedAt && each.at <= endedAt && (isOwn(each) || isListed(each)))
     .sort((a, b) => b.at - a.at);
   // A deployment counts once, with its latest state.

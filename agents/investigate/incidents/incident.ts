@@ -3,7 +3,8 @@ import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { isFiringAlert, UNKNOWN_SEVERITY } from '#roles/policy/alerts.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { eachListed } from '#roles/replica/queries/listed-events.ts';
+import { EVENT_LISTS } from '#roles/replica/tables/event-lists.ts';
 import {
   type CurrentDiagnoses,
   type DiagnosedAlert,

@@ -88,6 +88,6 @@ function getIncident({ eventId }: EventRow, tables: Tables): EventId | undefined
 }
 
 /** Whether a notification starts alerts that are not quiet. */
-export function isLoud({ kind }: EventRow): boolean {
+function isLoud({ kind }: EventRow): boolean {
   return kind === 'needs_attention';
 }

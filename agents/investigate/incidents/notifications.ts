@@ -12,8 +12,9 @@ import {
 import type { Journal } from '#roles/ports/store/journal.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
+import { eachListed } from '#roles/replica/queries/listed-events.ts';
 import { getEventRow } from '#roles/replica/queries/subject-events.ts';
-import { EVENT_LISTS, eachListed } from '#roles/replica/tables/event-lists.ts';
+import { EVENT_LISTS } from '#roles/replica/tables/event-lists.ts';
 import type { Row } from '#roles/replica/tables/rows.ts';
 
 export type EventRow = Row<'events'>;
