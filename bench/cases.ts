@@ -3,6 +3,7 @@ import { runBacklog } from './backlog/backlog.ts';
 import { runCatchUp } from './catch-up/catch-up.ts';
 import { runDashboard } from './dashboard/dashboard.ts';
 import { runFirstPage } from './dashboard/first-page.ts';
+import { runIncidents } from './dashboard/incidents.ts';
 import { runDiagnose } from './diagnose.ts';
 import { runDispatch } from './dispatch/dispatch.ts';
 import { runFanOut } from './fan-out/fan-out.ts';
@@ -91,6 +92,10 @@ export const CASES = {
   'first-page': {
     about: 'the first page of the dashboard, `status` and `repositories`: their cost with 100 times the events',
     run: ({ events, ...options }) => runFirstPage({ ...options, events: events || 20_000 }),
+  },
+  incidents: {
+    about: 'the list and the page of incidents: with 100 times the events, and in a storm; a start with many alerts',
+    run: ({ events, ...options }) => runIncidents({ ...options, events: events || 20_000 }),
   },
   filters: {
     about: 'lists filtered by state and subject: how much longer they take with ten times the events',

@@ -47,8 +47,8 @@ export const OPTIONS_HELP = `  --json                      the report as one lin
   --rounds N --seconds S --warmup S     default 5 rounds of 4 s after 5 s
   --connections 1,16,64 --variants ${VARIANTS.join(',')}     ingest
   --in-flight 1,64            dispatch
-  --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, ingest, latency: also runs the newest
-                              release, ${NEWEST_RELEASE}
+  --against RELEASE           agents, dispatch, fan-out, footprint, fortnight, incidents, ingest, latency: also runs
+                              the newest release, ${NEWEST_RELEASE}
   --profile DIR               agents, backlog, dispatch, catch-up, latency, runs: processor profiles of our processes; soak: heap snapshots
   --records N                 catch-up, default 100000
   --only REGEX                growth: the features whose name or interface matches

@@ -1,17 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { OperatorClient } from '../../daemon/commands/cli/client/client.ts';
-import { median } from '../median.ts';
 import { BenchMesh } from '../nodes/bench-mesh.ts';
 import type { BenchOptions } from '../options.ts';
-import { totalOf } from '../thread-cpu.ts';
 import { CHECKS_PER_PULL, PullRecords } from './pull-records.ts';
-
-interface Cost {
-  /** Processor time of the node, in all its threads. */
-  readonly smallMs: number;
-  readonly largeMs: number;
-  readonly ratio: number;
-}
+import { type Cost, compareInTurns, listExcesses, measure } from './request-cost.ts';
 
 export interface FirstPageReport {
   readonly case: 'first-page';
@@ -23,10 +15,7 @@ export interface FirstPageReport {
 }
 
 const SMALL_PULLS = 4;
-const MAX_RATIO = 3;
 const WARM_UP = 100;
-/** Few, because each adds an event to the small node. */
-const SAMPLES = 15;
 /** Lets a node finish the background work of a record. */
 const REST_MS = { check: 30, review: 500 } as const;
 const NAME = 'orchestrator';
@@ -63,24 +52,18 @@ const QUERIES: Readonly<Record<string, (client: OperatorClient) => Promise<unkno
   '`repositories`': (client) => client.repositories({ findings: 'true' }),
 };
 
-/** Compares two real nodes in turns, so that other work on the machine affects both alike. */
 export async function runFirstPage({ events, tell }: BenchOptions): Promise<FirstPageReport> {
   const largePulls = Math.ceil(events / CHECKS_PER_PULL);
   tell(`storing ${events} events`);
   await using small = await startFilled(SMALL_PULLS);
   await using large = await startFilled(largePulls);
   const compare = async (query: (client: OperatorClient) => Promise<unknown>, next: 'check' | 'review') => {
-    const samples: (readonly [number, number])[] = [];
     for (let round = 0; round < WARM_UP; round++) for (const { client } of [small, large]) await query(client);
-    while (samples.length < SAMPLES) samples.push([await small.time(query, next), await large.time(query, next)]);
-    const [smallMs = 0, largeMs = 0] = [0, 1].map((side) => median(samples.map((pair) => pair[side] ?? 0)));
-    return { smallMs, largeMs, ratio: Number((largeMs / smallMs).toFixed(2)) };
+    return compareInTurns([small, large], ({ time }) => time(query, next));
   };
   const costs: Record<string, Cost> = {};
   for (const [name, query] of Object.entries(QUERIES)) costs[name] = await compare(query, 'check');
-  const failures = Object.entries(costs).flatMap(([name, { ratio }]) =>
-    ratio <= MAX_RATIO ? [] : `${name} costs ${ratio} times as much on the large node; the limit is ${MAX_RATIO}`,
-  );
+  const failures = listExcesses(costs);
   const sizes = { small: SMALL_PULLS * CHECKS_PER_PULL, large: largePulls * CHECKS_PER_PULL };
   return { case: 'first-page', events: sizes, costs, afterReview: await compare(loadFirstPage, 'review'), failures };
 }
@@ -109,10 +92,4 @@ async function startFilled(pulls: number) {
     await mesh.stop();
     throw error;
   }
-}
-
-async function measure(mesh: BenchMesh, work: () => Promise<unknown>): Promise<number> {
-  const cpu = mesh.threadCpu();
-  await cpu.during(work);
-  return totalOf(cpu.microsPer(1)) / 1_000;
 }

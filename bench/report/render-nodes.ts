@@ -1,6 +1,7 @@
 import type { CatchUpReport } from '../catch-up/catch-up.ts';
 import type { DashboardReport } from '../dashboard/dashboard.ts';
 import type { FirstPageReport } from '../dashboard/first-page.ts';
+import type { IncidentsReport } from '../dashboard/incidents.ts';
 import type { DiagnoseReport } from '../diagnose.ts';
 import type { FiltersReport } from '../filters/filters.ts';
 import type { SearchReport } from '../filters/search.ts';
@@ -184,12 +185,30 @@ ${table(['Pods', 'failing', 'requests', 'ms', '÷ start of Node'], rows)}`;
 }
 
 export function firstPageSection({ events, costs, afterReview }: FirstPageReport): string {
-  const rows = Object.entries({ ...costs, 'the first page after a review': afterReview }).map(
-    ([name, { smallMs, largeMs, ratio }]) => [name, ...[smallMs, largeMs, ratio].map(number)],
-  );
   return `processor time of an orchestrator, in all its threads, for requests on its socket. Each pull request has 50 events of CI and one high finding, and every fourth is open. The large node has 20 repositories. The first page is the eleven requests of the dashboard's overview. Before each measurement, an open pull request gets another event of CI, or in the last row a review. Medians of 15, measured on both nodes in turns.
 
-${table(['request', `ms with ${number(events.small)} events`, `ms with ${number(events.large)} events`, 'ratio'], rows)}`;
+${costTable(events, { ...costs, 'the first page after a review': afterReview })}`;
+}
+
+export function incidentsSection({ events, costs, storms, start }: IncidentsReport): string {
+  const rows = Object.entries(storms).map(([name, ms]) => [name, number(ms)]);
+  const { seconds, against } = start;
+  const comparison = against ? `, ${number(seconds / against.seconds)} × the time of \`${against.release}\`` : '';
+  return `processor time of an orchestrator, in all its threads, for requests on its socket. Both nodes have the same seven incidents of three alerts, of which five are open. Of ten other events, four are pushes, two open and merge a pull request in the alerts' repository, two are an incident of another group, and two an earlier firing of the same groups. Medians of 15 repeated requests, measured on both nodes in turns. The list keeps the line of an incident until its records change, so its first request costs more. A page counts the merges during its incident.
+
+${costTable(events, costs)}
+
+${table(['in a storm', 'ms'], rows)}
+
+With ${number(events.large)} stored notifications, an orchestrator takes ${number(seconds)} s of processor time from its start until it rests${comparison}.`;
+}
+
+function costTable({ small, large }: FirstPageReport['events'], costs: FirstPageReport['costs']): string {
+  const rows = Object.entries(costs).map(([name, { smallMs, largeMs, ratio }]) => [
+    name,
+    ...[smallMs, largeMs, ratio].map(number),
+  ]);
+  return table(['request', `ms with ${number(small)} events`, `ms with ${number(large)} events`, 'ratio'], rows);
 }
 
 export function searchSection({ events, reviews, fillMs, coldMs, scanMs, queryMs }: SearchReport): string {
