@@ -53,6 +53,17 @@ jobsSuite('processes', open);
 jobsSuite('processes without a sandbox', () => open({ isOwn: async () => true }));
 
 describe('jobs as processes', () => {
+  test('host / launcher / the output of a job ends if the job is removed while it is queued', async () => {
+    const { jobs, close } = await open({ atOnce: 0 });
+    const order = orderOf('exit 0');
+    await jobs.create(order);
+    const signal = AbortSignal.timeout(10_000);
+    const output = Array.fromAsync(jobs.output(order.name, { follow: true, signal })).catch(() => []);
+    await jobs.remove(order.name);
+    assert.deepEqual([await output, signal.aborted], [[], false]);
+    await close();
+  });
+
   test('host / launcher / a job sees its own files and the network, but nothing of the node', async () => {
     const { dir, run, close } = await open();
     const data = join(dir, 'data');

@@ -206,7 +206,8 @@ export class ProcessJobs implements Jobs {
   }
 }
 
-async function stopJob({ work, ended }: JobEntry): Promise<void> {
+async function stopJob({ work, ended, output }: JobEntry): Promise<void> {
   work?.end();
-  await ended;
+  // A queued job has its file open too, and Node ends the process if it collects an open file.
+  await (ended ?? output.end());
 }
