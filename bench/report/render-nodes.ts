@@ -193,7 +193,7 @@ ${costTable(events, { ...costs, 'the first page after a review': afterReview })}
 export function incidentsSection({ events, costs, storms, start }: IncidentsReport): string {
   const rows = Object.entries(storms).map(([name, ms]) => [name, number(ms)]);
   const { seconds, against } = start;
-  const comparison = against ? `, ${number(seconds / against.seconds)} × the time of \`${against.release}\`` : '';
+  const comparison = against ? `, ${number(seconds / against.seconds)} × the time of the previous release` : '';
   return `processor time of an orchestrator, in all its threads, for requests on its socket. Both nodes have the same seven incidents of three alerts, of which five are open. Of ten other events, four are pushes, two open and merge a pull request in the alerts' repository, two are an incident of another group, and two an earlier firing of the same groups. Medians of 15 repeated requests, measured on both nodes in turns. The list keeps the line of an incident until its records change, so its first request costs more. A page counts the merges during its incident.
 
 ${costTable(events, costs)}

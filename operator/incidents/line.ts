@@ -22,7 +22,7 @@ export interface LineParts {
 
 export type StatedAlert = DiagnosedAlert & { readonly state: AlertState };
 
-const STATE_ORDER: readonly AlertState[] = ['firing', 'unreported', 'resolved'];
+export const STATE_ORDER: readonly AlertState[] = ['firing', 'unreported', 'resolved'];
 const MAX_SYMPTOM_CHARS = 600;
 
 /** Returns each alert once: firing ones first, then the most severe, then the oldest. */
@@ -34,9 +34,7 @@ export function listStatedAlerts({ alerts }: Incident, { runtime, tables }: Line
     .sort(compareUrgency);
 }
 
-type Urgency = Pick<StatedAlert, 'state' | 'severity'>;
-
-export function compareUrgency(a: Urgency, b: Urgency): number {
+function compareUrgency(a: StatedAlert, b: StatedAlert): number {
   return (
     STATE_ORDER.indexOf(a.state) - STATE_ORDER.indexOf(b.state) || rankSeverity(b.severity) - rankSeverity(a.severity)
   );

@@ -7,9 +7,10 @@ import { THREAD_COMMANDS } from '../work/thread-command.ts';
 import { AskResultSchema } from './ask.ts';
 import { CostSchema } from './cost.ts';
 import type { Endpoints } from './endpoint.ts';
+import { pageFields } from './page.ts';
 import { TimelineEntrySchema } from './timeline.ts';
 
-export const INCIDENT_VIEW_LIMITS = { lines: 500, alerts: 500, questions: 30 } as const;
+export const INCIDENT_VIEW_LIMITS = { alerts: 500, questions: 30 } as const;
 
 const names = z.array(z.string());
 const AlertPlaceSchema = z.object({ clusters: names, namespaces: names, workloads: names, pods: names, hosts: names });
@@ -98,21 +99,9 @@ export type IncidentView = z.infer<typeof IncidentViewSchema>;
 
 const IncidentsQuerySchema = z.object({
   all: z.stringbool().optional().describe('Also list the incidents that have ended.'),
-  limit: z.coerce.number().int().min(1).max(INCIDENT_VIEW_LIMITS.lines).default(50),
+  ...pageFields(50),
 });
 export type IncidentsQuery = z.output<typeof IncidentsQuerySchema>;
-
-const IncidentListSchema = z.object({
-  /** Those that fire, by severity and then the newest first. Unreported ones follow, and then those that ended last. */
-  incidents: z.array(IncidentLineSchema),
-  /** Of all incidents, whatever the limit: how many fire, how many of them are critical, and their firing alerts. */
-  firing: z.int(),
-  critical: z.int(),
-  alerts: z.int(),
-  /** Whether there are more incidents than the limit. */
-  hasMore: z.boolean(),
-});
-export type IncidentList = z.infer<typeof IncidentListSchema>;
 
 const IncidentRequestSchema = z.strictObject({
   id: z.string().min(1).max(200).describe('Id of an alert of the incident, or a unique prefix or suffix of it.'),
@@ -135,10 +124,11 @@ export const INCIDENT_ENDPOINTS = {
   incidents: {
     method: 'GET',
     path: '/v1/incidents',
-    summary: 'Incidents, the most severe first',
+    summary: 'Incidents: those that fire, the most severe first, then unreported ones, then those that ended last',
     access: 'viewer',
     request: IncidentsQuerySchema,
-    response: IncidentListSchema,
+    response: z.array(IncidentLineSchema),
+    paged: true,
   },
   /** @throws MeshError `not-found` */
   incident: {

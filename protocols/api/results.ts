@@ -146,8 +146,9 @@ const SubjectViewSchema = SubjectLineSchema.extend({
   isPaused: z.boolean().optional(),
   /** What its generals would post, but the current effects do not allow. */
   unposted: z.array(IssueSchema).optional(),
+  // compat: 0.6.0 returns fewer fields, so the command line shows only the subject of such a node.
   /** Of an alert from Alertmanager or Grafana, and of a follow-up or command about one. */
-  incident: IncidentViewSchema.optional(),
+  incident: IncidentViewSchema.optional().catch(undefined),
   /** Of an open pull request. */
   review: ReviewViewSchema.optional(),
   /** Oldest first. Absent: none. */

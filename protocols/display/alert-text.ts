@@ -1,5 +1,5 @@
 import { plural } from '#lib/plural.ts';
-import type { AlertPlace, DiagnosisLine, IncidentLine, IncidentList } from '../api/incidents.ts';
+import type { AlertPlace, DiagnosisLine, IncidentLine } from '../api/incidents.ts';
 import type { EventLine } from '../api/operator.ts';
 import type { TimelineEntry } from '../api/timeline.ts';
 import type { AlertOutcome, AlertPlan } from '../records/alert-decision.ts';
@@ -41,13 +41,6 @@ export function labelDiagnosis({ label, about }: DiagnosisLine): string {
 export function describeAlertCount({ firing, total }: IncidentLine): string {
   const alerts = plural(total, 'alert');
   return firing === 0 ? alerts : `${firing < total ? `${firing} of ` : ''}${alerts} firing`;
-}
-
-/** `3 firing incidents (1 critical), with 12 firing alerts.` */
-export function describeFiring({ firing, critical, alerts }: IncidentList): string {
-  if (firing === 0) return 'No incident is firing.';
-  const worst = critical > 0 ? ` (${critical} critical)` : '';
-  return `${plural(firing, 'firing incident')}${worst}, with ${plural(alerts, 'firing alert')}.`;
 }
 
 /** The label of a group's notification has a line for each alert, which is too much for a heading. */

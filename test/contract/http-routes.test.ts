@@ -157,7 +157,7 @@ const ROUTES: readonly RouteCase[] = [
     body: { subject: 'acme/app#7', verdict: 'approved', by: 'ada' },
     gives: { state: 'approved', by: 'ada, by the first token' },
   },
-  { path: OPERATOR_API.incidents.path, gives: { firing: 1 } },
+  { path: OPERATOR_API.incidents.path, gives: [{ firing: 1 }] },
   { path: `${OPERATOR_API.incident.path}?id=${EVENT_ID}`, gives: { title: 'HighErrorRate' } },
   { method: 'POST', path: OPERATOR_API.revert.path, body: { id: EVENT_ID }, status: 202, gives: { eventId: EVENT_ID } },
   { method: 'POST', path: OPERATOR_API.issue.path, body: { id: EVENT_ID }, status: 202, gives: { eventId: EVENT_ID } },

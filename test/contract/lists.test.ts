@@ -20,6 +20,7 @@ import {
   startedRecord,
 } from '../fakes/records.ts';
 import { type ReplicaNode, startedNode } from '../fakes/replica-node.ts';
+import { StoredIncidents } from '../support/alerting/stored-incidents.ts';
 import { BEARER } from '../support/http-servers.ts';
 import { serveLists } from '../support/served-lists.ts';
 
@@ -53,12 +54,15 @@ async function served(t: TestContext) {
 const sorted = (items: readonly unknown[]) => items.map((item) => JSON.stringify(item)).sort();
 
 test('lists / http / every list with a limit is read whole by its links, and the last page has none', async (t) => {
-  const { url } = await served(t);
+  const { url, node } = await served(t);
+  const incidents = new StoredIncidents(node.peer);
+  for (const name of 'ABCDEF') incidents.add({ name, at: AT });
+  await Promise.all(incidents.records.map((record) => node.replica.append(record)));
   const endpoints: readonly Endpoint[] = Object.values(OPERATOR_API);
   const limited = endpoints.filter(
     ({ method, request }) => method === 'GET' && 'limit' in Object(Object(request).shape),
   );
-  assert.equal(limited.length, 12);
+  assert.equal(limited.length, 13);
   for (const { path } of limited) {
     const whole = await fetch(url + path, { headers: BEARER });
     assert.equal(whole.headers.get(NEXT_CURSOR), null, path);

@@ -436,7 +436,7 @@ export function operatorApi(): FakeOperator {
     }),
     schedule,
     tryGeneral: async () => ({ type: 'error', status: 503, code: 'model-unavailable', detail: '', fix: '' }),
-    incidents: async () => ({ incidents: [INCIDENT], firing: 1, critical: 1, alerts: 1, hasMore: false }),
+    incidents: async () => ({ items: [INCIDENT] }),
     incident: async () => INCIDENT,
     revert: async () => ({ eventId: EVENT_ID, asked: ['triage-general'], notAsked: [] }),
     issue: async () => ({ eventId: EVENT_ID, asked: ['triage-general'], notAsked: [] }),

@@ -119,7 +119,7 @@ test('host / dashboard / incidents are listed by severity, and stay readable in 
       [1, 1, 1, 1, 1, 1, 10],
     );
     assert.match(await mindmesh('incidents'), /medium +10\/10 +SlowQuery.* in eu\/reports\/reports/);
-    assert.match(await mindmesh('incidents', '--limit', '2'), /7 firing incidents.*Showing the first 2 incidents/);
+    assert.match(await mindmesh('incidents', '--limit', '2'), /Showing the first 2 results/);
   });
 
   await t.test('the alerts of one large group are collapsed', async () => {
@@ -130,7 +130,7 @@ test('host / dashboard / incidents are listed by severity, and stay readable in 
     await send('KubePodNotReady', { namespace: 'batch', statefulset: 'worker' }, pods);
     await checkViews('group', /^KubePodNotReady.*400 alerts firing/);
     await checkCollapsed();
-    const [{ id = '' } = {}] = (await client.incidents({ limit: 50 })).incidents.filter(({ total }) => total === STORM);
+    const [{ id = '' } = {}] = (await client.incidents({ limit: 50 })).filter(({ total }) => total === STORM);
     const text = await mindmesh('explain', id.slice(-8));
     assert.match(text, /and 395 more/);
     assert.ok(text.split('\n').length < 100, text);

@@ -85,7 +85,7 @@ test(`host / upgrade / incidents of ${NEWEST_RELEASE} keep their threads and the
   await nodes.replace('general', 'new');
   await settle();
   await investigate(secondId);
-  const [firing, ...others] = (await orchestrator.incidents({})).incidents;
+  const [firing, ...others] = await orchestrator.incidents({});
   for (const labels of [second, third]) await end(labels);
   await settle();
   await awaitEnd(open.post);

@@ -7,6 +7,7 @@ import { mcpRoutes } from '../../daemon/web/http/routes/mcp.ts';
 import { type OperatorApi, operatorRoutes } from '../../daemon/web/http/routes/operator.ts';
 import { listAuditLines, listEffectLines } from '../../operator/audit/audit.ts';
 import { readAuditFeed } from '../../operator/audit/feed.ts';
+import { createIncidentsApi } from '../../operator/incidents/incidents.ts';
 import { recordOperatorAction } from '../../operator/people/operator-actions.ts';
 import { createPeopleApi } from '../../operator/people/people.ts';
 import { Queries } from '../../operator/queries.ts';
@@ -50,6 +51,15 @@ export function listsOf({ replica: journal, disk: tables, runtime, peer, card }:
     ...createWorkApi({ ...logs, queries, routing }),
     ...createPeopleApi({ ...logs, queries, org: 'acme', isWanted: () => true, addresses: ADDRESSES }),
     ...createResultsApi({ keepMs: 7 * DAY_MS }, { ...logs, queries, redact: maskSecrets, forge: undefined, summaries }),
+    ...createIncidentsApi(card, {
+      ...logs,
+      roster,
+      summaries,
+      redact: maskSecrets,
+      nameOf: queries.nameOf,
+      findOfflineHolder: queries.findOfflineHolder,
+      findEvent: (id) => queries.findEvent(id),
+    }),
     explain: (id) => queries.explain(id),
     runs: (filter) => runs.list(filter),
     audit: (query) => listAuditLines({ ...query, now: AT }, tables),

@@ -38,7 +38,6 @@ export const INCIDENT_LIMITS: Limits = {
       `\`node.retention\` plus ${duration(STANDING_ALERT_MS)}`,
       'Its alerts count as new.',
     ],
-    ['Incidents in a list', count(INCIDENT_VIEW_LIMITS.lines), 'The least severe are only counted.'],
     [
       'Alerts, and questions and commands, on the page of an incident',
       `${count(INCIDENT_VIEW_LIMITS.alerts)}, ${count(INCIDENT_VIEW_LIMITS.questions)}`,

@@ -98,7 +98,9 @@ class Play {
     this.#isFailing = false;
     await this.#step('resolve all', () => this.#starts.filter((each) => each.isFiring).map((each) => this.#end(each)));
     await this.#step('investigate after the end', () => this.#investigate());
-    await this.#step('wait for postponed investigations', () => passUntil(this.mesh, this.mesh.transcript.now() + 35 * MINUTE_MS));
+    await this.#step('wait for postponed investigations', () =>
+      passUntil(this.mesh, this.mesh.transcript.now() + 35 * MINUTE_MS),
+    );
   }
 
   async #step(name: string, act: () => unknown): Promise<void> {
@@ -142,21 +144,25 @@ class Play {
 
   async #investigate(): Promise<void> {
     const node = connect(this.mesh, 'one');
-    const { eventId } = await node.page((await node.list(true)).incidents[0]?.id ?? '');
+    const { eventId } = await node.page((await node.list(true))[0]?.id ?? '');
     await node.investigate(eventId).catch((error: unknown) => assert.ok(hasCode(error, 'command-refused')));
   }
 
   /** Returns the last answer that had an alert of this place in its task, and that has seen this start. */
   #expect({ labels, at }: Start): Answer | undefined {
     const marks = this.#starts.filter((each) => placeOf(each.labels) === placeOf(labels)).map(({ mark }) => mark);
-    const isInTask = (text: string) => marks.some((mark) => text.replace(/^Only for context.*(\n[- ] .*)*/m, '').includes(mark));
+    const isInTask = (text: string) =>
+      marks.some((mark) => text.replace(/^Only for context.*(\n[- ] .*)*/m, '').includes(mark));
     return this.#answers.findLast((each) => !each.hasFailed && each.at >= at && isInTask(each.text));
   }
 
   /** Returns the causes that no later answer has replaced, the newest first, and the suspect of the first that has one. */
   #summarize(starts: readonly Start[]) {
     const current = new Set(starts.map((each) => this.#expect(each)));
-    const causes = this.#answers.filter((each) => current.has(each)).map(({ diagnosis }) => diagnosis).reverse();
+    const causes = this.#answers
+      .filter((each) => current.has(each))
+      .map(({ diagnosis }) => diagnosis)
+      .reverse();
     return { causes, cause: causes[0], suspect: causes.map(suspectOf).find(Boolean) };
   }
 
@@ -164,18 +170,25 @@ class Play {
     const node = connect(this.mesh, this.#chance.pick(NAMES));
     const latest = [...new Map(this.#starts.map((each) => [each.labels, each])).values()];
     const firing = latest.filter((each) => each.isFiring).length;
-    const [line] = (await node.list(true)).incidents;
-    assert.equal((await node.list()).firing, Math.min(1, firing));
+    const [line] = await node.list(true);
+    assert.equal((await node.list()).length, Math.min(1, firing));
     const page = await node.page(line?.id ?? '');
     const { causes, cause, suspect } = this.#summarize(this.#starts);
     assert.deepEqual(
-      page.alerts.map(({ name, severity, place, state }) => `${name} ${severity === 'critical'} ${place} ${state}`).sort(),
+      page.alerts
+        .map(({ name, severity, place, state }) => `${name} ${severity === 'critical'} ${place} ${state}`)
+        .sort(),
       latest
-        .map(({ labels: { alertname, severity, service }, isFiring }) =>
-          `${alertname} ${severity === 'critical'} eu/shop/${service} ${isFiring ? 'firing' : 'resolved'}`)
+        .map(
+          ({ labels: { alertname, severity, service }, isFiring }) =>
+            `${alertname} ${severity === 'critical'} eu/shop/${service} ${isFiring ? 'firing' : 'resolved'}`,
+        )
         .sort(),
     );
-    assert.deepEqual([page.diagnosis ?? [], page.otherDiagnoses].flat().map((each) => findCause(each.cause)), causes);
+    assert.deepEqual(
+      [page.diagnosis ?? [], page.otherDiagnoses].flat().map((each) => findCause(each.cause)),
+      causes,
+    );
     assert.deepEqual([line?.firing, findCause(line?.diagnosis?.cause)], [firing, cause]);
     assert.equal(page.change?.suspect?.number?.toString(), suspect);
     const ending = page.ending && formatEnding(page.ending, { hasUrls: false }).join('\n');
@@ -191,7 +204,11 @@ class Play {
       const [last] = (await node.recall({ ...labels, cluster: 'eu', namespace: 'shop' })).split('\n\n');
       const own = this.#summarize(this.#starts.filter((each) => each.labels === labels));
       assert.match(last ?? '', /Fired/);
-      assert.deepEqual([findCause(last), findSuspect(last)], [own.cause, own.suspect], `recall of ${JSON.stringify(labels)}`);
+      assert.deepEqual(
+        [findCause(last), findSuspect(last)],
+        [own.cause, own.suspect],
+        `recall of ${JSON.stringify(labels)}`,
+      );
     }
   }
 
@@ -200,12 +217,14 @@ class Play {
     const root = posts.findLast(({ thread }) => thread === undefined);
     const { title = '', text = '' } = root?.versions.at(-1) ?? {};
     assert.equal(title.startsWith('Firing'), first?.isFiring);
-    const count = `${others.length} other alerts?: ${others.filter((each) => each.isFiring).length} firing`;
-    assert.match(text, others.length > 0 ? new RegExp(count) : /^(?![^]*other alert)/);
+    const counts = [others.length, others.filter((each) => each.isFiring).length];
+    assert.deepEqual(/(\d+) other alerts?: (\d+) firing/.exec(text)?.slice(1).map(Number) ?? [0, 0], counts);
     const own = this.#summarize(this.#starts.slice(0, 1));
     assert.deepEqual([findCause(text), findSuspect(text)], [own.cause, own.suspect], text);
     const replies = posts.filter(({ thread }) => thread === root?.id);
-    const answers = replies.flatMap((each) => (each.title.startsWith('triage-general') ? (findCause(each.text) ?? []) : []));
+    const answers = replies.flatMap((each) =>
+      each.title.startsWith('triage-general') ? (findCause(each.text) ?? []) : [],
+    );
     assert.equal(answers.at(-1), this.#summarize(this.#starts).cause);
     if (ending !== undefined)
       assert.equal(replies.findLast((each) => each.title.startsWith('Resolved'))?.versions.at(-1)?.text, ending);

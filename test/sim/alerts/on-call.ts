@@ -30,7 +30,7 @@ export function connect(mesh: AlertMesh, name: string) {
     return result;
   };
   return {
-    list: (all = false) => wait(api.incidents({ all, limit: 50 })),
+    list: async (all = false) => (await wait(api.incidents({ all, limit: 50 }))).items,
     page: (id: string) => wait(api.incident({ id })),
     explain: (id: string) => wait(queries.explain(id)),
     investigate: (id: string) => wait(runCommand('investigate', { id }, card, parts)),

@@ -48,8 +48,8 @@ describe('incidents among other events', async () => {
   const stores = await Promise.all([100, 500].map(storeWeek));
   type Request = (api: ReturnType<typeof openApi>['api'], ids: (typeof stores)[number]['ids']) => Promise<unknown>;
   const REQUESTS: Readonly<Record<string, Request>> = {
-    'the list': async (api) => assert.equal((await api.incidents({ limit: 50 })).firing, 5),
-    'the list with ended ones': async (api) => assert.ok((await api.incidents({ all: true, limit: 10 })).hasMore),
+    'the list': async (api) => assert.equal((await api.incidents({ limit: 50 })).items.length, 5),
+    'the list with ended ones': async (api) => assert.ok((await api.incidents({ all: true, limit: 10 })).next),
     'an open one': async (api, { open }) => assert.equal((await api.incident({ id: open })).firing, 3),
     'an ended one': async (api, { ended }) => assert.ok((await api.incident({ id: ended })).ending?.diagnosis),
     // Its ending counts the merges, which takes one small row for each.
@@ -67,6 +67,22 @@ describe('incidents among other events', async () => {
     });
   }
 
+  test('the pages of the list have each incident once, the open ones first', async () => {
+    const { api } = openApi(stores[0]?.node ?? assert.fail());
+    const { items: whole } = await api.incidents({ all: true, limit: 1_000 });
+    const paged = [];
+    for (let page = await api.incidents({ all: true, limit: 3 }); ;) {
+      paged.push(...page.items);
+      if (page.next === undefined) break;
+      page = await api.incidents({ all: true, limit: 3, cursor: page.next });
+    }
+    assert.deepEqual(paged, whole);
+    assert.deepEqual(
+      whole.map(({ state }) => state),
+      [...Array(5).fill('firing'), ...Array(22).fill('resolved')],
+    );
+  });
+
   test('a repeated list reads little, and still follows new records and the time', async () => {
     const node = await startedNode('a');
     const { api, counter } = openApi(node);
@@ -75,7 +91,7 @@ describe('incidents among other events', async () => {
     stored.add({ name: 'Standing', at, groups: 2 });
     stored.add({ name: 'Brief', at, endedAt: at + 1 });
     const list = async () =>
-      (await api.incidents({ all: true, limit: 50 })).incidents
+      (await api.incidents({ all: true, limit: 50 })).items
         .map(({ title, state, total, diagnosis }) => `${title} ${state} ${total} ${diagnosis !== undefined}`)
         .sort();
     const seen = new Set<string>();

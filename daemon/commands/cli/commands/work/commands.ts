@@ -107,6 +107,7 @@ export const WORK_COMMANDS: CommandTable = [
     options: [
       { name: 'all', type: 'switch', help: 'include incidents that have ended' },
       { ...LIMIT, fallback: '50' },
+      CURSOR,
       ...WATCHABLE_QUERY_OPTIONS,
     ],
     load: () => import('./incidents.ts'),

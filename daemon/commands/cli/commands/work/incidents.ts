@@ -1,12 +1,11 @@
-import { plural } from '#lib/plural.ts';
-import type { IncidentLine, IncidentList } from '#protocols/api/incidents.ts';
-import { describeFiring, nameIncident } from '#protocols/display/alert-text.ts';
-import { getString, isOn } from '../../args.ts';
+import type { IncidentLine } from '#protocols/api/incidents.ts';
+import { nameIncident } from '#protocols/display/alert-text.ts';
+import { isOn } from '../../args.ts';
 import type { CommandHandler } from '../../command.ts';
 import { formatAge, formatTimestamp } from '../../output/humanize.ts';
 import type { Rendering } from '../../output/rendering.ts';
 import { type Column, renderTable } from '../../output/table.ts';
-import { createViewAndNoticeHandler } from '../view-handler.ts';
+import { createListHandler } from '../view-handler.ts';
 
 const COLUMNS: readonly Column<IncidentLine>[] = [
   { head: 'AGE', right: true, cell: ({ startedAt }, { now }) => formatAge(startedAt, now) },
@@ -29,19 +28,15 @@ const incidentsRendering: Rendering<readonly IncidentLine[]> = {
   table: (incidents, display) => renderTable(incidents, COLUMNS, display),
 };
 
-/** Lists the incidents. Notes go to standard error, so that `-o json` remains a list. */
-export const run: CommandHandler = createViewAndNoticeHandler(async (client, args) => {
-  const all = isOn(args, 'all');
-  const list = await client.incidents({ all, limit: Number(getString(args, 'limit') ?? 50) });
-  return { view: list.incidents, notice: noteMissing(list, all) };
-}, incidentsRendering);
+export const run: CommandHandler = createListHandler(
+  'incidents',
+  (args) => ({ all: isOn(args, 'all') }),
+  incidentsRendering,
+  async (_client, args, isEmpty) => (isEmpty ? describeEmpty(isOn(args, 'all')) : ''),
+);
 
-function noteMissing(list: IncidentList, all: boolean): string {
-  const { incidents, hasMore } = list;
-  if (hasMore)
-    return `${describeFiring(list)} Showing the first ${plural(incidents.length, 'incident')}. Increase --limit.\n`;
-  if (incidents.length > 0) return '';
+function describeEmpty(all: boolean): string {
   return all
     ? 'No incident is stored. To send alerts from Alertmanager or Grafana, see docs/alerts.md.\n'
-    : `${describeFiring(list)} Add --all to include those that have ended.\n`;
+    : 'No incident is firing. Add --all to include those that have ended.\n';
 }

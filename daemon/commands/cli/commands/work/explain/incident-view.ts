@@ -35,7 +35,7 @@ export function renderIncident(incident: IncidentView, display: Display): string
     also: incident.otherDiagnoses.map(formatDiagnosis),
     alert: listAlerts(incident, display),
     ending: ending ? formatEnding({ ...ending, diagnosis: undefined, suspect: undefined }) : [],
-    asked: incident.questions,
+    'follow-up': incident.questions,
     commands: incident.commands.map((name) => `mindmesh incident ${name} ${incident.eventId}`),
     cost: [formatCost(cost)],
     ...Object.fromEntries(incident.links.map(({ name, url }) => [name, [url]])),

@@ -1,55 +1,43 @@
 import { truncate } from '#lib/truncate.ts';
-import type { INCIDENT_VIEW_LIMITS, IncidentLine, IncidentList } from '#protocols/api/incidents.ts';
-import { describeAlertCount, describeFiring, nameIncident } from '#protocols/display/alert-text.ts';
-import { Empty, More, QueryResult } from '../../parts/query-result.tsx';
+import type { IncidentLine } from '#protocols/api/incidents.ts';
+import type { MAX_PAGE_ITEMS } from '#protocols/api/page.ts';
+import { describeAlertCount, nameIncident } from '#protocols/display/alert-text.ts';
+import type { ApiRequest } from '../../api.ts';
+import { Empty, QueryResult } from '../../parts/query-result.tsx';
 import { SeverityTag } from '../../parts/severity.tsx';
 import { State } from '../../parts/state.tsx';
 import { Text } from '../../parts/text.tsx';
 import { Ago } from '../../parts/time.tsx';
-import { buildHref, route, setFilters } from '../../router.ts';
+import { buildHref } from '../../router.ts';
 import { isAboutEvents, type QueryState, useQuery } from '../../use-query.ts';
 import './incident.css';
 
 const FIRST_LINES = 50;
 /** Repeated here, because importing it would bundle the schemas. */
-const MAX_LINES: typeof INCIDENT_VIEW_LIMITS.lines = 500;
+export const MAX_LINES: typeof MAX_PAGE_ITEMS = 1_000;
 const MAX_TEXT_CHARS = 200;
 /** An alert becomes unreported without a message. */
 const REFRESH_MS = 60_000;
 const PAUSE_MS = 2_000;
 
-/** Fetches the incidents, the most severe first and the ended ones last. */
-export function useIncidents(limit: number): QueryState<IncidentList> {
-  return useQuery(
-    'incidents',
-    { all: 'true', limit },
-    { changes: isAboutEvents, everyMs: REFRESH_MS, pauseMs: PAUSE_MS, isSearch: true },
-  );
+/** Fetches the incidents, the most severe first. With `all`, the ended ones follow. */
+export function useIncidents(request: ApiRequest<'incidents'>): QueryState<readonly IncidentLine[]> {
+  const options = { changes: isAboutEvents, everyMs: REFRESH_MS, pauseMs: PAUSE_MS, isSearch: true };
+  return useQuery('incidents', request, options);
 }
 
 export function Incidents() {
-  const isLong = route.value.query.more === 'true';
   return (
     <>
       <h1>Incidents</h1>
-      <QueryResult asked={useIncidents(isLong ? MAX_LINES : FIRST_LINES)}>
-        {(list) =>
-          list.incidents.length === 0 ? (
+      <QueryResult asked={useIncidents({ all: 'true', limit: FIRST_LINES })}>
+        {(lines) =>
+          lines.length === 0 ? (
             <Empty title="No incidents.">
               Alerts from Alertmanager or Grafana appear here, with their diagnosis, until their events expire.
             </Empty>
           ) : (
-            <>
-              <p class="quiet">{describeFiring(list)}</p>
-              <IncidentRows lines={list.incidents} />
-              {list.hasMore && !isLong && <More load={() => setFilters({ more: 'true' })} />}
-              {list.hasMore && list.incidents.length === MAX_LINES && (
-                <p class="quiet">
-                  The list ends after {MAX_LINES} incidents. Search the alerts of the others in{' '}
-                  <a href={buildHref('results', '', { type: 'alert' })}>Results</a>.
-                </p>
-              )}
-            </>
+            <IncidentRows lines={lines} />
           )
         }
       </QueryResult>

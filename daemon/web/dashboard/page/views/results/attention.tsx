@@ -1,5 +1,5 @@
 import { sumBy } from '#lib/sum.ts';
-import type { IncidentList } from '#protocols/api/incidents.ts';
+import type { IncidentLine } from '#protocols/api/incidents.ts';
 import type { SubjectLine } from '#protocols/api/results.ts';
 import { countSerious, hasUnknownSerious } from '#protocols/display/results-text.ts';
 import { SERIOUS_PLACES } from '#protocols/display/statuses.ts';
@@ -26,7 +26,7 @@ interface Item {
 }
 
 interface AttentionProps {
-  readonly incidents: QueryState<IncidentList>;
+  readonly incidents: QueryState<readonly IncidentLine[]>;
   readonly isFiltered: boolean;
 }
 
@@ -35,7 +35,8 @@ export function Attention({ incidents, isFiltered }: AttentionProps) {
   const status = useQuery('status', undefined, { everyMs: REFRESH_MS });
   const lists = useWaitingLists();
   const pulls = useQuery('subjects', { ...SERIOUS, status: SERIOUS_STATUSES, limit: 1_000 }, SCANNING);
-  const { firing = 0, critical = 0 } = incidents.answer ?? {};
+  const firing = (incidents.answer ?? []).filter(({ state }) => state === 'firing');
+  const critical = firing.filter(({ severity }) => severity === 'critical').length;
   const alerts = useQuery('subjects', { ...FIRING, limit: 200 }, SCANNING);
   // These start no incident. Prometheus keeps one firing all the time, so that its absence is noticed.
   const quiet = countFiring((alerts.answer ?? []).filter(({ severity }) => severity === 'info' || severity === 'low'));
@@ -52,7 +53,8 @@ export function Attention({ incidents, isFiltered }: AttentionProps) {
       href: buildHref('incidents'),
       name: 'firing incident',
       place: critical > 0 ? ` (${critical} critical)` : '',
-      number: firing,
+      number: firing.length,
+      isCut: incidents.more !== undefined,
     },
     { href: health, name: 'error', number: errors },
     ...Object.entries(lists).map(([name, { answer = [], more }]) => ({

@@ -1,4 +1,4 @@
-import type { IncidentLine, IncidentList } from '#protocols/api/incidents.ts';
+import type { IncidentLine } from '#protocols/api/incidents.ts';
 import type { Overview as OverviewView, SubjectLine } from '#protocols/api/results.ts';
 import { count } from '../../parts/format.ts';
 import { Empty, QueryResult } from '../../parts/query-result.tsx';
@@ -6,7 +6,7 @@ import { RangePicker, readScope, type Scope } from '../../parts/range-picker.tsx
 import { UnpricedNote } from '../../parts/unpriced-note.tsx';
 import { buildHref } from '../../router.ts';
 import { SCANNING, useQuery } from '../../use-query.ts';
-import { IncidentRow, IncidentRows, useIncidents } from '../incident/incidents.tsx';
+import { IncidentRow, IncidentRows, MAX_LINES, useIncidents } from '../incident/incidents.tsx';
 import { Attention } from './attention.tsx';
 import { FigureCharts } from './figures.tsx';
 import './results.css';
@@ -20,22 +20,24 @@ const REFRESH_MS = 60_000;
 /** The first view: is it working, what has it found, and what does it cost? */
 export function Overview() {
   const { range, repository } = readScope();
-  const incidents = useIncidents(OPEN_INCIDENTS + LATEST);
+  const open = useIncidents({ limit: MAX_LINES });
+  const all = useIncidents({ all: 'true', limit: Math.min(MAX_LINES, (open.answer?.length ?? 0) + LATEST) });
   return (
     <>
       <h1>Overview</h1>
-      <Attention incidents={incidents} isFiltered={repository !== ''} />
-      {incidents.answer && <OpenIncidents list={incidents.answer} />}
+      <Attention incidents={open} isFiltered={repository !== ''} />
+      {open.answer && <OpenIncidents incidents={open.answer} />}
       <RangePicker range={range} repository={repository} />
       <Range range={range} repository={repository} />
       {/* An incident has no repository. */}
-      <Latest repository={repository} incidents={repository === '' ? incidents.answer?.incidents : undefined} />
+      <Latest repository={repository} incidents={repository === '' ? all.answer : undefined} />
     </>
   );
 }
 
-function OpenIncidents({ list: { incidents, firing } }: { readonly list: IncidentList }) {
-  const open = incidents.filter(({ state }) => state !== 'resolved').slice(0, OPEN_INCIDENTS);
+function OpenIncidents({ incidents }: { readonly incidents: readonly IncidentLine[] }) {
+  const open = incidents.slice(0, OPEN_INCIDENTS);
+  const firing = incidents.filter(({ state }) => state === 'firing').length;
   if (open.length === 0) return null;
   return (
     <section class="open-incidents">
