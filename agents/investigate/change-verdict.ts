@@ -69,7 +69,7 @@ async function withReview(change: ChangeVerdict, parts: InvestigatorParts): Prom
   return { ...change, suspect: { ...suspect, review } };
 }
 
-/** The model also gets its earlier answers about the alert, with the code that they quote. */
+/** The model also recalls the start of earlier diagnoses of the alert, which may quote code. */
 async function listQuotableRepositories(
   { codeRead = [] }: CodeState,
   { assignment, event }: TaskContext,

@@ -16,7 +16,7 @@ import {
 } from '#roles/policy/alerts.ts';
 import { type EventHistoryParts, loadFacts } from '#roles/replica/queries/event-histories.ts';
 import { foldEventHistory } from '#roles/replica/queries/fold-history.ts';
-import { getRow } from '#roles/replica/tables/rows.ts';
+import { getRow, type Row } from '#roles/replica/tables/rows.ts';
 import { cleanPlain } from '#roles/text/markdown/untrusted.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { truncateAtLine } from '../repository/briefing/document.ts';
@@ -119,7 +119,9 @@ async function loadEntries({ event, general }: Task, parts: SummaryParts): Promi
   for (const eventId of [id, ...others.map((row) => row.eventId)]) {
     const decision = getAlertDecision(eventId, parts.tables);
     const plan = getPlan(decision, { general: general.name });
-    if (eventId !== id && ['resolved', 'repeated'].includes((plan ?? decision)?.reason ?? '')) continue;
+    const reason = eventId === id ? undefined : (plan ?? decision)?.reason;
+    // An alert may flap hundreds of times, and only its last start can be firing.
+    if (reason === 'resolved' || (reason === 'repeated' && !isLatest(decision, parts))) continue;
     const notification = eventId === id ? event : await loadEvent(eventId, parts);
     if (notification === undefined) continue;
     for (const [isAssigned, alerts] of Map.groupBy(listStartedAlerts(notification), (each) =>
@@ -128,6 +130,10 @@ async function loadEntries({ event, general }: Task, parts: SummaryParts): Promi
       entries.push({ eventId, isAssigned, alerts: describeAlerts(alerts, notification, parts) });
   }
   return entries.sort((a, b) => Number(b.isAssigned) - Number(a.isAssigned));
+}
+
+function isLatest(decision: Row<'alert_decisions'> | undefined, { tables }: SummaryParts): boolean {
+  return decision !== undefined && getRow(tables, 'alert_groups', decision.subject)?.eventId === decision.eventId;
 }
 
 /** A replay belongs to the incident of its original. */

@@ -14,6 +14,7 @@ import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { type AskParts, createQuestionEvent, takesQuestions } from '../asking/ask.ts';
 import { createReplayEvent } from '../events/replay.ts';
+import { findUrgentEvent } from './line.ts';
 import { checkInvestigate, planForgeCommand, refuse } from './plan.ts';
 
 export interface CommandRequest {
@@ -45,9 +46,12 @@ export async function createCommandEvent(
   const id = buildCommandId(name, unique, thread !== undefined);
   const incident = await loadAlertIncident(alert, parts, labels);
   if (name === 'investigate') {
-    const refusal = checkInvestigate(incident, alert);
+    // A thread and the id of an incident name its first alert, which may have ended or matter least.
+    const isChosen = thread === undefined && alert.id !== incident.id;
+    const target = (isChosen ? undefined : findUrgentEvent(incident, parts)) ?? alert;
+    const refusal = checkInvestigate(incident, target, parts.runtime.wall());
     if (refusal !== undefined) throw refusal;
-    return { ...createReplayEvent(alert, { unique }), id };
+    return { ...createReplayEvent(target, { unique }), id };
   }
   const plan = await planForgeCommand(name, incident, self, parts);
   if (plan instanceof MeshError) throw plan;

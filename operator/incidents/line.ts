@@ -2,10 +2,13 @@ import { summarizeDiagnosis } from '#agents/investigate/diagnosis.ts';
 import type { DiagnosedAlert, Diagnosis } from '#agents/investigate/incidents/diagnoses.ts';
 import { type Incident, listLatest } from '#agents/investigate/incidents/incident.ts';
 import { toLabels } from '#agents/investigate/incidents/keys.ts';
+import { compareByArrival } from '#agents/investigate/incidents/notifications.ts';
 import { findPlace } from '#agents/investigate/incidents/place.ts';
+import { listPlaceLabels } from '#agents/investigate/incidents/same-place.ts';
 import { truncate } from '#lib/truncate.ts';
 import type { AlertPlace, AlertState, DiagnosisLine, IncidentLine } from '#protocols/api/incidents.ts';
 import { formatPlace } from '#protocols/display/alert-text.ts';
+import type { MeshEvent } from '#protocols/events/event.ts';
 import { countAlerts, rankSeverity } from '#roles/policy/alerts.ts';
 import type { Runtime } from '#roles/ports/runtime.ts';
 import type { Tables } from '#roles/ports/store/tables.ts';
@@ -13,9 +16,12 @@ import { isUnreported } from '#roles/replica/tables/alert-reminders.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import { describeProgress } from './progress.ts';
 
-export interface LineParts {
+interface StateParts {
   readonly tables: Tables;
   readonly runtime: Pick<Runtime, 'wall'>;
+}
+
+export interface LineParts extends StateParts {
   readonly redact: Redact;
   readonly clusterLabel?: string;
 }
@@ -24,14 +30,26 @@ export type StatedAlert = DiagnosedAlert & { readonly state: AlertState };
 
 export const STATE_ORDER: readonly AlertState[] = ['firing', 'unreported', 'resolved'];
 const MAX_SYMPTOM_CHARS = 600;
+const MAX_TELLING_LABELS = 3;
 
-/** Returns each alert once: firing ones first, then the most severe, then the oldest. */
-export function listStatedAlerts({ alerts }: Incident, { runtime, tables }: LineParts): StatedAlert[] {
+/** Returns each alert once: firing ones first, then the most severe, then those of the current diagnosis. */
+export function listStatedAlerts(
+  { alerts, diagnoses: [current] }: Incident,
+  { runtime, tables }: StateParts,
+): StatedAlert[] {
   const findState = ({ end, notification }: DiagnosedAlert): AlertState =>
     end ? 'resolved' : isUnreported(notification.row.subject, runtime.wall(), tables) ? 'unreported' : 'firing';
   return listLatest(alerts)
     .map((alert) => ({ ...alert, state: findState(alert) }))
-    .sort(compareUrgency);
+    .sort((a, b) => compareUrgency(a, b) || Number(b.diagnosis === current) - Number(a.diagnosis === current));
+}
+
+/** Returns the notification that `investigate` replays: that of the most urgent alert, and of several the latest. */
+export function findUrgentEvent(incident: Incident, parts: StateParts): MeshEvent | undefined {
+  const [alert] = listStatedAlerts(incident, parts).sort(
+    (a, b) => compareUrgency(a, b) || compareByArrival(b.notification.row, a.notification.row),
+  );
+  return alert?.notification.event;
 }
 
 function compareUrgency(a: StatedAlert, b: StatedAlert): number {
@@ -67,16 +85,37 @@ export function toIncidentLine(incident: Incident, parts: LineParts): IncidentLi
 export function toDiagnosisLine(diagnosis: Diagnosis, { alerts }: Incident, parts: LineParts): DiagnosisLine {
   const { label, sentence } = summarizeDiagnosis(diagnosis.result);
   const own = listLatest(alerts.filter((each) => each.diagnosis === diagnosis));
-  const about = [nameAlerts(own), formatPlace(locate(own, parts))].filter(Boolean).join(' in ');
-  return {
-    label,
-    cause: sentence,
-    at: diagnosis.at,
-    about: own.length < listLatest(alerts).length ? about : undefined,
+  const isAboutAll = own.length === listLatest(alerts).length;
+  const about = isAboutAll ? [] : [nameAlerts(own), createPlaceNamer(alerts, parts)(own)];
+  return { label, cause: sentence, at: diagnosis.at, about: about.filter(Boolean).join(' in ') || undefined };
+}
+
+/**
+ * Returns a function that says where some alerts of an incident fire. It adds the labels, such as `env`, in which alerts of
+ * one place differ.
+ */
+export function createPlaceNamer(
+  all: readonly DiagnosedAlert[],
+  parts: LineParts,
+): (some: readonly DiagnosedAlert[]) => string {
+  const namePlace = (some: readonly DiagnosedAlert[]) => formatPlace(locate(some, parts));
+  const listValues = (some: readonly DiagnosedAlert[]) =>
+    [
+      ...Map.groupBy(
+        some.flatMap(({ labels }) => listPlaceLabels(labels)),
+        ([name]) => name,
+      ),
+    ].map(([name, pairs]) => [name, [...new Set(pairs.map(([, value]) => value))]] as const);
+  const alike = [...Map.groupBy(all, (each) => namePlace([each])).values()];
+  const telling = new Set(alike.flatMap(listValues).flatMap(([name, values]) => (values.length > 1 ? name : [])));
+  return (some) => {
+    const labels = listValues(some).filter(([name, values]) => telling.has(name) && values.length === 1);
+    const words = labels.slice(0, MAX_TELLING_LABELS).map(([name, [value]]) => `${name}=${value}`);
+    return [namePlace(some), ...words].filter(Boolean).join(' ');
   };
 }
 
-export function locate(alerts: readonly DiagnosedAlert[], { clusterLabel }: LineParts): AlertPlace {
+function locate(alerts: readonly DiagnosedAlert[], { clusterLabel }: LineParts): AlertPlace {
   const labels = alerts.map((each) => toLabels(each, each.notification.event));
   return findPlace(labels, clusterLabel);
 }

@@ -18,18 +18,20 @@ import { isFiringAlert } from '#roles/policy/alerts.ts';
 import { canRunCommand, chooseIssueRepository } from '#roles/policy/thread-commands.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { type DirectoryParts, loadDirectoryFacts } from '#roles/replica/queries/questions.ts';
+import { findUrgentEvent } from './line.ts';
 
 export function refuse(problem: string, fix: string): MeshError {
   return new MeshError('command-refused', { problem, fix });
 }
 
-/** Returns the commands that would do something for an incident now, if they named this alert. */
+/** Returns the commands that would do something for an incident now. */
 export async function listCommands(
   incident: Incident,
-  alert: MeshEvent,
   self: NodeCard,
   parts: DirectoryParts & EventHistoryParts,
 ): Promise<ThreadCommand[]> {
+  const alert = findUrgentEvent(incident, parts);
+  if (alert === undefined || !isFiringAlert(alert)) return [];
   const sent = await Array.fromAsync(
     incident.sequels.filter(({ type }) => type === FORGE_COMMAND_TYPE),
     ({ eventId }) => loadEventHistory(eventId, parts),
@@ -42,21 +44,23 @@ export async function listCommands(
   const hasIssue =
     spent.some(({ name }) => name === 'issue') || effects.some(({ kind, done }) => kind === 'issue' && done);
   const isOpen = async (name: ThreadCommand) => {
-    if (name === 'investigate') return checkInvestigate(incident, alert) === undefined;
+    if (name === 'investigate') return checkInvestigate(incident, alert, parts.runtime.wall()) === undefined;
     const plan = name === 'issue' && hasIssue ? undefined : await planForgeCommand(name, incident, self, parts);
     if (plan === undefined || plan instanceof MeshError) return false;
     // A later diagnosis may have another suspect.
     return !spent.some((each) => each.name === name && each.eventId === plan.command.eventId);
   };
   const names = await Array.fromAsync(THREAD_COMMANDS, async (name) => ((await isOpen(name)) ? [name] : []));
-  return isFiringAlert(alert) ? names.flat() : [];
+  return names.flat();
 }
 
-/** Returns why an alert is not investigated again now. */
-export function checkInvestigate({ investigations }: Incident, alert: MeshEvent): MeshError | undefined {
-  const isPending = investigations.some(
-    (each) => each.notificationId === alert.id && (each.distribution === undefined || hasOpenInvestigation(each)),
-  );
+/** Returns why an alert is not investigated again now. A person need not wait for one that is scheduled for later. */
+export function checkInvestigate({ investigations }: Incident, alert: MeshEvent, now: number): MeshError | undefined {
+  const isPending = investigations
+    .filter(
+      ({ notificationId, distribution }) => notificationId === alert.id && (distribution?.alert?.startsAt ?? 0) <= now,
+    )
+    .some((each) => each.distribution === undefined || hasOpenInvestigation(each));
   return isPending ? refuse('an investigation of this alert is already pending', 'Wait for its diagnosis.') : undefined;
 }
 

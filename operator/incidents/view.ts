@@ -2,7 +2,6 @@ import { loadEnding } from '#agents/investigate/endings/ending.ts';
 import { type Incident, loadIncident } from '#agents/investigate/incidents/incident.ts';
 import { findIncidentId } from '#agents/investigate/incidents/members.ts';
 import { INCIDENT_VIEW_LIMITS, type IncidentLine, type IncidentView } from '#protocols/api/incidents.ts';
-import { formatPlace } from '#protocols/display/alert-text.ts';
 import { type EventId, EventIdSchema } from '#protocols/ids.ts';
 import { GENERAL_QUESTION_TYPE } from '#protocols/node-tools.ts';
 import type { NodeCard } from '#protocols/presence.ts';
@@ -10,7 +9,15 @@ import { getEventRow } from '#roles/replica/queries/subject-events.ts';
 import type { AskParts } from '../asking/ask.ts';
 import { loadFollowUpIds } from '../asking/follow-up.ts';
 import { listLinks, loadTimeline, type TimelineParts } from '../results/timeline.ts';
-import { type LineParts, listStatedAlerts, locate, readSymptom, toDiagnosisLine, toIncidentLine } from './line.ts';
+import {
+  createPlaceNamer,
+  findUrgentEvent,
+  type LineParts,
+  listStatedAlerts,
+  readSymptom,
+  toDiagnosisLine,
+  toIncidentLine,
+} from './line.ts';
 import { listGroupIncidents } from './list.ts';
 import { listCommands } from './plan.ts';
 
@@ -44,7 +51,7 @@ export async function loadIncidentView(
   const line = toIncidentLine(incident, parts);
   const alerts = listStatedAlerts(incident, parts);
   const [diagnosis, ...others] = incident.diagnoses;
-  const event = alerts[0]?.notification.event;
+  const event = findUrgentEvent(incident, parts);
   if (line === undefined || event === undefined) return undefined;
   const questions = await listQuestions(incident, parts);
   const eventIds = [
@@ -54,6 +61,7 @@ export async function loadIncidentView(
     ...questions,
   ];
   const { timeline, omitted, cost } = await loadTimeline(await parts.summaries.getAll(eventIds), () => true, parts);
+  const namePlace = createPlaceNamer(alerts, parts);
   const links = listLinks(event);
   const steps = diagnosis?.result.answer.recommendations ?? [];
   return {
@@ -63,7 +71,7 @@ export async function loadIncidentView(
       subject: each.notification.row.subject,
       name: `${each.labels.alertname ?? ''}${each.unlisted ? ` (${each.unlisted} more)` : ''}`,
       severity: each.severity,
-      place: formatPlace(locate([each], parts)),
+      place: namePlace([each]),
       symptom: readSymptom(each, MAX_ALERT_CHARS, parts),
       startedAt: each.startedAt,
       endedAt: each.end?.at,
@@ -73,9 +81,10 @@ export async function loadIncidentView(
     diagnosis: diagnosis && { ...toDiagnosisLine(diagnosis, incident, parts), result: diagnosis.result },
     otherDiagnoses: others.map((each) => toDiagnosisLine(each, incident, parts)),
     change: (incident.suspect ?? diagnosis)?.result.change,
-    nextSteps: steps.length > 0 || line.state === 'resolved' ? steps : [suggestStep(line, links)],
+    // After the end, a step such as a rollback may do harm.
+    nextSteps: line.state === 'resolved' ? [] : steps.length > 0 ? steps : [suggestStep(line, links)],
     ending: await loadEnding(incident.alerts, parts),
-    commands: await listCommands(incident, event, self, parts),
+    commands: await listCommands(incident, self, parts),
     questions: questions.slice(-INCIDENT_VIEW_LIMITS.questions),
     links,
     timeline,

@@ -57,7 +57,7 @@ const IncidentLineSchema = z.object({
 export type IncidentLine = z.infer<typeof IncidentLineSchema>;
 
 export const IncidentViewSchema = IncidentLineSchema.extend({
-  /** The notification that commands and follow-ups name. */
+  /** The notification of its most urgent alert, which commands and follow-ups name. */
   eventId: EventIdSchema,
   /** Firing ones first, then the most severe. */
   alerts: z.array(
@@ -81,7 +81,7 @@ export const IncidentViewSchema = IncidentLineSchema.extend({
   otherDiagnoses: z.array(DiagnosisLineSchema),
   /** The verdict that names the suspect, or else that of the newest diagnosis. */
   change: ResultSchema.shape.change,
-  /** Markdown. Those of the diagnosis, or else what a person can do without one. */
+  /** Markdown. Those of the diagnosis, or else what a person can do without one. Empty after the end. */
   nextSteps: z.array(z.string()),
   ending: AlertEndingSchema.optional(),
   /** Those that apply now. */

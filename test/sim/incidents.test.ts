@@ -185,21 +185,20 @@ test('incidents / the model is told the true size of a group with more alerts th
   assert.match((await summarize(mesh, event)) ?? '', /^Your task: 650 alerts\n.*250 unlisted alerts/s);
 });
 
-test('incidents / an investigation remembers the answers to its own alert, not those to its group', async () => {
-  const mesh = await startMesh();
+test('incidents / a general remembers the answers to its own alert, not those to its group, and an investigation none', async () => {
+  const mesh = await startMesh({
+    routes: mergeRoutes([{ match: { kind: 'needs_attention' }, generals: ['pager-general'] }]),
+  });
   mesh.general('eu').behaviour.result = { engine: 'model' };
   const events = ['login', 'search', 'login'].map((service) => alertEvent([{ service, cluster: 'eu' }]));
   for (const event of events) await mesh.settle(await mesh.emit(event));
   const { id: eventId, subject } = events[2] ?? assert.fail();
   const { boot, disk } = mesh.node('eu');
-  const memory = await loadMemory(
-    { eventId, subject, slot: buildSlotId(TRIAGE) },
-    { journal: boot.replica, tables: disk },
-  );
-  assert.deepEqual(
-    memory.map((each) => each.eventId),
-    [events[0]?.id],
-  );
+  const remember = async (general: string) => {
+    const task = { eventId, subject, slot: buildSlotId(general) };
+    return (await loadMemory(task, { journal: boot.replica, tables: disk })).map((each) => each.eventId);
+  };
+  assert.deepEqual([await remember('pager-general'), await remember(TRIAGE)], [[events[0]?.id], []]);
 });
 
 test('incidents / a replay does not hide the other limited alerts of its group', async () => {

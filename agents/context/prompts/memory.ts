@@ -1,4 +1,6 @@
+import { hasTrait } from '#protocols/generals.ts';
 import { type EventId, generalOfSlot, type SlotId } from '#protocols/ids.ts';
+import { isMonitoringAlert } from '#protocols/node-tools.ts';
 import { parseRequestingOrg } from '#protocols/orgs/lent-work.ts';
 import { getAnswerer } from '#protocols/work/answerer.ts';
 import type { Answer, Result } from '#protocols/work/result.ts';
@@ -43,6 +45,9 @@ const MAX_SUMMARY_CHARS = 1_000;
  * has them.
  */
 export async function loadMemory(task: CurrentTask, parts: EventHistoryParts): Promise<readonly MemoryEntry[]> {
+  const row = getEventRow(task.eventId, parts.tables);
+  // An investigation recalls endings instead, which have no replaced diagnosis and none of another environment.
+  if (row && isMonitoringAlert(row) && hasTrait(generalOfSlot(task.slot), 'investigates-alerts')) return [];
   const entries: MemoryEntry[] = [];
   for await (const { line, answer, engine, isFromLeads } of readEarlierAnswers(task, parts)) {
     if (isAboutOtherAlerts(line.eventId, task.eventId, parts)) continue;

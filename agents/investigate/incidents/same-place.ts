@@ -31,10 +31,13 @@ export function matchSamePlace(alerts: readonly Alert[]): (alert: Alert) => bool
 }
 
 function agree(own: AlertLabels, other: AlertLabels): boolean {
-  return listLastingLabels(own).every(([name, value]) => {
-    const values = [value, other[name] ?? value];
-    return values[0] === values[1] || SOURCE_LABEL.test(name) || values.some(isExporter);
-  });
+  const theirs = new Map(listPlaceLabels(other));
+  return listPlaceLabels(own).every(([name, value]) => (theirs.get(name) ?? value) === value);
+}
+
+/** Returns the labels that say where an alert fires, apart from those of a replica. */
+export function listPlaceLabels(labels: AlertLabels): [string, string][] {
+  return listLastingLabels(labels).filter(([name, value]) => !SOURCE_LABEL.test(name) && !isExporter(value));
 }
 
 /** Every change in a storm compares all its alerts again. */

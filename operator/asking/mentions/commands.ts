@@ -12,8 +12,8 @@ import { findAlert } from './thread.ts';
 
 const PURPOSES: Readonly<Record<ThreadCommand, string>> = {
   revert: 'opens a pull request that reverts the suspect change. A person merges it.',
-  issue: 'opens an issue with the latest diagnosis.',
-  investigate: 'investigates the alert again.',
+  issue: 'opens an issue with the current diagnosis.',
+  investigate: 'investigates the most severe alert that fires.',
 };
 
 /** A command is the whole text that a person typed, so "should we revert?" is a question (T15). */

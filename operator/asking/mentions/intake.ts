@@ -127,7 +127,12 @@ export class MentionIntake {
     const deadline = new AbortController();
     const cancel = runtime.after(THREAD_READ_MS, () => deadline.abort());
     const [thread, by, facts] = await Promise.all([
-      loadThread(mention, conversation, { ...this.#parts, clusterLabel, channelName: allowed.name }, deadline.signal),
+      loadThread(
+        mention,
+        conversation,
+        { ...this.#parts, clusterLabel, channelName: allowed.name, labels: allowed.labels },
+        deadline.signal,
+      ),
       chat.describeUser(mention.user, deadline.signal),
       loadDirectoryFacts(self.org, this.#parts),
     ]).finally(cancel);

@@ -9,11 +9,10 @@ import { listAlertClusters } from '#roles/policy/alerts.ts';
 import type { ChatMentions, Mention, ThreadMessage } from '#roles/ports/chat-mentions.ts';
 import { newestFirst, tableKey } from '#roles/ports/store/tables.ts';
 import { type EventHistoryParts, loadEventHistory } from '#roles/replica/queries/event-histories.ts';
-import { loadSubjectEventIds } from '#roles/replica/queries/subject-events.ts';
 import type { EventHistory } from '#roles/replica/tables/event-history.ts';
 import { rangeRows } from '#roles/replica/tables/rows.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
-import { isReplay } from '../../notices/alerts/notifications.ts';
+import { loadAlertIncident } from '../../incidents/commands.ts';
 import { deriveMessageKey, NOTICE_SLOT } from '../../notices/message.ts';
 import { CONVERSATION_LIMITS, type DatedQuote, fitQuotes, loadConversation, quoteEvent } from '../conversation.ts';
 import { readAlertClusters } from './alert-cluster.ts';
@@ -37,12 +36,12 @@ interface ThreadParts extends EventHistoryParts {
   readonly redact: Redact;
   /** Of the notice channel that posts in the thread. */
   readonly channelName: string;
+  readonly labels?: readonly string[];
   readonly clusterLabel?: string;
 }
 
 /** An alert is stored shortly before its message is posted, by a clock that may differ from the chat's. */
 const CLOCK_SLACK_MS = MINUTE_MS;
-const MAX_QUOTED_REPLAYS = 2;
 const MAX_SEARCHED_EVENTS = 1_000;
 export const UNREAD_LIMITS = { names: 5, chars: 80 } as const;
 const UNREADABLE_NOTE = 'Some messages of this thread could not be read. Say so if the question refers to them.';
@@ -98,15 +97,11 @@ export async function loadThread(
   return { earlier, unread: unread.length > 0 ? unread : undefined, general, chooseClusters, about: alert?.eventId };
 }
 
-/** Returns an alert and its latest replays, each with only its investigations. */
-async function loadDiagnosed(alert: EventHistory, parts: EventHistoryParts): Promise<EventHistory[]> {
-  const ids = alert.event ? await loadSubjectEventIds(alert.event.subject, parts.tables) : [];
-  const replays = await Array.fromAsync(ids.filter(isReplay), (id) => loadEventHistory(id, parts));
-  const latest = replays
-    .filter(({ event }) => event?.causationid === alert.eventId)
-    .sort((a, b) => (a.receivedAt ?? 0) - (b.receivedAt ?? 0))
-    .slice(-MAX_QUOTED_REPLAYS);
-  return [alert, ...latest].map((history) => ({ ...history, tasks: history.tasks.filter(isInvestigation) }));
+/** Returns the investigations of the current diagnoses that the channel gets. */
+async function loadDiagnosed({ event }: EventHistory, parts: ThreadParts): Promise<EventHistory[]> {
+  const { diagnoses = [] } = event ? await loadAlertIncident(event, parts, parts.labels) : {};
+  const histories = new Set(diagnoses.map(({ investigation }) => investigation));
+  return [...histories].map((history) => ({ ...history, tasks: history.tasks.filter(isInvestigation) }));
 }
 
 /** A question is still asked if its thread cannot be read in time. */

@@ -97,8 +97,10 @@ function buildReply({ members, isReply }: Announcement, view: ThreadView): Notic
   );
   const isAgain = content.alerts.every(({ identity }) => ended.has(identity));
   const isBroadcast = !isAgain || content.alerts.some(({ severity }) => severity === 'critical');
-  // Within the thread, the reply for the end follows.
-  const alerts = isBroadcast ? content.alerts : content.alerts.map((alert) => ({ ...alert, end: undefined }));
+  // The channel does not see every flap, so a reply there follows its alerts. Within the thread, the reply for the end follows.
+  const findEnd = ({ identity, end }: AlertContent['alerts'][number]) =>
+    isAgain ? (isBroadcast ? end : undefined) : view.latest.get(identity)?.end;
+  const alerts = content.alerts.map((alert) => ({ ...alert, end: findEnd(alert) }));
   return { ...buildAlertNotice(isAgain ? 'again' : 'also', { ...content, alerts }), isBroadcast };
 }
 

@@ -27,7 +27,7 @@ export async function offerCommands(alertId: EventId, scope: MessageScope): Prom
   const alert = self && askers.length > 0 ? (await loadNotification(alertId, scope))?.event : undefined;
   if (self === undefined || alert === undefined) return [];
   const parts = { ...scope, runtime: { wall: () => scope.now } };
-  const open = await listCommands(await loadAlertIncident(alert, scope, labels), alert, self, parts);
+  const open = await listCommands(await loadAlertIncident(alert, scope, labels), self, parts);
   const words = commands.flatMap((name) => (open.includes(name) ? `\`${name}\`` : [])).join(', ');
   return words === '' ? [] : [`Mention me here with a question, or with a command: ${words}.`];
 }

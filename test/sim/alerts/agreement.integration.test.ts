@@ -144,8 +144,14 @@ class Play {
 
   async #investigate(): Promise<void> {
     const node = connect(this.mesh, 'one');
-    const { eventId } = await node.page((await node.list(true))[0]?.id ?? '');
-    await node.investigate(eventId).catch((error: unknown) => assert.ok(hasCode(error, 'command-refused')));
+    const [{ id = '' } = {}] = await node.list(true);
+    const sent = await node.investigate(id).catch((error: unknown) => assert.ok(hasCode(error, 'command-refused')));
+    // It takes the latest of the most severe alerts that fire.
+    const rank = ({ isFiring, labels }: Start) => 2 * Number(isFiring) + Number(labels.severity === 'critical');
+    const urgent = this.#starts.toSorted((a, b) => rank(a) - rank(b)).at(-1);
+    if (!sent) return;
+    const { causationid = '' } = (await node.event(sent.eventId)) ?? {};
+    assert.equal((await node.event(causationid))?.data.alert?.summary, urgent?.mark);
   }
 
   /** Returns the last answer that had an alert of this place in its task, and that has seen this start. */
@@ -174,14 +180,15 @@ class Play {
     assert.equal((await node.list()).length, Math.min(1, firing));
     const page = await node.page(line?.id ?? '');
     const { causes, cause, suspect } = this.#summarize(this.#starts);
+    const hasTwoEnvironments = latest.some(({ labels }) => labels.env === 'staging');
     assert.deepEqual(
       page.alerts
         .map(({ name, severity, place, state }) => `${name} ${severity === 'critical'} ${place} ${state}`)
         .sort(),
       latest
         .map(
-          ({ labels: { alertname, severity, service }, isFiring }) =>
-            `${alertname} ${severity === 'critical'} eu/shop/${service} ${isFiring ? 'firing' : 'resolved'}`,
+          ({ labels: { alertname, severity, service, env }, isFiring }) =>
+            `${alertname} ${severity === 'critical'} eu/shop/${service}${hasTwoEnvironments ? ` env=${env}` : ''} ${isFiring ? 'firing' : 'resolved'}`,
         )
         .sort(),
     );
@@ -246,5 +253,6 @@ for (const seed of [SEED, SEED + 1, SEED + 2])
     assert.deepEqual(play.mesh.troubles, []);
     // The second incident's first request has the ending of the first.
     const requests = play.mesh.transcript.investigations.map(({ text }) => text);
+    for (const text of requests) assert.doesNotMatch(text.replace(/<<<HISTORY.*?>>>/s, ''), /cause\d+x/);
     assert.ok(requests.some((text) => /Before the current Errors .*env=prod.*\nFired/.test(text)));
   });

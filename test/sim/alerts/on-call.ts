@@ -5,6 +5,8 @@ import { runCommand } from '../../../operator/incidents/commands.ts';
 import { createIncidentsApi } from '../../../operator/incidents/incidents.ts';
 import { Queries } from '../../../operator/queries.ts';
 import { Summaries } from '../../../operator/results/summaries.ts';
+import type { EventId } from '../../../protocols/ids.ts';
+import { loadEventHistory } from '../../../roles/replica/queries/event-histories.ts';
 import { maskSecrets } from '../../../roles/text/secrets/redact.ts';
 import { alertEvent } from '../../support/alerting/alert-event.ts';
 import type { Labels } from '../../support/alerting/transcript.ts';
@@ -32,6 +34,7 @@ export function connect(mesh: AlertMesh, name: string) {
   return {
     list: async (all = false) => (await wait(api.incidents({ all, limit: 50 }))).items,
     page: (id: string) => wait(api.incident({ id })),
+    event: async (id: string) => (await wait(loadEventHistory(id as EventId, logs))).event,
     explain: (id: string) => wait(queries.explain(id)),
     investigate: (id: string) => wait(runCommand('investigate', { id }, card, parts)),
     /** Returns what the investigation of a new alert with these labels would be told. */

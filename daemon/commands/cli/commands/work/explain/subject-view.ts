@@ -39,12 +39,14 @@ export const eventOrSubjectRendering: Rendering<ExplainViewWithText | SubjectVie
   },
 };
 
+const OWN_PART = 'The rest is about this event alone. A later investigation may have replaced its diagnosis.';
+
 /** The incident comes first, because the event's own investigation may have been replaced. */
 function renderWithIncident(view: ExplainViewWithText | SubjectView, incident: IncidentView, display: Display): string {
   const details =
     'timeline' in view
       ? renderIncidentHistory(incident, display) + renderNotes('effects', view.unposted, display)
-      : explainRendering.table({ ...view, ending: undefined }, display);
+      : `${OWN_PART}\n\n${explainRendering.table({ ...view, ending: undefined }, display)}`;
   return `${renderIncident(incident, display)}\n${details}`;
 }
 
