@@ -5,7 +5,7 @@ import { loadEventHistory } from '#roles/replica/queries/event-histories.ts';
 import { isAlertNotification } from '#roles/replica/tables/events.ts';
 import { getMessageRow, type MessageScope } from '../message.ts';
 
-export function isReplay(eventId: string): boolean {
+function isReplay(eventId: string): boolean {
   return eventId.startsWith('replay:');
 }
 
