@@ -1,4 +1,5 @@
 import { plural } from '#lib/plural.ts';
+import { MAX_HOPS } from '#protocols/effects/marker.ts';
 import type { Forge, ForgePullRequest, Listing } from '#roles/ports/forge/forge.ts';
 import { renderCode, renderInline } from '../../../context/markdown/outgoing.ts';
 import type { StepContext } from '../../../context/task/step-context.ts';
@@ -32,7 +33,8 @@ export async function handleFailedDeployment(
   const { repository, signal, redact } = toolContext;
   const { forge, effects } = parts;
   const { event, assignment } = task;
-  if (forge === undefined || assignment === undefined) return undefined;
+  // At the end of a chain of agents, nothing is written (T6).
+  if (forge === undefined || assignment === undefined || event.hops + 1 > MAX_HOPS) return undefined;
   const { environment, sha, production = PRODUCTION.test(environment) } = deployment;
   if (classifyDeployment(deployment) !== 'failed' || !production || sha === '') return undefined;
   const previous = await findPreviousDeployment(event, parts);
