@@ -96,7 +96,8 @@ test('host / dashboard / an incident is shown from its leads to its ending, and 
     await page.getByRole('heading', { level: 1, name: 'KubePodCrashLooping' }).waitFor();
     await top.getByText('kubectl -n shop rollout undo deployment/orders').waitFor();
     await view.card('Both Pods exit with code 1').waitFor();
-    await top.getByRole('button', { name: 'Investigate again' }).waitFor({ timeout: RECOVERY_MS });
+    // The second alert has an investigation of its own, which waits for further alerts.
+    await top.getByRole('status').waitFor({ state: 'detached', timeout: RECOVERY_MS });
     assert.deepEqual(await top.getByRole('button').allInnerTexts(), ['Investigate again']);
   });
 
