@@ -10,6 +10,8 @@ import type { FileRules } from './file-rules.ts';
 export interface GatedFile extends ChangedFile {
   /** Set if values are masked in the patch. It changes with them, and must not leave the node. */
   readonly keysDigest?: string;
+  /** Set if an added line has a masked value, which no model has read. */
+  readonly hasMaskedAddition?: true;
 }
 
 /** Returns the unmasked text of a file after the change; undefined if it cannot be read. */
@@ -51,7 +53,10 @@ async function gateFile(file: ChangedFile, rules: FileRules, read: ReadNewText):
     if (key && versions) MASKED_PATCHES.set(key, masked);
   }
   if (masked === patch) return file;
-  return { ...rest, patch: masked, keysDigest: computeDigest(patch.split('\n').filter((row) => /^[+-]/.test(row))) };
+  const [rows, shown] = [patch.split('\n'), masked.split('\n')];
+  const keysDigest = computeDigest(rows.filter((row) => /^[+-]/.test(row)));
+  const hasMaskedAddition = rows.some((row, at) => row.startsWith('+') && row !== shown[at]);
+  return { ...rest, patch: masked, keysDigest, ...(hasMaskedAddition && { hasMaskedAddition }) };
 }
 
 /** Returns the whole file before and after the change, if the patch alone does not show whether it is a Secret. */

@@ -1,7 +1,7 @@
 import type { Revision } from '#roles/ports/code/git-reader.ts';
 import type { Forge } from '#roles/ports/forge/forge.ts';
 import { isKeyFile } from '#roles/text/secrets/key-files.ts';
-import { createKeyMask } from '#roles/text/secrets/mask-keys.ts';
+import { createKeyMask } from '#roles/text/secrets/known-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { FileRules } from '../gate/file-rules.ts';
 import { bypassGate } from '../gate/gate-forge.ts';

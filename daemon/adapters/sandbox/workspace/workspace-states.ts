@@ -1,5 +1,5 @@
 import type { Exclusions, FileTree } from '#roles/ports/code/workspace.ts';
-import { createKeyMask } from '#roles/text/secrets/mask-keys.ts';
+import { createKeyMask } from '#roles/text/secrets/known-keys.ts';
 import type { Redact } from '#roles/text/secrets/redact.ts';
 import type { Git } from '../../git/git.ts';
 import { readKeyFiles } from '../../git/origin/key-files.ts';

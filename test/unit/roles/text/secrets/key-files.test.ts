@@ -3,12 +3,8 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { KEY_MASK } from '../../../../../protocols/secrets/replace-secrets.ts';
 import { isKeyFile, namesKeyFile } from '../../../../../roles/text/secrets/key-files.ts';
-import {
-  createKeyMask,
-  listKeyValues,
-  maskKeys,
-  maskKeysInPatch,
-} from '../../../../../roles/text/secrets/mask-keys.ts';
+import { createKeyMask } from '../../../../../roles/text/secrets/known-keys.ts';
+import { listKeyValues, maskKeys, maskKeysInPatch } from '../../../../../roles/text/secrets/mask-keys.ts';
 import { maskSecrets } from '../../../../../roles/text/secrets/redact.ts';
 
 test('key files / files that usually hold secrets are known by their names', () => {
